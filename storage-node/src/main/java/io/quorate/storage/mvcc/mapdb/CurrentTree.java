@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.mapdb.BTreeMap;
 import org.mapdb.DB;
 import org.mapdb.DBMaker;
+import org.mapdb.Serializer;
 import org.mapdb.StoreDirect;
 
 /**
@@ -37,7 +38,7 @@ final class CurrentTree {
   private static final long LARGEST_STEP_BYTES = 64L << 20;
 
   /** Chosen for values of 256 bytes: see DESIGN.md. */
-  private static final int NODE_SIZE = 12;
+  static final int NODE_SIZE = 12;
 
   /** Smaller files are not worth a rebuild. */
   private static final long WASTE_FLOOR_BYTES = 64L << 20;
@@ -62,8 +63,11 @@ final class CurrentTree {
   private final LargeValues large;
   private final LeafBounds bounds;
 
-  /** Where the writer looked last; null once it has written. */
+  /** The writer's last lookup, if the tree has not changed since but through it. */
   private @Nullable Lookup found;
+
+  /** Whether it can still be used to write its key. */
+  private boolean isUnwritten;
 
   private final Refs refs = new Refs(this::unmap);
 
@@ -166,17 +170,22 @@ final class CurrentTree {
     refs.release();
   }
 
-  /** As {@link #get}, for the thread that writes: a {@link #put} of this key is cheaper then. */
+  /**
+   * As {@link #get}, for the thread that writes: a {@link #put} of this key is cheaper then. Keys
+   * in ascending order, as restores and imports write them, mostly need no descent.
+   */
   @Nullable Version find(byte[] key) {
-    Lookup leaf = new Lookup(store, tree.getRootRecidRecid(), key, true);
+    long start = found != null && found.covers(key) ? found.leaf() : root();
+    Lookup leaf = new Lookup(store, key, true).from(start);
     found = leaf;
+    isUnwritten = true;
     byte @Nullable [] record = leaf.record();
     return record == null ? null : resolve(key, record, Values.ALL);
   }
 
   @Nullable Version get(byte[] key) {
     while (true) {
-      byte @Nullable [] record = new Lookup(store, tree.getRootRecidRecid(), key, false).record();
+      byte @Nullable [] record = new Lookup(store, key, false).from(root()).record();
       if (record == null) {
         return null;
       }
@@ -185,6 +194,10 @@ final class CurrentTree {
         return version;
       }
     }
+  }
+
+  private long root() {
+    return store.get(tree.getRootRecidRecid(), Serializer.RECID);
   }
 
   /** Null when the version's large value has gone, so that the key was changed meanwhile. */
@@ -219,18 +232,14 @@ final class CurrentTree {
 
   /** Returns the record that was there. */
   private byte @Nullable [] exchange(byte[] key, Version next) {
-    Lookup leaf = found;
+    Lookup leaf = isUnwritten ? found : null;
+    isUnwritten = false;
+    byte @Nullable [] record = next.isDeleted() ? null : encode(large, key, next);
+    if (record != null && leaf != null && leaf.isOf(key) && leaf.put(record)) {
+      return leaf.record();
+    }
     found = null;
-    if (next.isDeleted()) {
-      return tree.remove(key);
-    }
-    byte[] record = encode(large, key, next);
-    byte @Nullable [] old = leaf != null && leaf.isOf(key) ? leaf.record() : null;
-    if (leaf == null || old == null) {
-      return tree.put(key, record);
-    }
-    leaf.replace(record);
-    return old;
+    return record == null ? tree.remove(key) : tree.put(key, record);
   }
 
   private static byte[] encode(LargeValues large, byte[] key, Version version) {

@@ -1,6 +1,8 @@
 package io.quorate.storage.mvcc.mapdb;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.DataIO;
 import org.mapdb.DataInput2;
@@ -10,8 +12,8 @@ import org.mapdb.StoreBinaryGetLong;
 import org.mapdb.StoreDirect;
 
 /**
- * Finds a key's record. The thread that writes can then replace it without another way down the
- * tree, if nothing was written since.
+ * Finds a key's record. The thread that writes can then replace or insert it without a second
+ * descent of the tree, if nothing was written since.
  *
  * <p>The layout of a node is that of MapDB 3.1: its packed head, the link to its right neighbour,
  * keys as {@link KeyBlock}, children as packed longs or records as {@link RecordBlock}. MapDB's own
@@ -19,46 +21,77 @@ import org.mapdb.StoreDirect;
  */
 final class Lookup implements StoreBinaryGetLong {
   private static final int LAST_KEY_TWICE = 1;
+  private static final int FLAGS = 0xF;
   private static final int NO_NODE = -1;
 
   private static final KeySerializer KEYS = new KeySerializer();
-  private static final RecordSerializer RECORDS = new RecordSerializer();
-  private static final Serializer<Lookup> WRITER =
+  private static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0);
+
+  /** Hands MapDB a whole node, which it would copy into a buffer that grows. */
+  private static final Serializer<byte[]> WHOLE =
       new Serializer<>() {
         @Override
-        public void serialize(DataOutput2 out, Lookup leaf) throws IOException {
-          out.write(leaf.front, 0, leaf.front.length);
-          RECORDS.valueArraySerialize(out, leaf.records);
+        public void serialize(DataOutput2 out, byte[] node) {
+          out.buf = node;
+          out.pos = node.length;
         }
 
         @Override
-        public Lookup deserialize(DataInput2 input, int available) {
+        public byte[] deserialize(DataInput2 input, int available) {
           throw new UnsupportedOperationException("leaves are read to find a key");
         }
       };
 
   private final StoreDirect store;
   private final byte[] key;
-  private final boolean toReplace;
+  private final boolean toWrite;
   private byte @Nullable [] record;
-  // Of the leaf that has it: all in front of the records as it is, the records, and which it is.
+
+  // The leaf that the key belongs in, for writing; it has no keys while the tree is empty.
   private long recid;
-  private byte[] front = new byte[0];
-  private RecordBlock records = RecordBlock.EMPTY;
-  private int index;
+  private int flags;
+  private long neighbour;
+  private KeyBlock keys = KeyBlock.EMPTY;
+
+  // Its records, where they lie in the mapped file: valid until the next write.
+  private ByteBuffer records = NO_BYTES;
+  private int recordsAt;
+  private int present;
+
+  /** The key's index in the leaf, or -1 - the index that it would get. */
+  private int found;
 
   /**
-   * @param toReplace whether {@link #replace} may be called
+   * @param toWrite whether {@link #put} may be called
    */
-  Lookup(StoreDirect store, long rootRecidRecid, byte[] key, boolean toReplace) {
+  Lookup(StoreDirect store, byte[] key, boolean toWrite) {
     this.store = store;
     this.key = key;
-    this.toReplace = toReplace;
-    long next = store.get(rootRecidRecid, Serializer.RECID);
-    while (next != NO_NODE) {
+    this.toWrite = toWrite;
+  }
+
+  /** Searches from a node above the key's leaf, or from that leaf. */
+  Lookup from(long node) {
+    for (long next = node; next != NO_NODE; next = store.getBinaryLong(recid, this)) {
       recid = next;
-      next = store.getBinaryLong(recid, this);
     }
+    return this;
+  }
+
+  /** The record id of the leaf that was found. */
+  long leaf() {
+    return recid;
+  }
+
+  /**
+   * Whether another key certainly belongs in the same leaf, provided that it was not split since. A
+   * leaf's first and last key are its bounds, except at the edges of the tree.
+   */
+  boolean covers(byte[] other) {
+    int at = keys.search(other);
+    boolean isBelow = at == 0 || at == -1;
+    boolean isAbove = at < -keys.count;
+    return (!isBelow || (flags & LeafBounds.LEFT) != 0) && (!isAbove || neighbour == NO_NODE);
   }
 
   /** Whether it was found by this array; its content may have changed since. */
@@ -71,16 +104,55 @@ final class Lookup implements StoreBinaryGetLong {
     return record;
   }
 
-  /** Replaces the record, which is there. */
-  void replace(byte[] next) {
-    records = records.replace(index, next);
-    store.update(recid, this, WRITER);
+  /**
+   * Writes the key's record. False if MapDB has to: the leaf must be split, or its bound is the
+   * key.
+   */
+  boolean put(byte[] next) {
+    boolean isNew = record == null;
+    if (isNew && (found >= 0 || keys.count == 0 || !hasSpace())) {
+      return false;
+    }
+    int index = isNew ? -found - 1 : found;
+    if (isNew) {
+      keys = (KeyBlock) KEYS.valueArrayPut(keys, index, key);
+    }
+    DataOutput2 head = head();
+    int at = recordIndex(index);
+    int front = head.pos + keys.raw.length;
+    byte[] node =
+        RecordBlock.splice(front, records, recordsAt, present, at, isNew ? at : at + 1, next);
+    System.arraycopy(head.buf, 0, node, 0, head.pos);
+    System.arraycopy(keys.raw, 0, node, head.pos, keys.raw.length);
+    store.update(recid, node, WHOLE);
+    return true;
+  }
+
+  private DataOutput2 head() {
+    DataOutput2 head = new DataOutput2();
+    try {
+      head.packInt(DataIO.parity1Set((keys.count << 4 | flags) << 1));
+      if (neighbour != NO_NODE) {
+        head.packLong(neighbour);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("writing to memory failed", e);
+    }
+    return head;
+  }
+
+  private boolean hasSpace() {
+    return keys.count + 1 + (flags & LAST_KEY_TWICE) < CurrentTree.NODE_SIZE;
+  }
+
+  /** The first key is only a bound, except in the leftmost leaf. */
+  private int recordIndex(int keyIndex) {
+    return (flags & LeafBounds.LEFT) != 0 ? keyIndex : keyIndex - 1;
   }
 
   /** Called by MapDB with a node's bytes; returns the next node. */
   @Override
   public long get(DataInput2 input, int size) throws IOException {
-    int begin = input.getPos();
     int head = DataIO.parity1Get(input.unpackInt()) >>> 1;
     int count = head >>> 4;
     if (count == 0) {
@@ -88,8 +160,9 @@ final class Lookup implements StoreBinaryGetLong {
     }
     int left = (head & LeafBounds.LEFT) / LeafBounds.LEFT;
     int right = (head & LeafBounds.RIGHT) / LeafBounds.RIGHT;
-    long neighbour = right == 1 ? NO_NODE : input.unpackLong();
-    int found = KEYS.valueArrayBinarySearch(key, input, count, KEYS);
+    neighbour = right == 1 ? NO_NODE : input.unpackLong();
+    int keysAt = input.getPos();
+    found = KEYS.valueArrayBinarySearch(key, input, count, KEYS);
     if ((head & LeafBounds.DIRECTORY) != 0) {
       int child = Math.max(0, (found < 0 ? -found - 1 : found) - 1 + left);
       if (child >= count - 1 + left + right) {
@@ -100,24 +173,20 @@ final class Lookup implements StoreBinaryGetLong {
       }
       return input.unpackLong();
     }
-    int present = count - 2 + left + right + (head & LAST_KEY_TWICE);
-    if (found < 1 - left) {
-      return found < -count ? neighbour : NO_NODE;
-    }
-    if (found > present + 1) {
+    if (found < -count && neighbour != NO_NODE) {
       return neighbour;
     }
-    int at = found - 1 + left;
-    if (at < present) {
-      if (toReplace) {
-        front = new byte[input.getPos() - begin];
-        BlockSerializer.buffer(input).get(begin, front);
-        records = (RecordBlock) RECORDS.valueArrayDeserialize(input, present);
-        index = at;
-        record = records.get(at);
-      } else {
-        record = RECORDS.valueArrayBinaryGet(input, present, at);
-      }
+    flags = head & FLAGS;
+    present = count - 2 + left + right + (head & LAST_KEY_TWICE);
+    records = BlockSerializer.buffer(input);
+    recordsAt = input.getPos();
+    int at = recordIndex(found);
+    if (at >= 0 && at < present) {
+      record = RecordBlock.get(records, recordsAt, present, at);
+    }
+    if (toWrite) {
+      input.setPos(keysAt);
+      keys = (KeyBlock) KEYS.valueArrayDeserialize(input, count);
     }
     return NO_NODE;
   }

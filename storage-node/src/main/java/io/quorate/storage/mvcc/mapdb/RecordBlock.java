@@ -37,7 +37,7 @@ final class RecordBlock extends BlockSerializer.Block {
   }
 
   static byte[] get(ByteBuffer in, int base, int count, int index) {
-    int from = index == 0 ? 0 : in.getInt(base + 4 * (index - 1));
+    int from = start(in, base, index);
     byte[] one = new byte[in.getInt(base + 4 * index) - from];
     in.get(base + 4 * count + from, one);
     return one;
@@ -76,34 +76,49 @@ final class RecordBlock extends BlockSerializer.Block {
 
   /** The block with the records {@code from..to-1} replaced by one, or by none. */
   private RecordBlock splice(int from, int to, byte @Nullable [] one) {
+    byte[] spliced = splice(0, view, 0, count, from, to, one);
+    return new RecordBlock(spliced, count - (to - from) + (one == null ? 0 : 1));
+  }
+
+  /**
+   * The same of the block of {@code count} records that begins at {@code base}, in one copy.
+   *
+   * @param offset so many bytes are left free in front of it
+   */
+  static byte[] splice(
+      int offset, ByteBuffer in, int base, int count, int from, int to, byte @Nullable [] one) {
     int added = one == null ? 0 : one.length;
     int newCount = count - (to - from) + (one == null ? 0 : 1);
-    if (newCount == 0) {
-      return EMPTY;
-    }
-    int before = start(from);
-    int after = start(to);
+    int before = start(in, base, from);
+    int after = start(in, base, to);
+    int end = start(in, base, count);
     int shift = before + added - after;
-    ByteBuffer out = ByteBuffer.allocate(4 * newCount + start(count) + shift);
+    byte[] spliced = new byte[offset + 4 * newCount + end + shift];
+    ByteBuffer out = ByteBuffer.wrap(spliced).position(offset);
     for (int i = 0; i < from; i++) {
-      out.putInt(start(i + 1));
+      out.putInt(start(in, base, i + 1));
     }
     if (one != null) {
       out.putInt(before + added);
     }
     for (int i = to; i < count; i++) {
-      out.putInt(start(i + 1) + shift);
+      out.putInt(start(in, base, i + 1) + shift);
     }
-    int data = 4 * count;
-    out.put(raw, data, before);
+    int source = base + 4 * count;
+    int target = out.position();
+    in.get(source, spliced, target, before);
     if (one != null) {
-      out.put(one);
+      System.arraycopy(one, 0, spliced, target + before, added);
     }
-    out.put(raw, data + after, raw.length - data - after);
-    return new RecordBlock(out.array(), newCount);
+    in.get(source + after, spliced, target + before + added, end - after);
+    return spliced;
   }
 
   private int start(int index) {
-    return index == 0 ? 0 : view.getInt(4 * (index - 1));
+    return start(view, 0, index);
+  }
+
+  private static int start(ByteBuffer in, int base, int index) {
+    return index == 0 ? 0 : in.getInt(base + 4 * (index - 1));
   }
 }

@@ -23,14 +23,6 @@ final class RecordSerializer extends BlockSerializer {
   }
 
   @Override
-  public byte[] valueArrayBinaryGet(DataInput2 input, int count, int index) {
-    ByteBuffer in = buffer(input);
-    int base = input.getPos();
-    input.setPos(base + RecordBlock.length(in, base, count));
-    return RecordBlock.get(in, base, count, index);
-  }
-
-  @Override
   public int valueArraySearch(Object records, byte[] one) {
     throw new UnsupportedOperationException("records have no order");
   }

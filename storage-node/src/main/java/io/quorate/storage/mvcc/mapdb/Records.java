@@ -3,6 +3,7 @@ package io.quorate.storage.mvcc.mapdb;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.storage.mvcc.Version;
+import java.util.Arrays;
 
 /**
  * The bytes of a version in a leaf or in the history.
@@ -21,9 +22,11 @@ final class Records {
   private Records() {}
 
   static byte[] encode(Version version) {
-    ByteWriter out = new ByteWriter(48 + version.value().length);
-    head(out, version, 0).raw(version.value());
-    return out.toByteArray();
+    ByteWriter head = head(new ByteWriter(48), version, 0);
+    byte[] value = version.value();
+    byte[] record = Arrays.copyOf(head.array(), head.size() + value.length);
+    System.arraycopy(value, 0, record, head.size(), value.length);
+    return record;
   }
 
   /** A version whose value is kept in a record of its own. */

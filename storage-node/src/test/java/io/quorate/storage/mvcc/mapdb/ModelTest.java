@@ -73,6 +73,7 @@ final class ModelTest {
       case 3, 4, 5, 6, 7, 8, 9, 10, 11, 12 -> scan();
       case 13, 14, 15, 16, 17 -> latest();
       case 18 -> massDelete();
+      case 33 -> adjacentKeys(step);
       case 30, 31, 32 -> changes();
       case 19 -> {
         if (random.nextInt(20) == 0) {
@@ -137,6 +138,22 @@ final class ModelTest {
     // Lengths and prefixes of all kinds, in no order of the numbers.
     String text = Integer.toString(number * 7_919 % 100_003, 36);
     return Mutator.bytes("tenant" + number % 3 + "/" + text + "x".repeat(number % 11));
+  }
+
+  /** Ascending or descending, as a restore writes them: most are in the leaf of the one before. */
+  private void adjacentKeys(int step) {
+    byte[] start = key();
+    int direction = random.nextBoolean() ? 1 : -1;
+    writeReal.next();
+    writeModel.next();
+    for (int i = random.nextInt(40); i > 0; i--) {
+      byte[] key = Arrays.copyOf(start, start.length + 1);
+      key[start.length] = (byte) (64 + direction * i);
+      byte[] value = value(step);
+      writeReal.put(key, value);
+      writeModel.put(key, value);
+    }
+    publish();
   }
 
   private void massDelete() {
