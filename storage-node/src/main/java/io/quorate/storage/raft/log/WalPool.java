@@ -23,7 +23,12 @@ final class WalPool {
   static final String IN_USE = ".wal";
   static final String SPARE = ".spare";
 
-  private static final int MAX_SPARES = 4;
+  // A snapshot releases many segments at once. Each that is not kept is written twice: the next
+  // one is filled with zeros first. So many are kept while the disk has ample space.
+  private static final int MIN_SPARES = 4;
+  private static final int MAX_SPARES = 32;
+  private static final long AMPLE_BYTES = 8L << 30;
+
   private static final int MAX_SEGMENT_BYTES = 8 << 20;
   // The reserve that writes leave free on a small disk must hold some segments.
   private static final int SEGMENTS_PER_DISK = 128;
@@ -99,7 +104,7 @@ final class WalPool {
 
   /** Takes a file back whose records nobody needs any more. */
   synchronized void recycle(Path path) throws IOException {
-    if (spares.size() >= MAX_SPARES || Files.size(path) != segmentBytes) {
+    if (spares.size() >= mostSpares() || Files.size(path) != segmentBytes) {
       Files.delete(path);
       return;
     }
@@ -110,6 +115,13 @@ final class WalPool {
     Path spare = directory.resolve(name(nextNumber++, SPARE));
     Files.move(path, spare);
     spares.add(spare);
+  }
+
+  private int mostSpares() throws IOException {
+    boolean hasSpace =
+        segmentBytes == MAX_SEGMENT_BYTES
+            && Files.getFileStore(directory).getUsableSpace() > AMPLE_BYTES;
+    return hasSpace ? MAX_SPARES : MIN_SPARES;
   }
 
   private static String name(long number, String suffix) {
