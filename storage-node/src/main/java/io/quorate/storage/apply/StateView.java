@@ -33,6 +33,13 @@ public record StateView(StoreHandle handle, Position position, Ownership ownersh
     return handle.store().changes(ranges, after, budget);
   }
 
+  /**
+   * As {@link io.quorate.storage.mvcc.MvccStore#compactRevisionFor}, at most this view's revision.
+   */
+  public long compactRevisionFor(long historyBytes) {
+    return Math.min(position.revision(), handle.store().compactRevisionFor(historyBytes));
+  }
+
   @Override
   public void close() {
     handle.release();

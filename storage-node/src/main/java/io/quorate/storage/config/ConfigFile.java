@@ -78,6 +78,8 @@ public final class ConfigFile {
               .means(
                   "How long old versions of keys can be read, of the last 100,000 writes of a"
                       + " group"),
+          Setting.number("raft.history_bytes", 2L << 30, 64L << 20, 1L << 40)
+              .means("Space for a group's old versions; beyond it the oldest are compacted early"),
           Setting.text(
               "backup.directory", "Backup store of all nodes: a directory that they share"),
           Setting.text("backup.s3.bucket", "The same in S3, or a store with its protocol"),
@@ -153,6 +155,7 @@ public final class ConfigFile {
             settings.integer("raft.election_timeout_ms"),
             settings.number("raft.snapshot_log_bytes"),
             settings.number("raft.history_ms"),
+            settings.number("raft.history_bytes"),
             settings.number("raft.snapshot_entries"),
             settings.number("raft.snapshot_interval_ms")),
         settings.tls("tls", true),

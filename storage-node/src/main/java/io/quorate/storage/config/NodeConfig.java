@@ -115,6 +115,7 @@ public record NodeConfig(
    *
    * @param snapshotLogBytes a replica makes a snapshot when its log has grown by this much
    * @param historyMs how long old versions stay readable
+   * @param historyBytes how much space the old versions of a group take at most
    * @param snapshotEntries the same after so many log entries; 0: however many
    * @param snapshotIntervalMs the same after that time, if there are new entries; 0: never
    */
@@ -122,6 +123,7 @@ public record NodeConfig(
       int electionTimeoutMs,
       long snapshotLogBytes,
       long historyMs,
+      long historyBytes,
       long snapshotEntries,
       long snapshotIntervalMs) {}
 

@@ -2,6 +2,7 @@ package io.quorate.storage.group;
 
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.apply.Checkpoint;
+import io.quorate.storage.apply.StateView;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.mvcc.Position;
 import java.util.ArrayList;
@@ -34,14 +35,19 @@ public final class Housekeeping implements AutoCloseable {
    * When to do what.
    *
    * @param intervalMs between ticks
-   * @param windowMs how long history is kept at least, unless there are too many revisions
+   * @param windowMs how long history is kept at least, unless there is too much of it
    * @param windowRevisions how many revisions of history are kept at most
+   * @param windowBytes how many bytes of history are kept at most
    * @param checkpointEveryMs the time between checkpoints of a group that is written
    */
   public record Settings(
-      long intervalMs, long windowMs, long windowRevisions, long checkpointEveryMs) {
+      long intervalMs,
+      long windowMs,
+      long windowRevisions,
+      long windowBytes,
+      long checkpointEveryMs) {
     public static final Settings DEFAULT =
-        new Settings(10_000, TimeUnit.MINUTES.toMillis(10), 100_000, 30_000);
+        new Settings(10_000, TimeUnit.MINUTES.toMillis(10), 100_000, 2L << 30, 30_000);
   }
 
   private final Group group;
@@ -104,13 +110,21 @@ public final class Housekeeping implements AutoCloseable {
       // A group that is stuck would collect one of each kind per tick.
       return;
     }
-    long compact =
-        Math.min(group.keptRevision(), window.compactRevision(nowMs, position.revision()));
+    long compact = Math.min(group.keptRevision(), compactRevision(nowMs));
     if (compact > position.compactRevision()) {
       propose(new Command.Compact(compact));
     }
     if (!hasCheckpointed || nowMs - lastCheckpointMs >= settings.checkpointEveryMs()) {
       checkpoint(nowMs, position);
+    }
+  }
+
+  /** Up to where the history is too old, or too large. */
+  private long compactRevision(long nowMs) {
+    try (StateView view = group.machine().view()) {
+      return Math.max(
+          window.compactRevision(nowMs, view.position().revision()),
+          view.compactRevisionFor(settings.windowBytes()));
     }
   }
 

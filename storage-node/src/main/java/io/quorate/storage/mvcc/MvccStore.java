@@ -87,10 +87,10 @@ public interface MvccStore extends AutoCloseable {
   long sizeBytes();
 
   /**
-   * The bytes of those that older versions take. They go with the revisions that need them: whoever
-   * moves the compact revision bounds them. Snapshots hold all versions of one key in memory.
+   * The lowest compact revision at which the history takes at most so many bytes; 0 if all of it
+   * does. It may be a little higher than needed, and above the published revision.
    */
-  long historyBytes();
+  long compactRevisionFor(long historyBytes);
 
   /**
    * Work that gives unused space back to the disk, to be run once on a background thread while the

@@ -458,6 +458,7 @@ public final class StorageNode {
         defaults.intervalMs(),
         config.raft().historyMs(),
         defaults.windowRevisions(),
+        config.raft().historyBytes(),
         defaults.checkpointEveryMs());
   }
 

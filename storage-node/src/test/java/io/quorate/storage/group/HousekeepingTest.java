@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class HousekeepingTest {
   private static final Housekeeping.Settings SETTINGS =
-      new Housekeeping.Settings(1_000, 600_000, 100, 30_000);
+      new Housekeeping.Settings(1_000, 600_000, 100, 10_000, 30_000);
 
   @TempDir Path directory;
   private GroupFixture fixture;
@@ -177,6 +177,19 @@ class HousekeepingTest {
     write(150);
     tickAfter(1_000);
     assertThat(fixture.machine.position().compactRevision()).isEqualTo(151 - 100);
+  }
+
+  @Test
+  void tooManyBytesAreCompactedBeforeTheirTime() {
+    for (int i = 0; i < 10; i++) {
+      fixture.write(GroupFixture.put(0, "k", "v".repeat(3_000)));
+    }
+
+    tickAfter(1_000);
+
+    // Three old versions fit, beside the present one of revision 11.
+    assertKeptSince(read(7), 8);
+    assertThat(read(8)).isInstanceOf(ReadResult.Found.class);
   }
 
   @Test

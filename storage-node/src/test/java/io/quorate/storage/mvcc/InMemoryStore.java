@@ -249,8 +249,22 @@ final class InMemoryStore implements MvccStore {
   }
 
   @Override
-  public synchronized long historyBytes() {
+  public synchronized long compactRevisionFor(long historyBytes) {
     open();
+    TreeMap<Long, Long> superseded = new TreeMap<>();
+    for (List<Version> versions : rows.values()) {
+      for (int i = 1; i < versions.size(); i++) {
+        long bytes = versions.get(i).value().length;
+        superseded.merge(versions.get(i - 1).modRevision(), bytes, Long::sum);
+      }
+    }
+    long left = historyBytes;
+    for (Map.Entry<Long, Long> revision : superseded.descendingMap().entrySet()) {
+      left -= revision.getValue();
+      if (left < 0) {
+        return revision.getKey();
+      }
+    }
     return 0;
   }
 

@@ -51,7 +51,7 @@ class BackupStepsTest {
   @BeforeEach
   void open() {
     group = GroupHarness.group(directory.resolve("group"), () -> false);
-    Housekeeping.Settings keepsNothing = new Housekeeping.Settings(1_000, 600_000, 0, 600_000);
+    Housekeeping.Settings keepsNothing = new Housekeeping.Settings(1_000, 600_000, 0, 0, 600_000);
     housekeeping = new Housekeeping(group, keepsNothing, tenantId -> 0, () -> 0);
     steps =
         new BackupSteps(

@@ -20,7 +20,7 @@ record SimulatedReplica(String nodeId, Group group, SimulatedRaft raft, Path sta
       new GroupLimits(3, 8, 2_048, 40, 16_384, 48, 4, 4_096, 100, 100);
 
   private static final Housekeeping.Settings HOUSEKEEPING =
-      new Housekeeping.Settings(60, 1_200, 60, 150);
+      new Housekeeping.Settings(60, 1_200, 60, Long.MAX_VALUE, 150);
 
   static SimulatedReplica open(
       ReplicaSite site,

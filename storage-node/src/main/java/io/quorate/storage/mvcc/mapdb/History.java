@@ -185,6 +185,20 @@ final class History {
     return bytes;
   }
 
+  /** The revision for {@link #dropUpTo} that leaves at most so many bytes; 0 if none is needed. */
+  long floorFor(long bytes) {
+    List<Generation> now = generations;
+    long left = bytes;
+    long floor = 0;
+    for (int i = now.size() - 1; i >= 0; i--) {
+      left -= now.get(i).usedBytes();
+      if (left < 0) {
+        floor = Math.max(floor, now.get(i).maxSupersededBy());
+      }
+    }
+    return floor;
+  }
+
   int count() {
     return generations.size();
   }

@@ -166,9 +166,9 @@ final class MapDbStore implements MvccStore {
   }
 
   @Override
-  public long historyBytes() {
+  public long compactRevisionFor(long historyBytes) {
     requireUsable();
-    return history.bytes();
+    return history.floorFor(historyBytes);
   }
 
   @Override

@@ -28,10 +28,31 @@ final class UpkeepTest {
   }
 
   @Test
+  void historyShrinksToItsBudgetAtTheCompactRevisionForIt() throws IOException {
+    try (MvccStore store = stores.create(directory)) {
+      Mutator write = new Mutator(store);
+      for (int round = 0; round < 61; round++) {
+        write.next();
+        write.put(Mutator.bytes("key"), new byte[1 << 20]);
+        write.publish();
+      }
+      // Fifteen versions fill a file.
+      assertThat(count("history")).isEqualTo(4);
+
+      long revision = store.compactRevisionFor(32 << 20);
+      write.compactTo(revision).publish();
+
+      assertThat(revision).isEqualTo(31);
+      assertThat(count("history")).isEqualTo(2);
+      assertThat(store.compactRevisionFor(32 << 20)).isZero();
+    }
+  }
+
+  @Test
   void historyCostsNothingUntilItIsUsedAndGoesWithTheCompactRevision() throws IOException {
     MvccStore store = stores.create(directory);
     assertThat(count("history")).isZero();
-    assertThat(store.historyBytes()).isZero();
+    assertThat(store.compactRevisionFor(0)).isZero();
     Mutator write = new Mutator(store);
     write.next();
     for (int i = 0; i < 1_000; i++) {
@@ -39,7 +60,7 @@ final class UpkeepTest {
     }
     write.publish();
     // Creations have no value to be kept.
-    assertThat(store.historyBytes()).isLessThan(40_000);
+    assertThat(store.compactRevisionFor(40_000)).isZero();
 
     for (int round = 0; round < 30; round++) {
       write.next();
