@@ -189,7 +189,7 @@ public final class BackupReader {
           ShardCursor rows =
               new ShardCursor(view, revision, range.start(), range.end(), BackupWriter.PAGE);
           for (KeyVersion row = rows.peek(); row != null; row = rows.peek()) {
-            batch.throwIfCancelled();
+            batch.keyRead();
             if (row.version().expiresAtMs() == 0) {
               keys++;
               hashes += hash(StoreKeys.keyOf(row.key()), row.version().value());
@@ -255,7 +255,7 @@ public final class BackupReader {
           backup.format() == 1 || !hasTenants(part) ? reader.rows() : reader.rows(ranges);
       BackupInfo.Tenant source = source(backup);
       while (rows.hasNext()) {
-        batch.throwIfCancelled();
+        batch.keyRead();
         Row row = rows.next();
         copied.increment();
         add(storeKey(backup, part, source, row), row.versions().get(0), Condition.ABSENT);

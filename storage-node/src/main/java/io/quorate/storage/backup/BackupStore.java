@@ -16,6 +16,7 @@ import io.quorate.storage.mvcc.MvccStores.Row;
 import io.quorate.storage.mvcc.Version;
 import io.quorate.storage.snapshot.SnapshotDamagedException;
 import io.quorate.storage.snapshot.SnapshotReader;
+import io.quorate.storage.snapshot.SnapshotThrottle;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -282,7 +283,7 @@ public final class BackupStore implements StoredBackups {
   /** Reads all files of a backup, and fails unless each is as it was written. */
   @Override
   public BackupInfo verify(String backupId) {
-    return verify(backupId, () -> false);
+    return verify(backupId, SnapshotThrottle.unlimited(), () -> false);
   }
 
   /**
@@ -290,13 +291,13 @@ public final class BackupStore implements StoredBackups {
    *
    * @param cancelled asked while files are read; true makes it throw {@link CancellationException}
    */
-  public BackupInfo verify(String backupId, BooleanSupplier cancelled) {
+  public BackupInfo verify(String backupId, SnapshotThrottle throttle, BooleanSupplier cancelled) {
     return access(
         () -> {
           Map<String, String> sums = sums(backupId);
           BackupInfo manifest = read(backupId, sums);
           for (BackupInfo.Part part : manifest.parts()) {
-            requireSum(backupId, part.file(), sums, cancelled);
+            requireSum(backupId, part.file(), sums, () -> throttle.pass(0, cancelled));
             // Without its key, a file is of no use.
             encryption
                 .decrypt(files().open(backupId, part.file()), backupId + "/" + part.file())
@@ -312,8 +313,7 @@ public final class BackupStore implements StoredBackups {
     }
   }
 
-  private void requireSum(
-      String backupId, String name, Map<String, String> sums, BooleanSupplier cancelled)
+  private void requireSum(String backupId, String name, Map<String, String> sums, Runnable pause)
       throws IOException {
     if (!PART.matcher(name).matches()) {
       throw damaged(backupId, "the manifest names a file " + name);
@@ -323,7 +323,7 @@ public final class BackupStore implements StoredBackups {
     try (InputStream in = Channels.newInputStream(files().open(backupId, name))) {
       for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
         digest.update(buffer, 0, read);
-        throwIfCancelled(cancelled);
+        pause.run();
       }
     } catch (NoSuchFileException e) {
       throw damaged(backupId, name + " is missing");

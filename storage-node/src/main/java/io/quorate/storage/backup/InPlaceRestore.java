@@ -78,7 +78,7 @@ final class InPlaceRestore {
         ShardCursor present =
             new ShardCursor(view, revision, range.start(), range.end(), BackupWriter.PAGE);
         for (KeyVersion row = present.peek(); row != null; row = present.peek()) {
-          reader.batch.throwIfCancelled();
+          reader.batch.keyRead();
           addBelow(wanted, row.key(), view);
           KeyVersion same = wanted.next;
           if (same != null && Arrays.equals(same.key(), row.key())) {
@@ -110,7 +110,7 @@ final class InPlaceRestore {
             until,
             reader.work.getUntilMs(),
             row -> {
-              reader.batch.throwIfCancelled();
+              reader.batch.keyRead();
               if (reader.place(row.key(), StoreKeys.keyOf(row.key())).isPresent()) {
                 change(row.key(), row.versions().get(0));
               }
@@ -188,7 +188,7 @@ final class InPlaceRestore {
     for (KeyVersion next = wanted.next;
         next != null && (end == null || Arrays.compareUnsigned(next.key(), end) < 0);
         next = wanted.next) {
-      reader.batch.throwIfCancelled();
+      reader.batch.keyRead();
       Version version = next.version();
       if (!BackupReader.isGone(version) && !wasDeletedMeanwhile(next.key(), view)) {
         byte[] key = StoreKeys.keyOf(next.key());

@@ -30,6 +30,15 @@ final class WriteBatch {
 
   private static final int FIRST_KEYS = 10;
 
+  /**
+   * Three replicas apply a batch at the same time, while they apply those of other leaders, and
+   * write its keys into their snapshots later.
+   */
+  private static final int WEIGHT = 6;
+
+  /** Keys that are only read, to be compared or skipped, between two pauses. */
+  private static final int READ_KEYS = 500;
+
   private static final int MAX_BYTES = 256 << 10;
   private static final long RETRY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -45,6 +54,7 @@ final class WriteBatch {
   private final Map<Place, Operation> writes = new LinkedHashMap<>();
 
   private int bytes;
+  private int readKeys;
 
   /** The first batches are small: replicas have not compiled yet what they apply them by. */
   private int fullKeys = FIRST_KEYS;
@@ -72,8 +82,13 @@ final class WriteBatch {
     }
   }
 
-  void throwIfCancelled() {
+  /** Counts a key that was read: reading yields to requests too, and ends on cancellation. */
+  void keyRead() {
     BackupStore.throwIfCancelled(cancelled);
+    if (++readKeys == READ_KEYS) {
+      readKeys = 0;
+      throttle.pass(0, cancelled);
+    }
   }
 
   /**
@@ -84,7 +99,7 @@ final class WriteBatch {
     List<Operation> left = List.copyOf(writes.values());
     long acceptedNanos = nanoTime.getAsLong();
     while (!left.isEmpty()) {
-      throwIfCancelled();
+      BackupStore.throwIfCancelled(cancelled);
       CompletableFuture<Reply<Outcome>> reply = new CompletableFuture<>();
       group.restore(left, reply::complete);
       left = rejected(left, reply.join());
@@ -99,7 +114,7 @@ final class WriteBatch {
         LockSupport.parkNanos(RETRY_PAUSE_NANOS);
       }
     }
-    throttle.pass(bytes, cancelled);
+    throttle.pass(bytes, WEIGHT, cancelled);
     fullKeys =
         Math.min(
             fullKeys + FIRST_KEYS, throttle.isGivingWay() ? MAX_KEYS_BESIDE_REQUESTS : MAX_KEYS);

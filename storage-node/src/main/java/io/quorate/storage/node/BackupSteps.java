@@ -293,7 +293,7 @@ final class BackupSteps {
     } else if (!work.getRestore()) {
       result.setPart(writer.write(work, group, view));
     } else if (isMeta) {
-      new RestoreStart(store, changes, cancelled).run(group, job, view, result);
+      new RestoreStart(store, changes, restores, cancelled).run(group, job, view, result);
     } else {
       long saved =
           job.getBackup().getPartsList().stream()

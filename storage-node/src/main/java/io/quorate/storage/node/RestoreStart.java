@@ -32,12 +32,16 @@ import java.util.function.BooleanSupplier;
  * @param cancelled asked while files are read; true makes {@link #run} throw {@link
  *     java.util.concurrent.CancellationException}
  */
-record RestoreStart(BackupStore store, CatalogService catalog, BooleanSupplier cancelled) {
+record RestoreStart(
+    BackupStore store,
+    CatalogService catalog,
+    SnapshotThrottle throttle,
+    BooleanSupplier cancelled) {
   private static final int BATCH_ROWS = 200;
 
   void run(Group meta, JobRecord job, CatalogView view, BackupStep.Builder result) {
     BackupWork work = BackupWorks.current(job);
-    BackupInfo backup = store.verify(work.getBackupId(), cancelled);
+    BackupInfo backup = store.verify(work.getBackupId(), throttle, cancelled);
     if (backup.group() != null && !work.getOverwrite()) {
       // Gateways reject this, but for those of earlier versions.
       throw QuorateException.invalid("a group's backup can only be restored in place");
@@ -49,7 +53,7 @@ record RestoreStart(BackupStore store, CatalogService catalog, BooleanSupplier c
                 store,
                 meta,
                 work.toBuilder().putAllRevisions(result.getRevisionsMap()).build(),
-                SnapshotThrottle.unlimited(),
+                throttle,
                 cancelled,
                 new LongAdder(),
                 0)

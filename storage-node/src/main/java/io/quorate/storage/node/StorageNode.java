@@ -139,7 +139,7 @@ public final class StorageNode {
     Network network =
         new Network(config, feed, directory::identity, tls, new ServiceRecords(vertx));
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    SnapshotThrottle throttle = throttle(SNAPSHOT_BYTES_PER_SECOND, registry);
+    SnapshotThrottle throttle = throttle(SNAPSHOT_BYTES_PER_SECOND, registry, log);
     this.raft =
         new JRaftEngine(
             network.transportOptions(vertx, peers),
@@ -182,7 +182,7 @@ public final class StorageNode {
     SnapshotThrottle backupThrottle =
         config.backup().bytesPerSecond() == 0
             ? throttle
-            : throttle(config.backup().bytesPerSecond(), registry);
+            : throttle(config.backup().bytesPerSecond(), registry, log);
     this.backups =
         new BackupSteps(
             config.node().id(),
@@ -437,13 +437,14 @@ public final class StorageNode {
     }
   }
 
-  private static SnapshotThrottle throttle(long bytesPerSecond, MeterRegistry registry) {
+  private static SnapshotThrottle throttle(
+      long bytesPerSecond, MeterRegistry registry, SharedLog log) {
     LongSupplier requests =
         () ->
             registry.find("quorate_data_frames").counters().stream()
                 .mapToLong(counter -> (long) counter.count())
                 .sum();
-    return SnapshotThrottle.of(bytesPerSecond, new CpuLoad(requests));
+    return SnapshotThrottle.of(bytesPerSecond, new CpuLoad(requests), log::writtenBytes);
   }
 
   private static ReplicaOptions replicaOptions(NodeConfig config) {

@@ -200,7 +200,7 @@ public final class SnapshotWriter implements AutoCloseable {
     ByteWriter out = new ByteWriter(SnapshotFormat.BLOCK_HEAD_BYTES + length + 8);
     out.u8(packing).i32(length).i32(block.size()).i32(blockRows).raw(body, 0, length);
     out.i64(XxHash64.hash(out.array(), 0, out.size()));
-    throttle.pass(out.size(), cancelled);
+    throttle.passBlock(out.size(), cancelled);
     append(out.array(), out.size());
     block.clear();
     blockRows = 0;

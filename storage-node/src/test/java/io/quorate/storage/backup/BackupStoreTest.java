@@ -418,7 +418,9 @@ abstract class BackupStoreTest {
   void aVerificationEndsWhenItIsCancelled() throws IOException {
     write(ID, "2026-12-31T00:00:00Z");
     AtomicInteger asked = new AtomicInteger();
-    assertThatThrownBy(() -> store.verify(ID, () -> asked.incrementAndGet() == 1))
+    assertThatThrownBy(
+            () ->
+                store.verify(ID, SnapshotThrottle.unlimited(), () -> asked.incrementAndGet() == 1))
         .isInstanceOf(CancellationException.class);
     assertThat(asked).hasValue(1);
   }

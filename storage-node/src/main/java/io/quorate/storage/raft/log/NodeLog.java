@@ -12,6 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,7 @@ final class NodeLog implements AutoCloseable {
   private final ExecutorService cleaner =
       Executors.newSingleThreadExecutor(new DefaultThreadFactory("log-cleaner", true));
   private final List<Consumer<Throwable>> failureListeners = new CopyOnWriteArrayList<>();
+  private final AtomicLong writtenBytes = new AtomicLong();
   private volatile LongConsumer syncListener = nanos -> {};
   private volatile @Nullable Throwable failure;
   // Guards the log and the index; held while either is changed.
@@ -98,6 +100,7 @@ final class NodeLog implements AutoCloseable {
       try {
         for (LogCommits.Write write : writes) {
           wal.append(write.change);
+          writtenBytes.addAndGet(write.change.bytes());
         }
         long start = System.nanoTime();
         wal.sync();
@@ -111,6 +114,10 @@ final class NodeLog implements AutoCloseable {
         cleaner.execute(this::clean);
       }
     }
+  }
+
+  long writtenBytes() {
+    return writtenBytes.get();
   }
 
   /** Is told how long each sync took. */

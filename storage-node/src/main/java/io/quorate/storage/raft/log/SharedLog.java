@@ -192,6 +192,11 @@ public final class SharedLog implements AutoCloseable {
     log.onFailure(listener);
   }
 
+  /** Of all groups, since it was opened. */
+  public long writtenBytes() {
+    return log.writtenBytes();
+  }
+
   /** Is told how long each sync took, in nanoseconds. */
   public void onSync(LongConsumer listener) {
     log.onSync(listener);
