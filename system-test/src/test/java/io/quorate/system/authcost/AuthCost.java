@@ -35,7 +35,10 @@ import java.util.stream.Collectors;
  * Started by {@code system-test/auth-cost}.
  */
 public final class AuthCost {
-  private static final int ROUNDS = 5;
+  private static final int ROUNDS = 3;
+
+  /** Shorter than a snapshot of a node, and than the changes of a shared machine's speed. */
+  private static final Duration SLICE = Duration.ofSeconds(1);
 
   private final DevCluster cluster;
   private final Map<String, String> settings;
@@ -66,7 +69,7 @@ public final class AuthCost {
     List<String> list = Arrays.asList(arguments);
     boolean ofTraces = list.contains("--traces");
     boolean ofMetrics = list.contains("--metrics");
-    String section = ofMetrics ? "metrics-cost" : ofTraces ? "trace-cost" : "auth-cost";
+    String section = ofMetrics || ofTraces ? "metrics-cost" : "auth-cost";
     Class<?> other =
         ofMetrics
             ? UnmeasuredGateway.class
@@ -90,7 +93,8 @@ public final class AuthCost {
     } finally {
       collector.stop(0);
     }
-    if (list.contains("--write")) {
+    // The document has no table for only one of the two.
+    if (list.contains("--write") && ofTraces == ofMetrics) {
       table.write();
     }
   }
@@ -130,14 +134,15 @@ public final class AuthCost {
 
   private Slices compare(QuorateSide with, QuorateSide without, Load load)
       throws IOException, InterruptedException {
-    Duration warmUp = Duration.ofSeconds(isQuick ? 6 : 20);
     for (QuorateSide side : List.of(without, with)) {
-      var unused = Measured.once(side, load, warmUp);
+      Measured.warmUp(side, load, Duration.ofSeconds(isQuick ? 6 : 60));
     }
-    Slices slices = new Slices(with, load, without, load, Duration.ofSeconds(isQuick ? 2 : 4));
-    for (int pair = 0; pair < (isQuick ? 2 : 4); pair++) {
+    Slices slices = new Slices(with, load, without, load, SLICE);
+    for (int turn = 0; turn < (isQuick ? 2 : 12); turn++) {
       slices.without();
       slices.with();
+      slices.with();
+      slices.without();
     }
     return slices;
   }

@@ -2,10 +2,12 @@ package io.quorate.system.bench;
 
 import io.quorate.cli.bench.load.LoadGenerator;
 import io.quorate.cli.bench.load.LoadResult;
+import io.quorate.system.cluster.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /** A load and what the servers spent on it. */
 public record Measured(LoadResult load, Map<String, Long> cpuMicros) {
@@ -16,23 +18,48 @@ public record Measured(LoadResult load, Map<String, Long> cpuMicros) {
 
   private static final double CHEAPER = 0.97;
 
+  /** The JIT compilers' backlog after a slice, below which the hot code is compiled. */
+  private static final long SHORT_BACKLOG_MS = 300;
+
   /**
-   * Runs a load twice: until what an operation costs falls no more (the JIT has compiled what they
-   * run through), and measured.
+   * Runs a load until the servers are warm: their JIT compilers have no backlog, and the cost of an
+   * operation falls no more. The compilers have a low priority and make little progress while a
+   * closed loop takes all cores, so the load pauses for them.
    *
-   * @param warmUp at most so long
+   * @param most of load, without the pauses
    */
-  public static Measured warmed(Side side, Load load, Duration warmUp, Duration measured)
+  public static void warmUp(Side side, Load load, Duration most)
       throws IOException, InterruptedException {
-    long start = System.nanoTime();
     double least = Double.MAX_VALUE;
     int steady = 0;
-    while (steady < STEADY_SLICES && System.nanoTime() - start < warmUp.toNanos()) {
+    for (long left = most.dividedBy(SLICE); left > 0 && steady < STEADY_SLICES; left--) {
       Measured slice = once(side, load, SLICE);
-      System.out.println("  warming up: " + slice.summary());
-      steady = slice.microsPerOperation() < least * CHEAPER ? 0 : steady + 1;
+      long backlogMs = awaitCompilers(side);
+      System.out.printf("  warming up: %s; compiled for %d ms%n", slice.summary(), backlogMs);
+      boolean isCheaper = slice.microsPerOperation() < least * CHEAPER;
+      steady = isCheaper || backlogMs > SHORT_BACKLOG_MS ? 0 : steady + 1;
       least = Math.min(least, slice.microsPerOperation());
     }
+  }
+
+  private static long awaitCompilers(Side side) throws InterruptedException {
+    return Await.until(
+        "the JIT compilers are idle",
+        Await.PATIENCE,
+        () -> {
+          for (var process : side.pids().entrySet()) {
+            if (ProcessUsage.isCompiling(process.getValue())) {
+              return Optional.of(process.getKey() + " compiles");
+            }
+          }
+          return Optional.empty();
+        });
+  }
+
+  /** Measures a load after its {@link #warmUp}. */
+  public static Measured warmed(Side side, Load load, Duration warmUp, Duration measured)
+      throws IOException, InterruptedException {
+    warmUp(side, load, warmUp);
     Measured result = once(side, load, measured);
     LoadResult counted = result.load();
     if (counted.operations() == 0) {

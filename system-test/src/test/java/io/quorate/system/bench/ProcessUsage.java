@@ -39,6 +39,19 @@ public final class ProcessUsage {
     throw new IOException("no " + name + " of " + pid);
   }
 
+  /** Whether a JIT compiler thread of a JVM runs, or waits for a core. */
+  static boolean isCompiling(long pid) throws IOException {
+    try (var tasks = Files.newDirectoryStream(Path.of("/proc", Long.toString(pid), "task"))) {
+      for (Path task : tasks) {
+        // The kernel keeps 15 characters of a thread's name; its state follows.
+        if (Files.readString(task.resolve("stat")).contains("CompilerThre) R")) {
+          return true;
+        }
+      }
+      return false;
+    }
+  }
+
   /** Threads that it has now. */
   static int threads(long pid) throws IOException {
     try (var tasks = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {

@@ -61,20 +61,25 @@ public final class Slices {
 
   /** With by without. */
   public double ratio() {
-    return median(with) / median(without);
+    return mean(with) / mean(without);
   }
 
   public String text() {
     return String.format(
         Locale.ROOT,
         "%,.0f/s, p99 %.1f ms, %.1f µs CPU each with; %,.0f/s, p99 %.1f ms, %.1f µs without: %.2f ×",
-        median(with),
+        mean(with),
         median(p99With),
         median(cpuWith),
-        median(without),
+        mean(without),
         median(p99Without),
         median(cpuWithout),
         ratio());
+  }
+
+  /** Of rates: a median would leave out what costs only now and then, as the export of spans. */
+  private static double mean(List<Double> rates) {
+    return rates.stream().mapToDouble(Double::doubleValue).average().orElseThrow();
   }
 
   private static double median(List<Double> rounds) {

@@ -101,7 +101,7 @@ public final class CommitComparison {
   private Round compare(Row row, QuorateSide now, QuorateSide then)
       throws IOException, InterruptedException {
     for (QuorateSide side : List.of(then, now)) {
-      var unused = Measured.warmed(side, row.load(), options.warmUp(), options.measured());
+      Measured.warmUp(side, row.load(), options.warmUp());
     }
     List<Figures> ofNow = new ArrayList<>();
     List<Figures> ofThen = new ArrayList<>();
