@@ -89,7 +89,7 @@ public final class QuorateSide implements Side {
     return pids(cluster, gateway);
   }
 
-  static Map<String, Long> pids(DevCluster cluster) {
+  public static Map<String, Long> pids(DevCluster cluster) {
     return pids(cluster, cluster.gateway());
   }
 

@@ -13,6 +13,8 @@ import io.quorate.system.bench.Load;
 import io.quorate.system.bench.Measured;
 import io.quorate.system.bench.QuorateSide;
 import io.quorate.system.bench.Side;
+import io.quorate.system.cluster.Await;
+import io.quorate.system.cluster.Command;
 import io.quorate.system.etcd.EtcdGrpc;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -43,8 +45,11 @@ public final class Comparison {
   private final Map<String, List<Figures>> figures = new LinkedHashMap<>();
   private final Map<String, List<Double>> witnessed = new LinkedHashMap<>();
 
-  private Comparison(Options options) throws IOException {
+  private Comparison(Options options) throws IOException, InterruptedException {
     this.options = options;
+    Command.Ended version = Command.run(List.of("etcd", "--version"), Map.of(), Await.PATIENCE);
+    table.condition(
+        version.orFail().out().lines().findFirst().orElseThrow().replace(" Version:", ""));
     this.rows = Row.all().stream().filter(row -> options.wants(row.name())).toList();
   }
 

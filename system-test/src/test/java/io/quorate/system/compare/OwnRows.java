@@ -21,7 +21,8 @@ final class OwnRows {
 
   private static final int MANY_GROUPS = 16;
   private static final int MANY_CONNECTIONS = 256;
-  private static final double LEAST_SHARE = 0.7;
+  private static final double LEAST_OF_ONE_GROUP = 0.7;
+  private static final double LEAST_OF_FEW_KEYS = 0.85;
   private static final double MOST_IDLE_CORES = 0.15;
 
   private final Options options;
@@ -59,7 +60,8 @@ final class OwnRows {
           "HTTP put, 64 connections, 10 million keys against 100,000",
           "100,000 keys",
           large,
-          small);
+          small,
+          LEAST_OF_FEW_KEYS);
     }
   }
 
@@ -74,7 +76,8 @@ final class OwnRows {
         "HTTP put, 256 connections, 16 groups against 1",
         "1 group",
         Figures.median(many),
-        Figures.median(one));
+        Figures.median(one),
+        LEAST_OF_ONE_GROUP);
   }
 
   private Figures groups(int count) throws IOException, InterruptedException {
@@ -92,15 +95,15 @@ final class OwnRows {
     return figures;
   }
 
-  private void against(String title, String other, Figures figures, Figures base) {
+  private void against(String title, String other, Figures figures, Figures base, double least) {
     double share = figures.perSecond() / base.perSecond();
     table.add(
         title,
         figures.text(),
         "(%s) %s".formatted(other, base.text()),
         String.format(Locale.ROOT, "%.2f ×", share),
-        "≥ 0.7 ×",
-        share >= LEAST_SHARE ? "met" : "not met");
+        "≥ " + least + " ×",
+        share >= least ? "met" : "not met");
   }
 
   private void idle() throws IOException, InterruptedException {

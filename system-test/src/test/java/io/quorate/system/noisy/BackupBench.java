@@ -7,11 +7,14 @@ import io.quorate.client.admin.UserRequests.CreateUser;
 import io.quorate.system.backup.Contents;
 import io.quorate.system.bench.DataInMemory;
 import io.quorate.system.bench.DocumentTable;
+import io.quorate.system.bench.QuorateSide;
 import io.quorate.system.cluster.DevCluster;
+import io.quorate.system.profile.LayerProfile;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -22,12 +25,14 @@ public final class BackupBench {
   private static final int VALUE_BYTES = 256;
   private static final int WRITES_PER_SECOND = 1_000;
   private static final double MOST_RATIO = 1.5;
+  private static final Duration BASELINE = Duration.ofSeconds(30);
   private static final String PASSWORD = "a long enough password";
 
   private static final String RESTORES = "/admin/v1/restores";
 
   private final DevCluster cluster;
   private final WritesBeside writes;
+  private final LayerProfile profile = new LayerProfile();
   private final DocumentTable table = new DocumentTable("backup", "The cluster", "Writes", "");
 
   private BackupBench(DevCluster cluster) throws Exception {
@@ -47,7 +52,9 @@ public final class BackupBench {
     int keys = given < 0 ? 1_000_000 : Integer.parseInt(list.get(given + 1));
     try (DataInMemory memory = new DataInMemory();
         DevCluster cluster = DevCluster.start("backup-bench", DevCluster.Options.DEFAULT)) {
-      DocumentTable table = new BackupBench(cluster).run(keys);
+      BackupBench bench = new BackupBench(cluster);
+      DocumentTable table = bench.run(keys);
+      bench.profile.report("backup-layers", list.contains("--write"));
       table.condition(memory.condition());
       if (list.contains("--write")) {
         table.write();
@@ -62,19 +69,22 @@ public final class BackupBench {
     // What the filling has left to write would delay the writes that are measured.
     var unusedCode = new ProcessBuilder("sync").start().waitFor();
     String backups = "/admin/v1/backups?tenant=default";
-    WritesBeside.Run quiet = writes.without(backups, "{}");
+    // The first one waits for the snapshots that the filling has begun, and compiles its code.
+    String first = restoreOf(writes.without(backups, "{}"), "alone");
+    Map<String, Long> pids = QuorateSide.pids(cluster);
+    WritesBeside.Run quiet =
+        profile.add("backup", pids, () -> writes.without(backups, "{}"), run -> keys);
     table.add("backs up, without writes", "", speed(quiet, keys));
-    quiet = writes.without(RESTORES, restoreOf(quiet, "alone"));
+    quiet = profile.add("restore", pids, () -> writes.without(RESTORES, first), run -> keys);
     table.add("restores, without writes", "", speed(quiet, keys));
-
     writes.warmUp();
-    Histogram alone = writes.run(Duration.ofSeconds(20));
+    Histogram alone = writes.alone(BASELINE, quiet);
     long bytes = writes.nodeBytes();
 
     WritesBeside.Run backup = writes.during(backups, "{}");
     WritesBeside.Run restore = writes.during(RESTORES, restoreOf(backup, "restored"));
     // The machine's speed changes from minute to minute.
-    alone.add(writes.run(Duration.ofSeconds(20)));
+    alone.add(writes.alone(BASELINE, quiet));
     table.add("serves, before and after", WritesBeside.latencies(alone), "");
     row("backs up", backup, keys, alone, bytes);
     row("restores", restore, keys, alone, bytes);
@@ -103,7 +113,7 @@ public final class BackupBench {
     }
     double megabytes = keys * (double) VALUE_BYTES / 1e6;
     return String.format(
-        Locale.ROOT, "%.1f s: %.0f MB/s", run.seconds(), megabytes / run.seconds());
+        Locale.ROOT, "%.1f s: %.1f MB/s", run.seconds(), megabytes / run.seconds());
   }
 
   private void row(String what, WritesBeside.Run run, int keys, Histogram alone, long bytes) {

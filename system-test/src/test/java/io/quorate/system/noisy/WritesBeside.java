@@ -70,7 +70,21 @@ final class WritesBeside {
     return during(path, body, () -> run(SLICE));
   }
 
-  /** The same without writes. */
+  /** Writes without a job, in the same slices and with the same requests between them. */
+  Histogram alone(Duration length, Run ended) throws IOException, InterruptedException {
+    Histogram nanos = new Histogram(3);
+    for (long left = length.dividedBy(SLICE); left > 0; left--) {
+      nanos.add(run(SLICE));
+      var unused = job(ended.job().required("job_id").asText());
+    }
+    return nanos;
+  }
+
+  private JsonNode job(String id) throws IOException {
+    return cluster.admin().get("/admin/v1/jobs/" + id);
+  }
+
+  /** The same as {@link #during} without writes. */
   Run without(String path, String body) throws IOException, InterruptedException {
     return during(
         path,
@@ -97,7 +111,7 @@ final class WritesBeside {
     do {
       nanos.add(slice.run());
       bytes = Math.max(bytes, nodeBytes());
-      state = cluster.admin().get("/admin/v1/jobs/" + id);
+      state = job(id);
     } while (state.required("ended_at").isNull());
     return new Run((System.nanoTime() - start) / 1e9, nanos, bytes, state);
   }

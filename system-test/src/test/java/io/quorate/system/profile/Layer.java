@@ -17,6 +17,9 @@ enum Layer {
   APPLY(
       "state machine",
       "io/quorate/storage/apply/ io/quorate/storage/mvcc/ io/quorate/storage/command/ org/mapdb/"),
+  FILES(
+      "snapshots and backups",
+      "io/quorate/storage/snapshot/ io/quorate/storage/backup/ net/jpountz/lz4/"),
   CODECS("codecs", "io/quorate/proto/ com/google/protobuf/ io/quorate/v1/"),
   NODE("rest of the storage node", "io/quorate/storage/"),
   JIT(

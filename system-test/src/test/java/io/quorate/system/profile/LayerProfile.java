@@ -1,27 +1,36 @@
 package io.quorate.system.profile;
 
-import io.quorate.system.bench.Load;
-import io.quorate.system.bench.Measured;
-import io.quorate.system.bench.Side;
+import io.quorate.system.bench.CpuMeter;
+import io.quorate.system.bench.DocumentTable;
 import io.quorate.system.cluster.Command;
 import io.quorate.system.cluster.Distribution;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.StringJoiner;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/** Runs async-profiler on all server processes while they are under load. */
+/**
+ * The servers' CPU time per operation by layer, as a table with a column for each piece of work
+ * that was profiled. Without an async-profiler, the work just runs.
+ */
 public final class LayerProfile {
   private static final Duration COMMAND = Duration.ofSeconds(30);
 
-  private LayerProfile() {}
+  private final Map<String, Map<Layer, Double>> columns = new LinkedHashMap<>();
+
+  /** What the servers are profiled during. */
+  public interface Work<T> {
+    T run() throws IOException, InterruptedException;
+  }
 
   public static boolean isAvailable() {
     return profiler().isPresent();
@@ -41,43 +50,72 @@ public final class LayerProfile {
                     .findFirst());
   }
 
-  /** Prints a table: layers by processes, as shares of each process's CPU time. */
-  public static void print(Side side, Load load, Duration duration)
+  /**
+   * Profiles some work, and leaves stacks for flame graphs in {@code system-test/target/profiles}.
+   *
+   * @param title of its column, and of its files
+   * @param operations how many it had, by its result
+   */
+  public <T> T add(String title, Map<String, Long> pids, Work<T> work, ToLongFunction<T> operations)
       throws IOException, InterruptedException {
+    if (!isAvailable()) {
+      return work.run();
+    }
     Path profiler = profiler().orElseThrow();
-    for (long pid : side.pids().values()) {
+    for (long pid : pids.values()) {
       command(profiler, pid, "start,event=cpu");
     }
-    Measured measured = Measured.warmed(side, load, Duration.ZERO, duration);
+    CpuMeter meter = new CpuMeter(pids);
+    T result = work.run();
+    Map<String, Long> usedMicros = meter.usedMicros();
     Path directory =
         Files.createDirectories(Distribution.find().root().resolve("system-test/target/profiles"));
-    Map<String, Layers> processes = new LinkedHashMap<>();
-    for (Map.Entry<String, Long> process : side.pids().entrySet()) {
-      String what = load.workload().mix().gets() > 0 ? "get" : "put";
-      Path file = directory.resolve(what + "-" + process.getKey() + ".collapsed");
+    Map<Layer, Double> micros = new EnumMap<>(Layer.class);
+    for (Map.Entry<String, Long> process : pids.entrySet()) {
+      Path file = directory.resolve(title + "-" + process.getKey() + ".collapsed");
       command(profiler, process.getValue(), "stop,collapsed,file=" + file);
-      processes.put(process.getKey(), Layers.of(Files.readAllLines(file)));
+      Layers layers = Layers.of(Files.readAllLines(file));
+      double each =
+          usedMicros.getOrDefault(process.getKey(), 0L) / (double) operations.applyAsLong(result);
+      for (Layer layer : Layer.values()) {
+        micros.merge(layer, each * layers.share(layer), Double::sum);
+      }
     }
-    print(measured, processes);
-    System.out.println("stacks, for flame graphs: " + directory);
+    columns.put(title, micros);
+    return result;
   }
 
-  private static void print(Measured measured, Map<String, Layers> processes) {
-    System.out.printf("%nµs of CPU for each operation, by layer%n");
-    StringJoiner head = new StringJoiner(" | ", "| Layer | ", " |");
-    processes.keySet().forEach(head::add);
-    System.out.println(head);
-    System.out.println("|---".repeat(processes.size() + 1) + "|");
-    double operations = measured.load().operations();
-    for (Layer layer : Layer.values()) {
-      StringJoiner row = new StringJoiner(" | ", "| " + layer.title() + " | ", " |");
-      processes.forEach(
-          (name, layers) -> {
-            double micros = measured.cpuMicros().getOrDefault(name, 0L) / operations;
-            row.add(String.format(Locale.ROOT, "%.1f", micros * layers.share(layer)));
-          });
-      System.out.println(row);
+  /**
+   * Prints the table.
+   *
+   * @param mark of its place in docs/BENCHMARKS.md
+   * @param isWritten whether it is put there too
+   */
+  public void report(String mark, boolean isWritten) throws IOException {
+    if (columns.isEmpty()) {
+      System.out.println(
+          "no CPU by layer: set ASYNC_PROFILER to the directory of an async-profiler");
+      return;
     }
+    DocumentTable table =
+        new DocumentTable(mark, row("µs of CPU, all servers", columns.keySet().stream()));
+    for (Layer layer : Layer.values()) {
+      table.add(row(layer.title(), sums(layer::equals)));
+    }
+    table.add(row("**all**", sums(layer -> true)));
+    if (isWritten) {
+      table.write();
+    }
+  }
+
+  private Stream<String> sums(Predicate<Layer> layers) {
+    return columns.values().stream()
+        .map(micros -> micros.keySet().stream().filter(layers).mapToDouble(micros::get).sum())
+        .map(sum -> String.format(Locale.ROOT, "%.1f", sum));
+  }
+
+  private static String[] row(String title, Stream<String> cells) {
+    return Stream.concat(Stream.of(title), cells).toArray(String[]::new);
   }
 
   /** By the JDK's own means, which load the library into a process that runs. */

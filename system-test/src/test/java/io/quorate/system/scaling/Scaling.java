@@ -30,6 +30,7 @@ public final class Scaling {
   private final boolean isLarge;
   private final DocumentTable table =
       new DocumentTable("scaling", "By HTTP, through the gateway", "Put", "Linearizable get");
+  private final LayerProfile profile = new LayerProfile();
   private final RawResults raw = new RawResults("scaling");
 
   private Scaling(List<String> arguments) throws IOException {
@@ -57,7 +58,9 @@ public final class Scaling {
       scaling.part(part);
     }
     System.out.println("each figure: " + scaling.raw.file());
-    if (list.contains("--write") || (parts.isEmpty() && !scaling.isQuick)) {
+    boolean isWritten = list.contains("--write") || (parts.isEmpty() && !scaling.isQuick);
+    scaling.profile.report("layers", isWritten);
+    if (isWritten && !parts.equals(List.of("layers"))) {
       scaling.table.write();
     }
   }
@@ -165,16 +168,19 @@ public final class Scaling {
   /** CPU by layer, when there is a profiler. */
   private void layers() throws IOException, InterruptedException {
     if (!LayerProfile.isAvailable()) {
-      System.out.println(
-          "no CPU by layer: set ASYNC_PROFILER to the directory of an async-profiler");
       return;
     }
     try (QuorateSide side = QuorateSide.start("scaling", GROUPS)) {
       side.fill(Load.workload(Mix.PUTS));
       for (Mix mix : List.of(Mix.PUTS, Mix.GETS)) {
         Load load = Load.http(mix, CONNECTIONS);
-        var unused = Measured.warmed(side, load, warmUp(), measured());
-        LayerProfile.print(side, load, measured());
+        Measured.warmUp(side, load, warmUp());
+        var unused =
+            profile.add(
+                mix.gets() > 0 ? "get" : "put",
+                side.pids(),
+                () -> Measured.once(side, load, measured()),
+                result -> result.load().operations());
       }
     }
   }
