@@ -343,7 +343,7 @@ public final class BackupStore implements StoredBackups {
    * The revisions that the groups of a backup had at a later moment, out of the archive, whose
    * files are verified.
    *
-   * @param cancelled as for {@link #verify(String, BooleanSupplier)}
+   * @param cancelled as for {@link #verify(String, SnapshotThrottle, BooleanSupplier)}
    */
   public Map<String, Long> revisionsAt(BackupInfo backup, long ms, BooleanSupplier cancelled) {
     return access(
