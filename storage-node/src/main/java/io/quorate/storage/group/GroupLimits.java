@@ -33,5 +33,5 @@ public record GroupLimits(
 
   public static final GroupLimits DEFAULT =
       new GroupLimits(
-          4, 512, 512 << 10, 16_384, 32L << 20, 16_384, 16, Limits.MAX_REQUEST_BYTES, 100, 1_000);
+          4, 512, 512 << 10, 16_384, 32L << 20, 16_384, 64, Limits.MAX_REQUEST_BYTES, 100, 1_000);
 }

@@ -37,6 +37,7 @@ final class TransportRpcClient implements RpcClient {
   private final Predicate<String> learners;
   private final ObjIntConsumer<Runnable> copier;
   private final ConcurrentMap<String, ReplyOrder> orders = new ConcurrentHashMap<>();
+  private final ConcurrentMap<String, CommitBatching> commits = new ConcurrentHashMap<>();
   private volatile @Nullable ReplicatorGroup group;
   private final AtomicBoolean listening = new AtomicBoolean();
 
@@ -139,7 +140,12 @@ final class TransportRpcClient implements RpcClient {
     } else if (request instanceof GetFileRequest file) {
       observed = new Copied(file, callback);
     }
-    Message message = (Message) request;
+    Message message =
+        request instanceof AppendEntriesRequest append
+            ? commits
+                .computeIfAbsent(nodeId, id -> new CommitBatching())
+                .of(append, System.nanoTime())
+            : (Message) request;
     boolean urgent = RaftMessage.isUrgent(type, message);
     PendingCall call = new PendingCall(type, observed, executor(nodeId, message, urgent, callback));
     try {
