@@ -13,9 +13,10 @@ import java.util.Locale;
  * The files of the log that are not in use.
  *
  * <p>To overwrite a file costs half of what it costs to let one grow, since the file system has
- * nothing to note. So files are filled with zeros when they are made, and used again. A file's name
- * is for people: its header says what it contains, so renaming needs no sync, and a name that a
- * power loss took back misleads nobody.
+ * nothing to note. So files are used again, and new ones are filled with zeros, unless the syncs
+ * are so large that this would cost more than it saves. A file's name is for people: its header
+ * says what it contains, so renaming needs no sync, and a name that a power loss took back misleads
+ * nobody.
  *
  * <p>Thread-safe: the writer takes files, the cleaner brings them back.
  */
@@ -33,12 +34,16 @@ final class WalPool {
   // The reserve that writes leave free on a small disk must hold some segments.
   private static final int SEGMENTS_PER_DISK = 128;
   private static final int ZEROS_BYTES = 64 << 10;
+  private static final int LARGE_SYNC_BYTES = 48 << 10;
 
   private final Path directory;
   private final WalFile.Opener opener;
   private final int segmentBytes;
   private final Deque<Path> spares = new ArrayDeque<>();
   private long nextNumber;
+
+  /** The average in the last segment. */
+  private volatile long bytesPerSync;
 
   /** A file that is open for writing, with the number that its header must say. */
   record Taken(Path path, long number, long bytes, WalFile file) {}
@@ -60,7 +65,11 @@ final class WalPool {
     return segmentBytes;
   }
 
-  /** A file of at least this size, preallocated. */
+  void noteBytesPerSync(long bytes) {
+    bytesPerSync = bytes;
+  }
+
+  /** A file of at least this size. */
   synchronized Taken take(long atLeast) throws IOException {
     long number = nextNumber++;
     Path path = directory.resolve(name(number, IN_USE));
@@ -90,7 +99,9 @@ final class WalPool {
   private void create(Path path, long bytes) throws IOException {
     try (WalFile file = opener.open(path)) {
       ByteBuffer zeros = ByteBuffer.allocateDirect(ZEROS_BYTES);
-      for (long at = 0; at < bytes; at += zeros.capacity()) {
+      // Holes read as zeros too, but reserve no space.
+      boolean isSparse = bytesPerSync >= LARGE_SYNC_BYTES && hasAmpleSpace();
+      for (long at = isSparse ? bytes - ZEROS_BYTES : 0; at < bytes; at += zeros.capacity()) {
         file.write(zeros.clear(), at);
       }
       file.force();
@@ -104,7 +115,8 @@ final class WalPool {
 
   /** Takes a file back whose records nobody needs any more. */
   synchronized void recycle(Path path) throws IOException {
-    if (spares.size() >= mostSpares() || Files.size(path) != segmentBytes) {
+    if (spares.size() >= (hasAmpleSpace() ? MAX_SPARES : MIN_SPARES)
+        || Files.size(path) != segmentBytes) {
       Files.delete(path);
       return;
     }
@@ -117,11 +129,9 @@ final class WalPool {
     spares.add(spare);
   }
 
-  private int mostSpares() throws IOException {
-    boolean hasSpace =
-        segmentBytes == MAX_SEGMENT_BYTES
-            && Files.getFileStore(directory).getUsableSpace() > AMPLE_BYTES;
-    return hasSpace ? MAX_SPARES : MIN_SPARES;
+  private boolean hasAmpleSpace() throws IOException {
+    return segmentBytes == MAX_SEGMENT_BYTES
+        && Files.getFileStore(directory).getUsableSpace() > AMPLE_BYTES;
   }
 
   private static String name(long number, String suffix) {

@@ -34,6 +34,7 @@ final class WriteAheadLog implements AutoCloseable {
   private long fileBytes;
   private long position;
   private boolean dirty;
+  private int syncs;
 
   /**
    * Begins a segment, durably: the incarnation is on disk before any record of it.
@@ -76,6 +77,8 @@ final class WriteAheadLog implements AutoCloseable {
     sync();
     if (file != null) {
       file.close();
+      pool.noteBytesPerSync(position / syncs);
+      syncs = 0;
     }
     LogChange table = index.table();
     WalPool.Taken taken =
@@ -139,6 +142,7 @@ final class WriteAheadLog implements AutoCloseable {
     if (file != null && dirty) {
       file.force();
       dirty = false;
+      syncs++;
     }
   }
 
