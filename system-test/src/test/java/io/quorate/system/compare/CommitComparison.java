@@ -5,8 +5,10 @@ import io.quorate.system.bench.DocumentTable;
 import io.quorate.system.bench.Measured;
 import io.quorate.system.bench.QuorateSide;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,7 +23,8 @@ import java.util.Set;
  * round counts. Started by {@code system-test/compare-commit}.
  */
 public final class CommitComparison {
-  private static final int TURNS = 4;
+  /** In a few seconds a server only gets warm without the optimizing compiler. */
+  private static final String QUICK_JVM = "-XX:TieredStopAtLevel=1";
 
   /** Of the older build's rate. */
   private static final double LEAST = 0.95;
@@ -67,11 +70,16 @@ public final class CommitComparison {
       return;
     }
     CommitComparison comparison = new CommitComparison(options);
+    Map<String, String> ofNow =
+        options.isQuick()
+            ? Map.of("QUORATE_NODE_OPTS", QUICK_JVM, "QUORATE_GATEWAY_OPTS", QUICK_JVM)
+            : Map.of();
+    Map<String, String> ofThen = new HashMap<>(ofNow);
+    ofThen.put("QUORATE_LIB", list.get(1));
     for (int round = 1; round <= options.rounds(); round++) {
       System.out.printf("round %d of %d%n", round, options.rounds());
-      try (QuorateSide then =
-              QuorateSide.start("compare-then", Map.of("QUORATE_LIB", list.get(1)));
-          QuorateSide now = QuorateSide.start("compare-now", Map.of())) {
+      try (QuorateSide then = QuorateSide.start("compare-then", ofThen);
+          QuorateSide now = QuorateSide.start("compare-now", ofNow)) {
         comparison.measure(now, then);
       }
     }
@@ -105,11 +113,12 @@ public final class CommitComparison {
     }
     List<Figures> ofNow = new ArrayList<>();
     List<Figures> ofThen = new ArrayList<>();
-    for (int turn = 0; turn < TURNS; turn++) {
-      // Who comes second finds the machine warmer, or throttled: each does as often.
+    Duration window = options.isQuick() ? Duration.ofSeconds(1) : options.measured();
+    for (int turn = 0; turn < (options.isQuick() ? 8 : 4); turn++) {
+      // The second finds the machine warmer, or throttled, so the order alternates.
       boolean isNowFirst = turn % 2 == 0;
       for (boolean isNow : new boolean[] {isNowFirst, !isNowFirst}) {
-        Measured measured = Measured.once(isNow ? now : then, row.load(), options.measured());
+        Measured measured = Measured.once(isNow ? now : then, row.load(), window);
         (isNow ? ofNow : ofThen).add(Figures.of(measured));
       }
     }
