@@ -5,6 +5,7 @@ import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WriteFrames;
@@ -28,7 +29,7 @@ final class FakeNodes implements NodeClient {
   record Call(String nodeId, Buffer frame, Promise<Object> promise, long timeoutMs) {
     List<Operation> writes() {
       List<Operation> operations = new ArrayList<>();
-      for (byte[] bytes : WriteFrames.readRequest(frame.getBytes()).operations()) {
+      for (byte[] bytes : WriteFrames.readRequest(CallFrames.reader(frame)).operations()) {
         operations.add(OperationCodec.read(new ByteReader(bytes)));
       }
       return operations;
@@ -54,7 +55,7 @@ final class FakeNodes implements NodeClient {
     }
 
     List<ReadOperation> reads() {
-      return ReadFrames.readRequest(frame.getBytes()).operations();
+      return ReadFrames.readRequest(CallFrames.reader(frame)).operations();
     }
 
     /** All gets found values of that size. */

@@ -225,7 +225,7 @@ public final class FakeNode {
 
   private void write(Buffer frame, Answer answer) {
     writeFrames.incrementAndGet();
-    WriteFrames.Request request = WriteFrames.readRequest(frame.getBytes());
+    WriteFrames.Request request = WriteFrames.readRequest(CallFrames.reader(frame));
     ByteWriter out = new ByteWriter(64);
     Reply<Outcome> refused = refuse(request.groupId(), writeFault);
     if (refused != null) {
@@ -250,7 +250,7 @@ public final class FakeNode {
 
   private void read(Buffer frame, Answer answer) {
     readFrames.incrementAndGet();
-    ReadFrames.Request request = ReadFrames.readRequest(frame.getBytes());
+    ReadFrames.Request request = ReadFrames.readRequest(CallFrames.reader(frame));
     ByteWriter out = new ByteWriter(64);
     Reply<ReadResult> refused = request.stale() ? null : refuse(request.groupId(), readFault);
     if (refused != null) {
@@ -274,7 +274,7 @@ public final class FakeNode {
 
   /** Answers when there are changes, however long that takes. */
   private void watch(Buffer frame, Answer answer) {
-    ReadFrames.Request request = ReadFrames.readRequest(frame.getBytes());
+    ReadFrames.Request request = ReadFrames.readRequest(CallFrames.reader(frame));
     FakeGroup group = cluster.group(request.groupId());
     AtomicBoolean answered = new AtomicBoolean();
     Runnable look =

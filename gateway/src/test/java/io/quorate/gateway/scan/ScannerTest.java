@@ -18,6 +18,7 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.key.Shards;
@@ -236,7 +237,7 @@ final class ScannerTest {
     @Override
     @SuppressWarnings("unchecked")
     public <Q, R> Future<R> call(String nodeId, Method<Q, R> method, Q request, long timeoutMs) {
-      ReadFrames.Request frame = ReadFrames.readRequest(((Buffer) request).getBytes());
+      ReadFrames.Request frame = ReadFrames.readRequest(CallFrames.reader((Buffer) request));
       FakeGroup group = groups.get(Integer.parseInt(frame.groupId().substring(1)));
       List<ReadResult> results = frame.operations().stream().map(group::read).toList();
       for (ReadResult result : results) {

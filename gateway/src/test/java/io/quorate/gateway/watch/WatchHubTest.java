@@ -23,6 +23,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.Change;
@@ -84,7 +85,7 @@ final class WatchHubTest {
     @Override
     @SuppressWarnings("unchecked")
     public <Q, R> Future<R> call(String nodeId, Method<Q, R> method, Q request, long timeoutMs) {
-      ReadFrames.Request frame = ReadFrames.readRequest(((Buffer) request).getBytes());
+      ReadFrames.Request frame = ReadFrames.readRequest(CallFrames.reader((Buffer) request));
       ReadOperation.Changes asked = (ReadOperation.Changes) frame.operations().get(0);
       ReadResult.Changed changed = after(frame.groupId(), asked.fromNow() ? 99 : asked.after());
       Promise<Object> promise = Promise.promise();

@@ -2,6 +2,7 @@ package io.quorate.proto.frame;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.MalformedException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.buffer.BufferInternal;
@@ -46,6 +47,18 @@ public final class CallFrames {
         .array();
   }
 
+  /** Reads a message in place. */
+  public static ByteReader reader(Buffer message) {
+    ByteBuf buffer = onHeap(message);
+    return new ByteReader(
+        buffer.array(), buffer.arrayOffset() + buffer.readerIndex(), message.length());
+  }
+
+  private static ByteBuf onHeap(Buffer message) {
+    ByteBuf buffer = ((BufferInternal) message).getByteBuf();
+    return buffer.hasArray() ? buffer : Unpooled.wrappedBuffer(message.getBytes());
+  }
+
   /** One gRPC message of several frames, without copying them. */
   public static Buffer batch(List<byte[]> frames) {
     return BufferInternal.buffer(Unpooled.wrappedBuffer(frames.toArray(new byte[0][])));
@@ -57,16 +70,9 @@ public final class CallFrames {
    * @throws MalformedException at the first frame that is none
    */
   public static <X extends Exception> void read(Buffer batch, Sink<X> sink) throws X {
-    ByteBuf buffer = ((BufferInternal) batch).getByteBuf();
-    byte[] bytes;
-    int at;
-    if (buffer.hasArray()) {
-      bytes = buffer.array();
-      at = buffer.arrayOffset() + buffer.readerIndex();
-    } else {
-      bytes = batch.getBytes();
-      at = 0;
-    }
+    ByteBuf buffer = onHeap(batch);
+    byte[] bytes = buffer.array();
+    int at = buffer.arrayOffset() + buffer.readerIndex();
     int end = at + batch.length();
     ByteBuffer in = ByteBuffer.wrap(bytes);
     while (at < end) {

@@ -70,8 +70,7 @@ public final class ReadFrames {
     out.list(request.operations(), ReadFrames::writeOperation);
   }
 
-  public static Request readRequest(byte[] frame) {
-    ByteReader in = new ByteReader(frame);
+  public static Request readRequest(ByteReader in) {
     WriteFrames.version(in);
     Request request =
         new Request(

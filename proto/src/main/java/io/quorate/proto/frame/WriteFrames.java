@@ -43,8 +43,7 @@ public final class WriteFrames {
     out.u8(VERSION).string(groupId).varint(operations);
   }
 
-  public static Request readRequest(byte[] frame) {
-    ByteReader in = new ByteReader(frame);
+  public static Request readRequest(ByteReader in) {
     version(in);
     Request request =
         new Request(

@@ -3,6 +3,7 @@ package io.quorate.proto.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.error.ErrorCode;
@@ -26,11 +27,13 @@ class FramesFuzzTest {
           identical(
               frame,
               out -> {
-                WriteFrames.Request request = WriteFrames.readRequest(frame);
+                WriteFrames.Request request = WriteFrames.readRequest(new ByteReader(frame));
                 WriteFrames.writeRequest(request.groupId(), request.operations(), out);
               });
       case 1 ->
-          identical(frame, out -> ReadFrames.writeRequest(ReadFrames.readRequest(frame), out));
+          identical(
+              frame,
+              out -> ReadFrames.writeRequest(ReadFrames.readRequest(new ByteReader(frame)), out));
       case 2 -> likewise(frame, out -> WriteFrames.writeReply(WriteFrames.readReply(frame), out));
       default -> likewise(frame, out -> ReadFrames.writeReply(ReadFrames.readReply(frame), out));
     }

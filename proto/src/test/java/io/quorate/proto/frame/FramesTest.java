@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.proto.Vectors;
+import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.error.ErrorCode;
@@ -191,18 +192,18 @@ class FramesTest {
 
   private static final Map<String, Function<byte[], Object>> READERS =
       Map.ofEntries(
-          entry("write-request", WriteFrames::readRequest),
+          entry("write-request", bytes -> WriteFrames.readRequest(new ByteReader(bytes))),
           entry("write-reply", WriteFrames::readReply),
           entry("write-failed", WriteFrames::readReply),
           entry("write-reply-txn", WriteFrames::readReply),
           entry("write-reply-lease", WriteFrames::readReply),
           entry("write-reply-times", WriteFrames::readReply),
-          entry("read-request-lease", ReadFrames::readRequest),
+          entry("read-request-lease", bytes -> ReadFrames.readRequest(new ByteReader(bytes))),
           entry("read-reply-lease", ReadFrames::readReply),
-          entry("read-request", ReadFrames::readRequest),
+          entry("read-request", bytes -> ReadFrames.readRequest(new ByteReader(bytes))),
           entry("read-reply", ReadFrames::readReply),
           entry("read-failed", ReadFrames::readReply),
-          entry("read-request-changes", ReadFrames::readRequest),
+          entry("read-request-changes", bytes -> ReadFrames.readRequest(new ByteReader(bytes))),
           entry("read-reply-changed", ReadFrames::readReply));
 
   @Test

@@ -1,10 +1,12 @@
 package io.quorate.storage.rpc;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.DataFrame;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
@@ -61,12 +63,12 @@ public final class DataService implements Service {
         onDeadline,
         (call, message) ->
             handler.handle(
-                message.getBytes(),
+                CallFrames.reader(message),
                 call.hasHeader(DataFrame.TIMES_HEADER),
                 reply -> call.reply(Buffer.buffer(reply.toByteArray()))));
   }
 
-  private void write(byte[] frame, boolean isTimed, Consumer<ByteWriter> out) {
+  private void write(ByteReader frame, boolean isTimed, Consumer<ByteWriter> out) {
     Answer<Outcome> answer = new Answer<>(writes, isTimed, out, WriteFrames::writeReply, 256);
     answer.of(
         () -> {
@@ -77,15 +79,15 @@ public final class DataService implements Service {
         });
   }
 
-  private void read(byte[] frame, boolean isTimed, Consumer<ByteWriter> out) {
+  private void read(ByteReader frame, boolean isTimed, Consumer<ByteWriter> out) {
     read(frame, new Answer<>(reads, isTimed, out, ReadFrames::writeReply, 4_096));
   }
 
-  private void watch(byte[] frame, boolean isTimed, Consumer<ByteWriter> out) {
+  private void watch(ByteReader frame, boolean isTimed, Consumer<ByteWriter> out) {
     read(frame, new Answer<>(watches, isTimed, out, ReadFrames::writeReply, 512));
   }
 
-  private void read(byte[] frame, Answer<ReadResult> answer) {
+  private void read(ByteReader frame, Answer<ReadResult> answer) {
     answer.of(
         () -> {
           ReadFrames.Request request = ReadFrames.readRequest(frame);

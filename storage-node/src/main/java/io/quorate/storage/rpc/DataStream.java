@@ -1,5 +1,6 @@
 package io.quorate.storage.rpc;
 
+import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.frame.CallFrames;
@@ -9,7 +10,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.grpc.server.GrpcServerRequest;
-import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -68,7 +68,7 @@ final class DataStream {
      *
      * @param isTimed whether the answer says how long it took
      */
-    void handle(byte[] frame, boolean isTimed, Consumer<ByteWriter> answer);
+    void handle(ByteReader frame, boolean isTimed, Consumer<ByteWriter> answer);
   }
 
   private DataStream(GrpcServerRequest<Buffer, Buffer> request, Frames frames) {
@@ -130,7 +130,7 @@ final class DataStream {
     open.incrementAndGet();
     AtomicBoolean answered = new AtomicBoolean();
     handler.handle(
-        Arrays.copyOfRange(bytes, offset, offset + length),
+        new ByteReader(bytes, offset, length),
         isTimed,
         reply -> {
           // Twice only if something fails after it has answered.

@@ -1,5 +1,6 @@
 package io.quorate.storage.rpc;
 
+import io.netty.handler.codec.ByteToMessageDecoder;
 import io.quorate.proto.rpc.ConnectionKeepAlive;
 import io.quorate.proto.rpc.SharedFlush;
 import io.quorate.proto.tls.LiveCredentials;
@@ -11,8 +12,10 @@ import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.Http2Settings;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.grpc.server.GrpcProtocol;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerOptions;
@@ -95,6 +98,14 @@ public final class RpcServer {
     return http;
   }
 
+  /** Netty would copy each HTTP/2 frame that takes more than one read. */
+  private static void joinWithoutCopies(HttpConnection connection) {
+    if (connection instanceof ConnectionBase base
+        && base.channelHandlerContext().handler() instanceof ByteToMessageDecoder decoder) {
+      decoder.setCumulator(ByteToMessageDecoder.COMPOSITE_CUMULATOR);
+    }
+  }
+
   private GrpcServer grpcServer(long maxMessageBytes, List<Service> services) {
     GrpcServerOptions grpc =
         new GrpcServerOptions()
@@ -126,10 +137,11 @@ public final class RpcServer {
 
     @Override
     public Future<?> start() {
+      GrpcServer internal = grpcServer(MAX_INTERNAL_MESSAGE_BYTES, internalServices);
       Gate gate =
           new Gate(
               new ClusterKey(config.cluster().secret().reveal()),
-              grpcServer(MAX_INTERNAL_MESSAGE_BYTES, internalServices),
+              request -> internal.handle(WholeMessages.of(request, MAX_INTERNAL_MESSAGE_BYTES)),
               grpcServer(MAX_PUBLIC_MESSAGE_BYTES, publicServices));
       HttpServerOptions httpOptions = httpOptions();
       HttpServer http =
@@ -139,6 +151,7 @@ public final class RpcServer {
                   connection -> {
                     SharedFlush.install(connection);
                     ConnectionKeepAlive.install(connection, KEEP_ALIVE_MS);
+                    joinWithoutCopies(connection);
                     guests.accept(connection);
                   })
               .requestHandler(gate);

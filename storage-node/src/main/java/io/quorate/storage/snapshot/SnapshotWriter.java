@@ -37,6 +37,7 @@ public final class SnapshotWriter implements AutoCloseable {
       XXHashFactory.fastestJavaInstance().newStreamingHash64(0);
 
   private final ByteWriter block = new ByteWriter(2 * SnapshotFormat.BLOCK_BYTES);
+  private final ByteWriter out = new ByteWriter(2 * SnapshotFormat.BLOCK_BYTES);
   private final ByteWriter row = new ByteWriter(1 << 10);
   private final ByteWriter index = new ByteWriter(1 << 10);
   private byte[] packed = new byte[0];
@@ -197,7 +198,7 @@ public final class SnapshotWriter implements AutoCloseable {
         plainBlocks = 1 << failures;
       }
     }
-    ByteWriter out = new ByteWriter(SnapshotFormat.BLOCK_HEAD_BYTES + length + 8);
+    out.clear();
     out.u8(packing).i32(length).i32(block.size()).i32(blockRows).raw(body, 0, length);
     out.i64(XxHash64.hash(out.array(), 0, out.size()));
     throttle.passBlock(out.size(), cancelled);

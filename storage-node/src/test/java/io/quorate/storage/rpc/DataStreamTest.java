@@ -43,11 +43,11 @@ class DataStreamTest {
     DataStream.Frames frames =
         new DataStream.Frames(
             (frame, isTimed, answer) ->
-                asked.add(new Asked("write " + new String(frame, UTF_8), answer)),
+                asked.add(new Asked("write " + new String(frame.rest(), UTF_8), answer)),
             (frame, isTimed, answer) ->
-                asked.add(new Asked("read " + new String(frame, UTF_8), answer)),
+                asked.add(new Asked("read " + new String(frame.rest(), UTF_8), answer)),
             (frame, isTimed, answer) ->
-                asked.add(new Asked("watch " + new String(frame, UTF_8), answer)));
+                asked.add(new Asked("watch " + new String(frame.rest(), UTF_8), answer)));
     GrpcServer grpc = GrpcServer.server(vertx);
     grpc.callHandler(Methods.DATA_EXCHANGE.server(), call -> DataStream.accept(call, frames));
     server = vertx.createHttpServer().requestHandler(grpc);

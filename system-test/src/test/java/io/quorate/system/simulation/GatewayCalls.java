@@ -6,6 +6,7 @@ import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.ReadOperation;
@@ -138,7 +139,7 @@ final class GatewayCalls implements NodeClient {
   }
 
   private static Buffer unpinned(Buffer request, long[] revisions) {
-    ReadFrames.Request frame = ReadFrames.readRequest(request.getBytes());
+    ReadFrames.Request frame = ReadFrames.readRequest(CallFrames.reader(request));
     List<ReadOperation> operations = new ArrayList<>();
     for (ReadOperation operation : frame.operations()) {
       if (operation instanceof ReadOperation.Scan scan) {

@@ -4,6 +4,7 @@ import static io.quorate.system.simulation.World.MS;
 
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.frame.WriteFrames;
@@ -173,7 +174,7 @@ final class SimulatedNode {
   /** What DataService does with a frame. */
   void handle(String method, Buffer request, Consumer<Buffer> reply) {
     if (method.equals(Methods.DATA_WRITE.fullName())) {
-      WriteFrames.Request frame = WriteFrames.readRequest(request.getBytes());
+      WriteFrames.Request frame = WriteFrames.readRequest(CallFrames.reader(request));
       Consumer<Reply<Outcome>> done = answer -> reply.accept(writeReply(answer));
       Group group = serving(frame.groupId());
       if (group == null) {
@@ -183,7 +184,7 @@ final class SimulatedNode {
         requireBounded(group);
       }
     } else {
-      ReadFrames.Request frame = ReadFrames.readRequest(request.getBytes());
+      ReadFrames.Request frame = ReadFrames.readRequest(CallFrames.reader(request));
       Consumer<Reply<ReadResult>> done = answer -> reply.accept(readReply(answer));
       Group group = serving(frame.groupId());
       if (group == null) {

@@ -209,7 +209,7 @@ final class CurrentTree {
     if (values == Values.SMALL) {
       return version.withValue(LATER);
     }
-    byte @Nullable [] value = large.get(Records.externalId(record), key, version.modRevision());
+    byte @Nullable [] value = large.get(version.value(), key, version.modRevision());
     return value == null ? null : version.withValue(value);
   }
 
@@ -226,7 +226,7 @@ final class CurrentTree {
       throw new IllegalStateException("the key is at " + replaced + ", its writer saw " + expected);
     }
     if (old != null && Records.isExternal(old)) {
-      large.delete(Records.externalId(old));
+      large.delete(Records.decode(old, false).value());
     }
   }
 
@@ -243,9 +243,11 @@ final class CurrentTree {
   }
 
   private static byte[] encode(LargeValues large, byte[] key, Version version) {
-    return version.value().length > LargeValues.THRESHOLD_BYTES
-        ? Records.encodeExternal(version, large.put(key, version.modRevision(), version.value()))
-        : Records.encode(version);
+    if (version.value().length <= LargeValues.THRESHOLD_BYTES) {
+      return Records.encode(version, false);
+    }
+    byte[] ids = large.put(key, version.modRevision(), version.value());
+    return Records.encode(version.withValue(ids), true);
   }
 
   /**

@@ -82,18 +82,13 @@ final class Generation {
     return sorted == null && records < MAX_RECORDS && log.fits(recordBytes, MAX_RECORDS);
   }
 
-  /**
-   * Adds a record.
-   *
-   * @param modRevision of the version; the same as supersededBy says that a key was created then
-   * @param version its bytes, none for a creation
-   */
-  void add(byte[] key, long supersededBy, long modRevision, byte[] version) throws IOException {
+  /** Adds a record: see {@link HistoryLog#append}. */
+  void add(byte[] key, long supersededBy, @Nullable Version version) throws IOException {
     @Nullable GrowingIndex index = growing;
     if (index == null) {
       throw new IllegalStateException("sealed");
     }
-    int offset = log.append(key, supersededBy, modRevision, version);
+    int offset = log.append(key, supersededBy, version);
     widen(supersededBy);
     index.add(offset);
     arrivals.add(offset, supersededBy);

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 final class History {
   static final String PREFIX = "history-";
   static final String SUFFIX = ".log";
-  private static final byte[] NOTHING = new byte[0];
 
   private final Path directory;
 
@@ -66,22 +65,13 @@ final class History {
     return Long.parseLong(name.substring(PREFIX.length(), name.length() - SUFFIX.length()));
   }
 
-  /** Adds a version that the revision {@code supersededBy} replaces or deletes. */
-  void add(byte[] key, Version version, long supersededBy) throws IOException {
-    add(key, supersededBy, version.modRevision(), Records.encode(version));
-  }
-
   /**
-   * Adds that an absent key was created, which readers of states have no use for: only so are all
-   * changes here, in the order in which they came.
+   * Adds a version that the revision {@code supersededBy} replaces or deletes.
+   *
+   * @param version null for an absent key that is created; only watches need these records
    */
-  void addCreation(byte[] key, long revision) throws IOException {
-    add(key, revision, revision, NOTHING);
-  }
-
-  private void add(byte[] key, long supersededBy, long modRevision, byte[] bytes)
-      throws IOException {
-    int size = HistoryLog.recordBytes(key, bytes);
+  void add(byte[] key, @Nullable Version version, long supersededBy) throws IOException {
+    int size = HistoryLog.recordBytes(key, version);
     @Nullable Generation target = newest;
     if (target == null || !target.fits(size)) {
       if (target != null) {
@@ -98,7 +88,7 @@ final class History {
       generations = List.copyOf(more);
       newest = target;
     }
-    target.add(key, supersededBy, modRevision, bytes);
+    target.add(key, supersededBy, version);
   }
 
   /** Ends the generation that is written: what comes next is newer than all in it. */

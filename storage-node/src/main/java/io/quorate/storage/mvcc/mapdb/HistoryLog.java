@@ -1,5 +1,7 @@
 package io.quorate.storage.mvcc.mapdb;
 
+import io.quorate.proto.bytes.ByteReader;
+import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.storage.mvcc.Version;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -7,6 +9,7 @@ import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The mapped file of one generation: superseded versions in the order in which they came.
@@ -31,6 +34,7 @@ final class HistoryLog {
   private static final int LARGE_BYTES = 16 << 10;
 
   private static final int PIECE_BYTES = 64 << 10;
+  private static final int FIRST_STEP_BYTES = 4 << 10;
   private static final int CLAIM_STEP_BYTES = 256 << 10;
   private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(CLAIM_STEP_BYTES);
 
@@ -38,6 +42,10 @@ final class HistoryLog {
   private final MappedByteBuffer map;
   private int used;
   private int claimed;
+
+  /** Small after a large version: the next large one would only overwrite the zeros. */
+  private int claimStep = FIRST_STEP_BYTES;
+
   private final FileChannel channel;
 
   private HistoryLog(Path file, FileChannel channel, MappedByteBuffer map, int used) {
@@ -77,8 +85,10 @@ final class HistoryLog {
     }
   }
 
-  static int recordBytes(byte[] key, byte[] version) {
-    return HEADER_BYTES + key.length + version.length;
+  /** At most. */
+  static int recordBytes(byte[] key, @Nullable Version version) {
+    int versionBytes = version == null ? 0 : Records.MAX_HEAD_BYTES + version.value().length;
+    return HEADER_BYTES + key.length + versionBytes;
   }
 
   /** Whether a record fits, and after it an index of {@code records} offsets. */
@@ -86,26 +96,32 @@ final class HistoryLog {
     return map.capacity() - used >= (long) recordBytes + 4L * records + 4;
   }
 
-  int append(byte[] key, long supersededBy, long modRevision, byte[] version) throws IOException {
+  /**
+   * Returns the record's offset.
+   *
+   * @param version null for a key that was created at {@code supersededBy}
+   */
+  int append(byte[] key, long supersededBy, @Nullable Version version) throws IOException {
+    byte[] value = version == null ? new byte[0] : version.value();
+    ByteWriter head = new ByteWriter(HEADER_BYTES + key.length + Records.MAX_HEAD_BYTES);
+    head.i64(supersededBy).i64(version == null ? supersededBy : version.modRevision());
+    head.i32(key.length).i32(0).raw(key);
+    if (version != null) {
+      Records.head(head, version, 0);
+      head.i32At(20, head.size() - HEADER_BYTES - key.length + value.length);
+    }
     int offset = used;
-    ByteBuffer head =
-        ByteBuffer.allocate(HEADER_BYTES + key.length)
-            .putLong(supersededBy)
-            .putLong(modRevision)
-            .putInt(key.length)
-            .putInt(version.length)
-            .put(key)
-            .flip();
-    int versionAt = offset + head.remaining();
-    int end = versionAt + version.length;
-    if (version.length < LARGE_BYTES) {
+    int valueAt = offset + head.size();
+    int end = valueAt + value.length;
+    if (value.length < LARGE_BYTES) {
       claim(end);
-      map.put(offset, head.array()).put(versionAt, version);
+      map.put(offset, head.array(), 0, head.size()).put(valueAt, value);
     } else {
       // Claims its place by itself.
-      write(head, offset);
-      write(ByteBuffer.wrap(version), versionAt);
+      write(ByteBuffer.wrap(head.array(), 0, head.size()), offset);
+      write(ByteBuffer.wrap(value), valueAt);
       claimed = Math.max(claimed, end);
+      claimStep = FIRST_STEP_BYTES;
     }
     used = end;
     return offset;
@@ -135,9 +151,10 @@ final class HistoryLog {
 
   private void claim(int end) throws IOException {
     while (claimed < end) {
-      int step = Math.min(CLAIM_STEP_BYTES, map.capacity() - claimed);
+      int step = Math.min(claimStep, map.capacity() - claimed);
       write(ZEROS.duplicate().limit(step), claimed);
       claimed += step;
+      claimStep = Math.min(CLAIM_STEP_BYTES, 2 * claimStep);
     }
   }
 
@@ -165,9 +182,19 @@ final class HistoryLog {
   }
 
   Version version(int offset, boolean keysOnly) {
-    byte[] version = new byte[map.getInt(offset + 20)];
-    map.get(offset + HEADER_BYTES + map.getInt(offset + 16), version);
-    return Records.decode(version, keysOnly);
+    int at = offset + HEADER_BYTES + map.getInt(offset + 16);
+    int length = map.getInt(offset + 20);
+    byte[] head = new byte[Math.min(length, Records.MAX_HEAD_BYTES)];
+    map.get(at, head);
+    ByteReader in = new ByteReader(head);
+    Version version = Records.decode(in, true);
+    if (keysOnly) {
+      return version;
+    }
+    int headBytes = head.length - in.remaining();
+    byte[] value = new byte[length - headBytes];
+    map.get(at + headBytes, value);
+    return version.withValue(value);
   }
 
   /** Compares a key with the one at an offset. */

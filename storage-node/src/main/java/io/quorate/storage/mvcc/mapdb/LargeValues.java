@@ -1,5 +1,6 @@
 package io.quorate.storage.mvcc.mapdb;
 
+import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -11,29 +12,49 @@ import org.mapdb.Serializer;
 import org.mapdb.Store;
 
 /**
- * Values that are too large for a leaf, each in a record of its own, so that a change of a small
- * neighbour does not copy them.
+ * Values that are too large for a leaf, in records of their own, so that a change of a small
+ * neighbour does not copy them. A value is cut into parts that MapDB reads in place: it would copy
+ * a larger record four times. Format 2 of the files has such records, which are read as one part.
  *
- * <p>The tension: a record is freed when its version is overwritten, and its id may be given to
- * another one at once, while a reader that found the id in a leaf is on its way to it. So a record
- * says whose it is (revision and key), and a reader who finds something else reads the leaf again.
+ * <p>A record is freed when its version is overwritten, and its id may be reused at once, while a
+ * reader that found the id in a leaf is on its way to it. So each record begins with its owner
+ * (revision and key), and a reader that finds another owner reads the leaf again.
  */
 record LargeValues(Store store) {
-  /** Larger values go out of line; a leaf of twelve must stay far below MapDB's 64 KiB record. */
+  /** Larger values go out of line; a leaf of twelve must stay far below MapDB's largest record. */
   static final int THRESHOLD_BYTES = 2 << 10;
 
-  long put(byte[] key, long modRevision, byte[] value) {
-    return store.put(value, new Stored(owner(key, modRevision)));
+  /** The largest record that MapDB stores in one piece. */
+  private static final int RECORD_BYTES = 65_520;
+
+  /** Returns the ids of the value's records, eight bytes each. */
+  byte[] put(byte[] key, long modRevision, byte[] value) {
+    byte[] owner = owner(key, modRevision);
+    byte[] record = Arrays.copyOf(owner, Math.min(RECORD_BYTES, owner.length + value.length));
+    ByteWriter ids = new ByteWriter(16);
+    for (int from = 0; from < value.length; from += RECORD_BYTES - owner.length) {
+      ids.i64(store.put(record, new Part(owner, from, value)));
+    }
+    return ids.finish();
   }
 
-  void delete(long recordId) {
-    store.delete(recordId, Serializer.BYTE_ARRAY_NOSIZE);
+  void delete(byte[] ids) {
+    for (ByteReader in = new ByteReader(ids); in.remaining() > 0; ) {
+      store.delete(in.i64(), Serializer.BYTE_ARRAY_NOSIZE);
+    }
   }
 
-  /** The value, or null when the record is no longer that version's. */
-  byte @Nullable [] get(long recordId, byte[] key, long modRevision) {
+  /** The value, or null when a record is no longer that version's. */
+  byte @Nullable [] get(byte[] ids, byte[] key, long modRevision) {
+    byte[] owner = owner(key, modRevision);
+    byte @Nullable [] value = new byte[0];
     try {
-      return store.get(recordId, new Stored(owner(key, modRevision)));
+      // The last part comes first, because it gives the length.
+      for (int part = ids.length / Long.BYTES - 1; part >= 0 && value != null; part--) {
+        long id = ByteBuffer.wrap(ids).getLong(part * Long.BYTES);
+        value = store.get(id, new Part(owner, part * (RECORD_BYTES - owner.length), value));
+      }
+      return value;
     } catch (DBException.GetVoid freed) {
       return null;
     }
@@ -46,30 +67,28 @@ record LargeValues(Store store) {
         .finish();
   }
 
-  /** Whose a record is, and the value behind that. */
-  private record Stored(byte[] owner) implements Serializer<byte[]> {
-
-    /** MapDB would begin with a small array, and double it until the value fits. */
+  /** The record with the part of a value that begins at {@code from}. */
+  private record Part(byte[] owner, int from, byte[] value) implements Serializer<byte[]> {
+    /** Fills an array that begins with the owner; MapDB would grow its own step by step. */
     @Override
-    public void serialize(DataOutput2 out, byte[] value) {
-      out.buf = Arrays.copyOf(owner, owner.length + value.length);
-      System.arraycopy(value, 0, out.buf, owner.length, value.length);
-      out.pos = out.buf.length;
+    public void serialize(DataOutput2 out, byte[] record) {
+      int length = Math.min(record.length - owner.length, value.length - from);
+      System.arraycopy(value, from, record, owner.length, length);
+      out.buf = record;
+      out.pos = owner.length + length;
     }
 
-    /** Null when the record is another's. */
+    /** Returns the value with this part, in a new array if it was empty. Null for another owner. */
     @Override
     public byte @Nullable [] deserialize(DataInput2 input, int available) {
       ByteBuffer in = BlockSerializer.buffer(input);
-      int valueAt = input.getPos() + owner.length;
-      int valueBytes = available - owner.length;
-      if (valueBytes < 0
-          || !in.slice(input.getPos(), owner.length).equals(ByteBuffer.wrap(owner))) {
+      int length = available - owner.length;
+      if (length < 0 || !in.slice(input.getPos(), owner.length).equals(ByteBuffer.wrap(owner))) {
         return null;
       }
-      byte[] value = new byte[valueBytes];
-      in.get(valueAt, value);
-      return value;
+      byte[] whole = value.length == 0 ? new byte[from + length] : value;
+      in.get(input.getPos() + owner.length, whole, from, length);
+      return whole;
     }
   }
 }

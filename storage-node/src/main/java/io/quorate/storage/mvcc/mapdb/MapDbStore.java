@@ -106,11 +106,7 @@ final class MapDbStore implements MvccStore {
               || (previous != null && revision <= previous.modRevision())) {
             throw new IllegalArgumentException("revision " + revision + " is not a new one");
           }
-          if (previous == null) {
-            history.addCreation(key, revision);
-          } else {
-            history.add(key, previous, revision);
-          }
+          history.add(key, previous, revision);
           if (next.isDeleted()) {
             reader.deleting(revision);
           }

@@ -179,10 +179,8 @@ public final class MapDbStores implements MvccStores {
           key = row.key();
         }
         for (Version version : row.versions()) {
-          if (successor > compactRevision && !version.isDeleted()) {
-            history.add(key, version, successor);
-          } else if (successor > compactRevision) {
-            history.addCreation(key, successor);
+          if (successor > compactRevision) {
+            history.add(key, version.isDeleted() ? null : version, successor);
           }
           successor = version.modRevision();
         }
@@ -193,7 +191,7 @@ public final class MapDbStores implements MvccStores {
 
     void endKey() throws IOException {
       if (successor > compactRevision) {
-        history.addCreation(key, successor);
+        history.add(key, null, successor);
       }
       successor = 0;
     }

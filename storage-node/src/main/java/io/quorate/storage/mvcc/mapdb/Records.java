@@ -11,7 +11,7 @@ import java.util.Arrays;
  * <pre>
  *   u8 flags | varint modRevision | varint modRevision - createRevision | varint version
  *   with TIMED: varint expiresAtMs, varint leaseId
- *   the value to the end; with EXTERNAL: i64 the record that holds it
+ *   the value to the end; with EXTERNAL instead the ids of its records, i64 each
  * </pre>
  */
 final class Records {
@@ -19,21 +19,20 @@ final class Records {
   private static final int EXTERNAL = 2;
   private static final byte[] NOTHING = new byte[0];
 
+  /** No version has more bytes before its value. */
+  static final int MAX_HEAD_BYTES = 51;
+
   private Records() {}
 
-  static byte[] encode(Version version) {
-    ByteWriter head = head(new ByteWriter(48), version, 0);
+  /**
+   * @param isExternal whether the version has the ids of {@link LargeValues} as its value
+   */
+  static byte[] encode(Version version, boolean isExternal) {
+    ByteWriter head = head(new ByteWriter(MAX_HEAD_BYTES), version, isExternal ? EXTERNAL : 0);
     byte[] value = version.value();
     byte[] record = Arrays.copyOf(head.array(), head.size() + value.length);
     System.arraycopy(value, 0, record, head.size(), value.length);
     return record;
-  }
-
-  /** A version whose value is kept in a record of its own. */
-  static byte[] encodeExternal(Version version, long recordId) {
-    ByteWriter out = new ByteWriter(56);
-    head(out, version, EXTERNAL).i64(recordId);
-    return out.toByteArray();
   }
 
   static ByteWriter head(ByteWriter out, Version version, int flags) {
@@ -56,18 +55,13 @@ final class Records {
     return (bytes[0] & EXTERNAL) != 0;
   }
 
-  /** The id of the value's record, of an external one. */
-  static long externalId(byte[] bytes) {
-    return new ByteReader(bytes, bytes.length - 8, 8).i64();
-  }
-
-  /** The version; of an external one with an empty value. */
-  static Version decode(byte[] bytes) {
-    return decode(bytes, false);
-  }
-
+  /** The version; the value of an external one is the ids of its records. */
   static Version decode(byte[] bytes, boolean withoutValue) {
-    ByteReader in = new ByteReader(bytes);
+    return decode(new ByteReader(bytes), withoutValue);
+  }
+
+  /** Without the value, it leaves the reader at the value's first byte. */
+  static Version decode(ByteReader in, boolean withoutValue) {
     int flags = in.u8();
     long modRevision = in.varint();
     long createRevision = modRevision - in.varint();
@@ -78,7 +72,7 @@ final class Records {
       expiresAtMs = in.varint();
       leaseId = in.varint();
     }
-    byte[] value = withoutValue || (flags & EXTERNAL) != 0 ? NOTHING : in.rest();
+    byte[] value = withoutValue ? NOTHING : in.rest();
     return new Version(modRevision, createRevision, version, expiresAtMs, leaseId, value);
   }
 }

@@ -32,7 +32,10 @@ record TrustMarker(Position position, List<Entry> files) {
   static final String NAME = "trusted";
 
   /** "QTRUST" and the version of the format of all files. */
-  private static final long MAGIC = 0x5154_5255_5354_0002L;
+  private static final long MAGIC = 0x5154_5255_5354_0003L;
+
+  /** Differs only in that each large value has one record. */
+  private static final long FORMAT_2 = 0x5154_5255_5354_0002L;
 
   private static final int MAX_BYTES = 16 << 20;
   private static final int MAX_FILES = 1 << 17;
@@ -90,7 +93,8 @@ record TrustMarker(Position position, List<Entry> files) {
       throw new MalformedException("marker fails its checksum");
     }
     ByteReader in = new ByteReader(bytes, 0, hashed);
-    if (in.i64() != MAGIC) {
+    long magic = in.i64();
+    if (magic != MAGIC && magic != FORMAT_2) {
       throw new MalformedException("marker of another format");
     }
     Position position = readPosition(in);

@@ -71,7 +71,8 @@ final class CommittedRun implements EntryRun {
     }
   }
 
-  private static byte[] bytes(ByteBuffer data) {
+  /** Uncopied if the buffer is a whole array. */
+  static byte[] bytes(ByteBuffer data) {
     if (data.hasArray() && data.arrayOffset() == 0 && data.remaining() == data.array().length) {
       return data.array();
     }

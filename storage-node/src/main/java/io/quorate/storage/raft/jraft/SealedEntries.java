@@ -6,19 +6,16 @@ import com.alipay.sofa.jraft.entity.codec.LogEntryDecoder;
 import com.alipay.sofa.jraft.entity.codec.LogEntryEncoder;
 import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.entity.codec.v2.LogOutter.PBLogEntry;
-import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
+import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.key.XxHash64;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.List;
+import net.jpountz.xxhash.StreamingXXHash64;
+import net.jpountz.xxhash.XXHashFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,51 +39,35 @@ final class SealedEntries {
   private static final byte[] JRAFT_HEADER = {(byte) 0xbb, (byte) 0xd2, 1, 0, 0, 0};
 
   private static final int DATA_AT = HEADER_BYTES + JRAFT_HEADER.length;
-  private static final VarHandle LONG =
-      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+  private static final XXHashFactory HASHES = XXHashFactory.fastestJavaInstance();
 
   private static final LogEntryEncoder ENCODER = LogEntryV2CodecFactory.getInstance().encoder();
   private static final LogEntryDecoder DECODER = LogEntryV2CodecFactory.getInstance().decoder();
 
   private SealedEntries() {}
 
-  static byte[] seal(LogEntry entry) {
-    byte[] sealed = entry.getType() == EntryType.ENTRY_TYPE_DATA ? data(entry) : other(entry);
-    sealed[0] = MAGIC;
-    sealed[1] = VERSION;
-    int end = sealed.length - CHECKSUM_BYTES;
-    LONG.set(sealed, end, XxHash64.hash(sealed, 0, end));
-    return sealed;
-  }
-
-  private static byte[] other(LogEntry entry) {
-    byte[] plain = ENCODER.encode(entry);
-    byte[] sealed = new byte[HEADER_BYTES + plain.length + CHECKSUM_BYTES];
-    System.arraycopy(plain, 0, sealed, HEADER_BYTES, plain.length);
-    return sealed;
-  }
-
-  /** What JRaft's encoder makes of an entry with data, written in its place: it may be large. */
-  private static byte[] data(LogEntry entry) {
-    ByteBuffer data = entry.getData();
-    PBLogEntry plain =
-        PBLogEntry.newBuilder()
-            .setType(entry.getType())
-            .setTerm(entry.getId().getTerm())
-            .setIndex(entry.getId().getIndex())
-            .setData(data == null ? ByteString.EMPTY : UnsafeByteOperations.unsafeWrap(data))
-            .build();
-    int size = plain.getSerializedSize();
-    byte[] sealed = new byte[DATA_AT + size + CHECKSUM_BYTES];
-    System.arraycopy(JRAFT_HEADER, 0, sealed, HEADER_BYTES, JRAFT_HEADER.length);
-    CodedOutputStream out = CodedOutputStream.newInstance(sealed, DATA_AT, size);
-    try {
-      plain.writeTo(out);
-      out.checkNoSpaceLeft();
-    } catch (IOException e) {
-      throw new UncheckedIOException("an entry did not fit its own serialized size", e);
+  /** In parts, so that the data is not copied: it may be large. */
+  static List<byte[]> seal(LogEntry entry) {
+    ByteWriter head = new ByteWriter(48).u8(MAGIC).u8(VERSION);
+    byte[] body;
+    if (entry.getType() == EntryType.ENTRY_TYPE_DATA) {
+      // The same bytes as JRaft's encoder writes.
+      body = entry.getData() == null ? new byte[0] : CommittedRun.bytes(entry.getData());
+      head.raw(JRAFT_HEADER);
+      head.u8(PBLogEntry.TYPE_FIELD_NUMBER << 3).varint(EntryType.ENTRY_TYPE_DATA_VALUE);
+      head.u8(PBLogEntry.TERM_FIELD_NUMBER << 3).varint(entry.getId().getTerm());
+      head.u8(PBLogEntry.INDEX_FIELD_NUMBER << 3).varint(entry.getId().getIndex());
+      head.u8(PBLogEntry.DATA_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED);
+      head.varint(body.length);
+    } else {
+      body = ENCODER.encode(entry);
     }
-    return sealed;
+    try (StreamingXXHash64 hash = HASHES.newStreamingHash64(0)) {
+      hash.update(head.array(), 0, head.size());
+      hash.update(body, 0, body.length);
+      byte[] checksum = ByteBuffer.allocate(CHECKSUM_BYTES).putLong(hash.getValue()).array();
+      return List.of(head.finish(), body, checksum);
+    }
   }
 
   /** Null for what is no entry, or a damaged one. */
@@ -98,7 +79,7 @@ final class SealedEntries {
     int end = stored.length - CHECKSUM_BYTES;
     if (end < HEADER_BYTES
         || stored[1] != VERSION
-        || (long) LONG.get(stored, end) != XxHash64.hash(stored, 0, end)) {
+        || ByteBuffer.wrap(stored).getLong(end) != XxHash64.hash(stored, 0, end)) {
       return null;
     }
     try {

@@ -43,9 +43,18 @@ public final class GroupLog {
   /**
    * An entry to append.
    *
+   * @param parts its bytes, which are read as one array
    * @param isConfiguration whether {@link #configurations} is to find it
    */
-  public record Entry(byte[] bytes, boolean isConfiguration) {}
+  public record Entry(List<byte[]> parts, boolean isConfiguration) {
+    public Entry(byte[] bytes, boolean isConfiguration) {
+      this(List.of(bytes), isConfiguration);
+    }
+
+    int bytes() {
+      return parts.stream().mapToInt(part -> part.length).sum();
+    }
+  }
 
   public long firstIndex() {
     return firstIndex;
@@ -95,7 +104,7 @@ public final class GroupLog {
     if (appended) {
       lastIndex = from + entries.size() - 1;
       watermark.appended(lastIndex);
-      entries.forEach(entry -> bytesAppended.addAndGet(entry.bytes.length + ENTRY_BYTES));
+      entries.forEach(entry -> bytesAppended.addAndGet(entry.bytes() + ENTRY_BYTES));
     }
     return appended;
   }

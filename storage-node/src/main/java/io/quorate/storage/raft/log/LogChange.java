@@ -26,6 +26,7 @@ import java.util.List;
  * numbered without a gap, so that a lost record shows.
  *
  * @param head all but the entries
+ * @param entries their bytes, in any parts
  */
 record LogChange(byte[] head, List<byte[]> entries) {
   static final byte APPEND = 'E';
@@ -54,10 +55,10 @@ record LogChange(byte[] head, List<byte[]> entries) {
   private static LogChange entries(byte kind, int group, long first, List<GroupLog.Entry> entries) {
     ByteBuffer head = ByteBuffer.allocate(HEADER_BYTES + 12 + 4 * entries.size());
     head.put(kind).putInt(group).putLong(0).putLong(first).putInt(entries.size());
-    List<byte[]> bytes = new ArrayList<>(entries.size());
+    List<byte[]> bytes = new ArrayList<>();
     for (GroupLog.Entry entry : entries) {
-      head.putInt(entry.bytes().length | (entry.isConfiguration() ? MEMBERS : 0));
-      bytes.add(entry.bytes());
+      head.putInt(entry.bytes() | (entry.isConfiguration() ? MEMBERS : 0));
+      bytes.addAll(entry.parts());
     }
     return new LogChange(head.array(), bytes);
   }

@@ -117,13 +117,12 @@ class BlocksFuzzTest {
 
   private void superseded(byte[] left, byte[] right) throws IOException {
     Version version = new Version(7, 3, 2, 0, 0, left);
-    byte[] bytes = Records.encode(version);
-    if (!history.fits(2 * HistoryLog.recordBytes(left, bytes) + right.length, 2)) {
+    if (!history.fits(2 * HistoryLog.recordBytes(left, version) + right.length, 2)) {
       history.close(false);
       makeHistory();
     }
-    int leftAt = history.append(left, 9, 7, bytes);
-    int rightAt = history.append(right, 9, 7, bytes);
+    int leftAt = history.append(left, 9, version);
+    int rightAt = history.append(right, 9, version);
     int order = Integer.signum(Arrays.compareUnsigned(left, right));
     assertThat(Integer.signum(history.compareKeys(leftAt, rightAt))).isEqualTo(order);
     assertThat(Integer.signum(history.compareKey(left, rightAt))).isEqualTo(order);
@@ -134,14 +133,14 @@ class BlocksFuzzTest {
   private static void version(long number, byte[] value) {
     Version version =
         new Version(number, number >> 3, number >>> 5, number & 0xFF, number >>> 60, value);
-    byte[] bytes = Records.encode(version);
-    Version read = Records.decode(bytes);
+    byte[] bytes = Records.encode(version, false);
+    Version read = Records.decode(bytes, false);
     assertThat(read).usingRecursiveComparison().isEqualTo(version);
     assertThat(Records.modRevision(bytes)).isEqualTo(number);
-    byte[] external = Records.encodeExternal(version, ~number);
+    byte[] external = Records.encode(version, true);
     assertThat(Records.isExternal(external)).isTrue();
-    assertThat(Records.externalId(external)).isEqualTo(~number);
-    assertThat(Records.decode(external))
+    assertThat(Records.isExternal(bytes)).isFalse();
+    assertThat(Records.decode(external, true))
         .usingRecursiveComparison()
         .isEqualTo(version.withoutValue());
   }

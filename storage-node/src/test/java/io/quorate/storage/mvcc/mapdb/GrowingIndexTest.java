@@ -97,7 +97,7 @@ final class GrowingIndexTest {
       long supersededBy = seed == 1 ? model.size() + 1 : 1 + random.nextInt(20_000);
       byte[] key = randomKey(random);
       if (!model.contains(new Entry(key, supersededBy, 0))) {
-        int offset = log.append(key, supersededBy, 1, NONE);
+        int offset = log.append(key, supersededBy, null);
         model.add(new Entry(key, supersededBy, offset));
         index.add(offset);
       }
@@ -213,7 +213,7 @@ final class GrowingIndexTest {
     try {
       for (int i = 0; i < entries.length && !reader.isDone(); i++) {
         byte[] key = randomKey(random);
-        int offset = log.append(key, i + 1L, 1, NONE);
+        int offset = log.append(key, i + 1L, null);
         entries[i] = new Entry(key, i + 1L, offset);
         index.add(offset);
         added.set(i + 1);

@@ -30,7 +30,7 @@ class HistoryTest {
   private static long fill(History history, long after, int generations) throws IOException {
     long revision = after;
     while (history.count() < generations) {
-      history.addCreation(KEY, ++revision);
+      history.add(KEY, null, ++revision);
     }
     return revision;
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
+import io.quorate.proto.bytes.ByteWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -15,7 +16,9 @@ class SealedEntriesTest {
   private static final LogEntry DATA = Entries.data(7, 3, "hello");
 
   private static byte[] seal(LogEntry entry) {
-    return SealedEntries.seal(entry);
+    ByteWriter sealed = new ByteWriter(64);
+    SealedEntries.seal(entry).forEach(sealed::raw);
+    return sealed.finish();
   }
 
   private static LogEntry open(byte[] stored) {
