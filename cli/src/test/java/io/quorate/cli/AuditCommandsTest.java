@@ -61,7 +61,7 @@ class AuditCommandsTest {
   @Test
   void anExportIsVerifiedWithoutTheCluster() {
     Cli.Result whole = verify(log, "--expect", "5:" + end);
-    assertThat(whole.err()).contains("Lines 1 to 5 are whole");
+    assertThat(whole.err()).contains("Lines 1 to 5 are intact");
     assertThat(whole.out()).isEqualTo("5:" + end + "\n");
     assertThat(gateway.requests()).isEmpty();
 

@@ -152,7 +152,7 @@ public final class Batch {
     } else if (condition instanceof Condition.Revisions wanted) {
       json.write(ascii(",\"if_match\":" + Arrays.toString(wanted.revisions())));
     } else if (condition instanceof Condition.Exists) {
-      throw new IllegalArgumentException("a batch knows no condition \"exists\"");
+      throw new IllegalArgumentException("a batch does not support the condition \"exists\"");
     }
     json.write(ascii(members + "}}"));
     return add(new Encoded(json.toByteArray(), message == null ? null : message.build()));
@@ -160,7 +160,7 @@ public final class Batch {
 
   private Batch add(Encoded operation) {
     if (size() == Limits.MAX_BATCH_OPERATIONS) {
-      throw new IllegalStateException("a batch holds " + Limits.MAX_BATCH_OPERATIONS);
+      throw new IllegalStateException("the batch is full: limit " + Limits.MAX_BATCH_OPERATIONS);
     }
     operations.add(operation);
     jsonBytes += operation.json().length;

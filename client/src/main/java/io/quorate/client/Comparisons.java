@@ -113,7 +113,7 @@ public final class Comparisons {
       long number,
       BiConsumer<Compare.Builder, Long> setter) {
     if (number < 0) {
-      throw new IllegalArgumentException("a record has no negative numbers: " + number);
+      throw new IllegalArgumentException("the number must not be negative: " + number);
     }
     setter.accept(start(key, relation, field), number);
     return end(Long.toString(number));

@@ -196,7 +196,7 @@ public final class Operations {
   /** Goes on with what happens when some comparison does not hold. */
   public Operations otherwise() {
     if (branch == failure) {
-      throw new IllegalStateException("this is the other branch already");
+      throw new IllegalStateException("otherwise() was already called");
     }
     branch = failure;
     return this;

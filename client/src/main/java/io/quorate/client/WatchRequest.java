@@ -27,7 +27,7 @@ public record WatchRequest(
       throw new IllegalArgumentException("a watch of neither puts nor deletes");
     }
     if (!after.isEmpty() && startRevision != 0) {
-      throw new IllegalArgumentException("a token excludes a revision");
+      throw new IllegalArgumentException("set a resume token or a start revision, not both");
     }
   }
 

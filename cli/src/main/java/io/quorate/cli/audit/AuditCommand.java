@@ -208,7 +208,7 @@ public final class AuditCommand extends CommandGroup {
       return;
     }
     shell.say(
-        "Lines %s to %s are whole. Their end, to be noted elsewhere:"
+        "Lines %s to %s are intact. Save this elsewhere for --expect:"
             .formatted(first.getSequence() + 1, last.getSequence()));
     shell.out().println(last.getSequence() + ":" + AuditLine.hex(last.getDigest()));
   }

@@ -67,7 +67,7 @@ final class Verification {
         || (pruned.sequence() == first.getSequence()
             && !position(pruned.sequence(), pruned.digest()).equals(first))) {
       throw new BrokenException(
-          "the log begins at line %s, and not after line %s, up to which lines were too old"
+          "the log begins at line %s, which does not follow line %s, the last expired one"
               .formatted(first.getSequence() + 1, pruned.sequence()));
     }
   }

@@ -95,7 +95,7 @@ public final class ConvertCommand extends ShellCommand implements Callable<Integ
     return new CliException(
         ExitCode.ERROR,
         file
-            + " is no snapshot or JSON of etcd, and no export of Consul"
+            + " is not an etcd snapshot, etcd JSON or Consul export"
             + (cause == null ? "" : ": " + cause.getMessage()));
   }
 

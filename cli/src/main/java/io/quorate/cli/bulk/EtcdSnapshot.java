@@ -187,7 +187,7 @@ record EtcdSnapshot(FileChannel file, int pageBytes, long root) implements AutoC
   private ByteBuffer page(long number) throws IOException {
     long overflow = read(file, number * pageBytes, PAGE_HEAD_BYTES).getInt(12) & 0xffffffffL;
     if ((overflow + 1) * pageBytes > MAX_PAGE_BYTES) {
-      throw damaged("a page of " + overflow + " more");
+      throw damaged("a page has " + overflow + " overflow pages");
     }
     return read(file, number * pageBytes, (int) (overflow + 1) * pageBytes);
   }

@@ -152,7 +152,7 @@ public final class BackupCommand extends CommandGroup {
 
   @Command(
       name = "show",
-      header = "Show the files of a backup and the revisions that they are of.",
+      header = "Show the files of a backup and their revisions.",
       footer = {
         "  quorate backup show acme-20261231-3f9a1c-12",
         "  quorate backup show acme-20261231-3f9a1c-12 --directory /backups"
@@ -218,7 +218,7 @@ public final class BackupCommand extends CommandGroup {
       @Option(
               names = "--tenant",
               paramLabel = "TENANT",
-              description = "Whose keys, of a backup that has several tenants.")
+              description = "The tenant to extract, if the backup has several.")
           @Nullable String tenant)
       throws IOException {
     StoredBackups stored =
@@ -236,7 +236,7 @@ public final class BackupCommand extends CommandGroup {
 
   @Command(
       name = "try",
-      header = "Restore a tenant's backup for a trial.",
+      header = "Test-restore a tenant's backup.",
       description = {
         "It is restored into a tenant that nobody can use, compared with the backup, and deleted."
       },
@@ -252,7 +252,7 @@ public final class BackupCommand extends CommandGroup {
 
   @Command(
       name = "schedule",
-      header = "Back up a tenant regularly; rules that are not given stay.",
+      header = "Schedule a tenant's backups; omitted options are unchanged.",
       description = {
         "The tenant system stands for the whole cluster.",
         "The expression has five fields: minute, hour, day of month, month and day of week.",
@@ -287,27 +287,27 @@ public final class BackupCommand extends CommandGroup {
               names = "--keep-within",
               paramLabel = "AGE",
               description =
-                  "Also keep all that are younger, such as 30d; 0d: none. Only staff can.")
+                  "Also keep backups newer than AGE, such as 30d; 0d disables. Staff only.")
           @Nullable String keepWithin,
       @Option(
               names = "--keep-days",
               paramLabel = "N",
-              description = "Also keep the last backup of each of so many days.")
+              description = "Also keep one backup a day, the last, for N days.")
           @Nullable Integer keepDays,
       @Option(
               names = "--keep-weeks",
               paramLabel = "N",
-              description = "Also keep the last backup of each of so many weeks.")
+              description = "Also keep one backup a week, the last, for N weeks.")
           @Nullable Integer keepWeeks,
       @Option(
               names = "--keep-months",
               paramLabel = "N",
-              description = "Also keep the last backup of each of so many months.")
+              description = "Also keep one backup a month, the last, for N months.")
           @Nullable Integer keepMonths,
       @Option(
               names = "--try",
               negatable = true,
-              description = "Restore each backup for a trial, or no longer.")
+              description = "Test-restore each backup; --no-try disables it.")
           @Nullable Boolean trial) {
     Admin admin = options.admin(shell);
     BackupScheduleInfo present =

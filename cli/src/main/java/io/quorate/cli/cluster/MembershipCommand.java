@@ -214,8 +214,8 @@ abstract class MembershipCommand extends ResultCommand {
       name = "recover",
       header = "Recover a group that has lost its quorum permanently.",
       description = {
-        "The group goes on with the replica that has most of its log. What only the lost replicas",
-        "had is lost. Where group meta has no quorum either, recover that first, on the machine of a",
+        "The group continues from the most up-to-date replica. Writes that only the lost replicas",
+        "had are lost. If group meta has no quorum either, recover that first, on the machine of a",
         "node that has a replica of it: quorate node --config FILE --recover-meta"
       },
       footer = {"  quorate cluster recover g1 --dry-run", "  quorate cluster recover g1"})
@@ -269,8 +269,8 @@ abstract class MembershipCommand extends ResultCommand {
       name = "drain",
       header = "Move all replicas of a node to other nodes.",
       description = {
-        "Each group gets a node in another zone than its other members, with few replicas. The",
-        "drained node may be lost. Without replicas, it can be removed: quorate cluster remove-node NODE"
+        "Each replica moves to a node with few replicas, in a zone that its group does not use. The",
+        "drained node need not be up. Remove it afterwards: quorate cluster remove-node NODE"
       },
       footer = {"  quorate cluster drain n3 --dry-run", "  quorate cluster drain n3"})
   static final class Drain extends OfNode {
@@ -284,7 +284,7 @@ abstract class MembershipCommand extends ResultCommand {
       name = "replace",
       header = "Replace a node by another in all its groups.",
       description = {
-        "The old node may be lost. If it comes back, it deletes the replicas that were replaced."
+        "The old node need not be up. If it comes back, it deletes the replicas that were replaced."
       },
       footer = {
         "  quorate cluster replace n3 n4",

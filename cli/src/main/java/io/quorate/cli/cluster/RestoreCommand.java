@@ -46,7 +46,7 @@ public final class RestoreCommand extends CommandGroup {
       header = "Show what a restore would do, and change nothing.",
       description = {
         "By default, a tenant's backup is for a new tenant, a group's for that group, and a",
-        "cluster's for a new cluster. The time is a rough one, of a busy cluster."
+        "cluster's for a new cluster. The duration is an estimate for a busy cluster."
       },
       footer = {
         "  quorate restore plan acme-20261231-3f9a1c-12 --into acme-restored",
@@ -170,7 +170,7 @@ public final class RestoreCommand extends CommandGroup {
       @Option(
               names = "--prefix",
               paramLabel = "PREFIX",
-              description = "Restore only keys that begin so.")
+              description = "Restore only keys with this prefix.")
           @Nullable String prefix,
       @Option(names = "--no-wait", description = "Return when the job has started.")
           boolean noWait) {
@@ -209,7 +209,7 @@ public final class RestoreCommand extends CommandGroup {
       @Option(
               names = "--prefix",
               paramLabel = "PREFIX",
-              description = "Replace only keys that begin so.")
+              description = "Replace only keys with this prefix.")
           @Nullable String prefix,
       @Option(names = "--no-wait", description = "Return when the job has started.")
           boolean noWait) {

@@ -58,7 +58,7 @@ final class RollCommand extends ResultCommand {
 
   @Option(
       names = {"-y", "--yes"},
-      description = "As for other commands; this one asks nothing.")
+      description = "Ignored: this command never prompts.")
   boolean yes;
 
   @Override

@@ -140,8 +140,8 @@ public final class SnapshotCommand extends CommandGroup {
 
   @Command(
       name = "log-info",
-      header = "Show what the Raft logs have that no snapshot covers.",
-      description = "As the groups' leaders have them. To truncate a log, create a snapshot.",
+      header = "Show the index range and size of each Raft log.",
+      description = "Reported by each group's leader. To truncate a log, create a snapshot.",
       footer = {"  quorate snapshot log-info", "  quorate snapshot log-info g1"})
   void logInfo(
       @Mixin GatewayOptions options,
@@ -166,8 +166,8 @@ public final class SnapshotCommand extends CommandGroup {
       name = "delete",
       header = "Delete old snapshots of a group, on all its nodes.",
       description = {
-        "With both options, what neither keeps is deleted. The newest one stays, and what replicas",
-        "need to start."
+        "With both options, a snapshot is kept if either keeps it. The newest one is always kept,",
+        "as are those that replicas need to start."
       },
       footer = {
         "  quorate snapshot delete g1 --keep 1",

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
     header = "Restore the keys with a prefix to what they were some time ago.",
     description = {
       "Needs no backup, but reaches back only as far as the history (default: 10 minutes, and",
-      "less after very many writes), and is exact to some ten seconds. The old values are written",
+      "less after very many writes), and is accurate to about 10 seconds. The old values are written",
       "as new revisions. Keys that somebody else writes meanwhile stay, and so do keys that have a",
       "lease, such as locks, or had a TTL or a lease then."
     },

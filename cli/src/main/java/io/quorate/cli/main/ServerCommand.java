@@ -39,8 +39,8 @@ abstract sealed class ServerCommand implements Callable<Integer> {
     @Option(
         names = "--recover-meta",
         description = {
-          "Do not start the node: ask whether its replica of group meta goes on alone from the next",
-          "start, because a majority of the replicas is lost permanently."
+          "Do not start the node. After a confirmation, make it the only member of group meta at its",
+          "next start. Use only when the quorum is lost permanently."
         })
     boolean recoverMeta;
   }

@@ -60,7 +60,7 @@ final class ComparisonText {
   private static long number(TxnLine line, Word word) throws TxnSyntaxException {
     long number = line.number(word);
     if (number < 0) {
-      throw line.error(word.start(), "a record has no negative numbers");
+      throw line.error(word.start(), "the number must not be negative");
     }
     return number;
   }

@@ -157,7 +157,7 @@ final class TxnLine {
     String typed = text.substring(word.start(), at);
     if (typed.startsWith("--") && typed.equals(word.text())) {
       throw error(
-          word.start(), "unknown option " + word.shown() + "; a word that begins so needs quotes");
+          word.start(), "unknown option " + word.shown() + "; quote a word that begins with --");
     }
     return word;
   }
@@ -184,7 +184,7 @@ final class TxnLine {
         return Long.parseLong(word.text());
       }
     } catch (NumberFormatException e) {
-      throw error(word.start(), "64 bits do not hold " + word.shown());
+      throw error(word.start(), "number exceeds 64 bits: " + word.shown());
     }
     throw error(word.start(), "expected a whole number, not " + word.shown());
   }

@@ -62,7 +62,7 @@ final class TxnText {
         case COMPARES -> ComparisonText.read(line, comparisons);
         case SUCCESS, FAILURE -> OperationText.read(line, operations);
         case END ->
-            throw line.error(start, "the failure requests ended at an empty line before this one");
+            throw line.error(start, "unexpected text: an empty line ended the failure requests");
       }
     } catch (QuorateException e) {
       throw line.error(start, e.detail());

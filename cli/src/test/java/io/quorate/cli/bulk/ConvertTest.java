@@ -75,6 +75,6 @@ class ConvertTest {
     Files.writeString(file, "nothing of the kind");
     Cli.Result result = convert(file);
     assertThat(result.code()).isEqualTo(1);
-    assertThat(result.err()).contains("is no snapshot or JSON of etcd, and no export of Consul");
+    assertThat(result.err()).contains("is not an etcd snapshot, etcd JSON or Consul export");
   }
 }

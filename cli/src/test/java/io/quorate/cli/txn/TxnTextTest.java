@@ -142,8 +142,8 @@ class TxnTextTest {
         "value(a) = | line 1, column 11: expected what to compare with",
         "value(a) = b c | line 1, column 14: nothing more is expected on this line",
         "version(a) = x | line 1, column 14: expected a whole number, not \"x\"",
-        "version(a) = -1 | line 1, column 14: a record has no negative numbers",
-        "mod(a) = 9223372036854775808 | line 1, column 10: 64 bits do not hold \"922",
+        "version(a) = -1 | line 1, column 14: the number must not be negative",
+        "mod(a) = 9223372036854775808 | line 1, column 10: number exceeds 64 bits: \"922",
         "exists(a) < true | line 1, column 11: whether a key exists is compared by = or !=",
         "exists(a) = yes | line 1, column 13: expected true or false, not \"yes\"",
         "value(😀) ? 1 | line 1, column 10: expected =",
@@ -165,8 +165,8 @@ class TxnTextTest {
         "~del --prefix '' | line 2, column 1: unbounded range: give a prefix or bounds",
         "~del --prefixes | line 2, column 5: unknown option \"--prefixes\"",
         "~increment n 1.5 | line 2, column 13: expected a whole number, not \"1.5\"",
-        "~increment n -9223372036854775809 | line 2, column 13: 64 bits do not hold",
-        "~~~get k | line 4, column 1: the failure requests ended at an empty line",
+        "~increment n -9223372036854775809 | line 2, column 13: number exceeds 64 bits",
+        "~~~get k | line 4, column 1: unexpected text: an empty line ended the failure requests",
       })
   void whatIsWrongIsSaidWithItsPlace(String text, String message) {
     // CSV has no line ends of its own.

@@ -115,7 +115,7 @@ record BackupActions(
                     backup -> {
                       if (backup.shards() == 0) {
                         throw QuorateException.invalid(
-                            "backup %s is not of one tenant and can't be tried: verify it, or restore"
+                            "backup %s is not a tenant backup and can't be test-restored: verify it, or restore"
                                     .formatted(backup.backupId())
                                 + " one of its tenants into a new one");
                       }
@@ -153,7 +153,7 @@ record BackupActions(
               && (most > MAX_OWNED || schedule.getKeepWithinMs() > 0)
               && !isKept(call.request().tenant(), schedule)) {
             throw QuorateException.invalid(
-                "owners can keep up to %s of each kind, and none by keep_within"
+                "owners can set each keep count to at most %s; only staff can set keep_within"
                     .formatted(MAX_OWNED));
           }
           return schedule(call, call.request().tenant(), schedule);
@@ -236,7 +236,7 @@ record BackupActions(
     if (group != null) {
       if (tenant.getShards() > 0) {
         throw QuorateException.invalid(
-            "group: a group's backup has the keys of all tenants, so name the tenant system");
+            "invalid group: a group backup covers all tenants; set tenant to 'system'");
       }
       return createOfGroup(call, group);
     }
@@ -303,7 +303,7 @@ record BackupActions(
         backup.group() == null ? hasPresent(target, backup) : target.equals(backup.group());
     if (!isTarget) {
       throw ErrorCode.CONFLICT.error(
-          "backup %s is not of the present %s%s"
+          "backup %s was not taken from the existing tenant or group %s%s"
               .formatted(backup.backupId(), target, otherwise(backup)));
     }
     if (!isOfThisCluster(backup)) {
@@ -479,7 +479,7 @@ record BackupActions(
       throw QuorateException.invalid(
           isStaff
               ? "into: name the new tenant (`quorate restore start --into TENANT`)"
-              : "leave out into: the cluster names the new tenant");
+              : "omit 'into': the cluster names the new tenant");
     }
     return backup(call, request.backup())
         .compose(

@@ -156,7 +156,7 @@ final class GroupAssessment {
           Findings.warning(
               "voter_down",
               groupId,
-              "A voter of %s is down; more that may be lost: %s. Down: %s"
+              "A voter of %s is down; further failures tolerated: %s. Down: %s"
                   .formatted(groupId, votersUp - quorum, down),
               startOrReplace()));
     }

@@ -162,7 +162,7 @@ record MembershipPlanner(
             .collect(Collectors.joining(", "));
     if (!starting.isEmpty()) {
       throw ErrorCode.CONFLICT.error(
-          "%s is still starting on %s, and may have newer writes: wait for it, or stop the node if it never ends"
+          "%s is still starting on %s, and may have newer writes: wait for it, or stop the node if it hangs"
               .formatted(groupId, starting));
     }
     String survivor =

@@ -35,7 +35,7 @@ public final class NewPassword {
     }
     if (username.length() > 2
         && password.toLowerCase(Locale.ROOT).contains(username.toLowerCase(Locale.ROOT))) {
-      throw weak("a password does not have the user's name in it");
+      throw weak("a password must not contain the user name");
     }
   }
 

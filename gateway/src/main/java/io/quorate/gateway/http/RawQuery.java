@@ -98,7 +98,7 @@ public record RawQuery(Map<String, byte[]> values) {
     }
     byte[] value = PercentDecoder.decode(uri, Math.min(nameEnd + 1, to), to);
     if (values.put(name, value) != null) {
-      throw invalid("query parameter '" + name + "' stands twice");
+      throw invalid("query parameter '" + name + "' is repeated");
     }
   }
 }

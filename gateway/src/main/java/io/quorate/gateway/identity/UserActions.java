@@ -81,7 +81,7 @@ record UserActions(TenantRecords records, PasswordVerifier passwords) {
     CreateUser request = call.request();
     String chosen = request.password();
     if (request.serviceAccount() && chosen != null) {
-      throw invalid("a service account has no password, but API keys");
+      throw invalid("a service account has no password; use API keys");
     }
     if (chosen != null) {
       NewPassword.require(chosen, request.username());

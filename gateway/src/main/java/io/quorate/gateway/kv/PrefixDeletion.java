@@ -146,7 +146,7 @@ public record PrefixDeletion(DataPlane plane, int timeoutMs) {
       if (error != null) {
         exchange.problem(
             error.code(),
-            error.detail() + "; " + deleted + " keys are known to be deleted, repeat to go on",
+            error.detail() + "; " + deleted + " or more keys were deleted; retry for the rest",
             result);
       } else {
         exchange.json(result);

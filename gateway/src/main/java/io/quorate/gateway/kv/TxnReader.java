@@ -124,7 +124,7 @@ final class TxnReader {
 
     private void aim(String name) {
       if (target != null) {
-        throw invalid("'" + target + "' and '" + name + "' are two comparisons");
+        throw invalid("'" + target + "' and '" + name + "' need separate comparisons");
       }
       target = name;
     }

@@ -100,7 +100,7 @@ class TxnReaderTest {
       value = {
         "{'compare':[{'key':'k'}]} | COMPARE_INVALID | compare 0",
         "{'compare':[{'version':1}]} | COMPARE_INVALID | 'key' is missing",
-        "{'compare':[{'key':'k','version':1,'value':'v'}]} | COMPARE_INVALID | two comparisons",
+        "{'compare':[{'key':'k','version':1,'value':'v'}]} | COMPARE_INVALID | separate comparisons",
         "{'compare':[{'key':'k','version':-1}]} | COMPARE_INVALID | never negative",
         "{'compare':[{'key':'k','op':'==','version':1}]} | COMPARE_INVALID | one of =",
         "{'compare':[{'key':'k','op':'<','exists':true}]} | COMPARE_INVALID | can only be compared",

@@ -23,7 +23,7 @@ public record KeyGrant(
     verbs = Lists.copyOrEmpty(verbs);
     if ((prefix != null) == (start != null || end != null)) {
       throw QuorateException.invalid(
-          "a grant has a 'prefix', \"\" being that of all keys, or 'start' and 'end'");
+          "a grant needs a 'prefix' (\"\" for all keys), or 'start' and 'end'");
     }
   }
 

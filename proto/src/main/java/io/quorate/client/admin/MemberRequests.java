@@ -131,7 +131,7 @@ public interface MemberRequests {
       value = "POST /admin/v1/groups/{group}:recover",
       summary = "Recover a group that has lost its quorum permanently",
       description =
-          "The group goes on with the replica that has most of its log. What only the lost replicas"
+          "The group continues from the most up-to-date replica. Writes that only the lost replicas"
               + " had is lost. A group that has a quorum is not changed.")
   record RecoverGroup(
       @Schema(example = "g1") String group,

@@ -66,7 +66,7 @@ public final class AuditChain {
     for (AuditPosition expected : known) {
       if (expected.getSequence() == position.getSequence() && !expected.equals(position)) {
         throw new BrokenException(
-            "line %s has the digest %s, not %s: the log was written anew"
+            "line %s has the digest %s, not %s: the log was rewritten"
                 .formatted(
                     position.getSequence(),
                     AuditLine.hex(position.getDigest()),

@@ -126,7 +126,7 @@ public final class Authorizer {
    */
   public static void requireAllLeases(Principal caller) {
     if (!mayUseAllLeases(caller)) {
-      throw refusal("write all keys, so leases are to be used through a gateway");
+      throw refusal("write all keys, which direct lease calls need; use a gateway");
     }
   }
 

@@ -48,7 +48,7 @@ public sealed interface Compare {
   record OfNumber(byte[] key, Field field, Relation relation, long number) implements Compare {
     public OfNumber {
       if (number < 0) {
-        throw new IllegalArgumentException("a record has no negative numbers: " + number);
+        throw new IllegalArgumentException("the number must not be negative: " + number);
       }
     }
 

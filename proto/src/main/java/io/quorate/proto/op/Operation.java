@@ -171,7 +171,7 @@ public sealed interface Operation {
 
     public Once {
       if (operation instanceof Once) {
-        throw new IllegalArgumentException("once is enough");
+        throw new IllegalArgumentException("idempotent operations can't be nested");
       }
     }
 

@@ -110,12 +110,12 @@ public sealed interface Outcome {
     private String why() {
       return switch (code) {
         case NOT_A_COUNTER -> "the value is not a decimal integer of 64 bits";
-        case COUNTER_OVERFLOW -> "the counter would leave its 64 bits";
+        case COUNTER_OVERFLOW -> "the counter would overflow 64 bits";
         case RANGE_TOO_LARGE ->
             "a transaction deletes at most " + Limits.MAX_DELETE_STEP + " keys by ranges";
         case PAYLOAD_TOO_LARGE -> "the value, or what the gets return, would be too large";
-        case OVERLOADED -> "other transactions' gets return too much at this moment";
-        case LEASE_NOT_FOUND -> "there is no such lease, or it takes no key of this shard";
+        case OVERLOADED -> "concurrent transactions read too much data; retry later";
+        case LEASE_NOT_FOUND -> "there is no such lease, or it is scoped to another shard";
         default -> code.title();
       };
     }

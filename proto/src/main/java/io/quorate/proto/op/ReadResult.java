@@ -43,7 +43,7 @@ public sealed interface ReadResult {
     }
 
     public String detail(String groupId) {
-      return "group %s: changes after revision %s are not all kept; those after %s are"
+      return "group %s: can't read changes after revision %s: compacted up to %s"
           .formatted(groupId, after, compactRevision);
     }
   }

@@ -75,7 +75,7 @@ public final class TxnMessages {
       case MOD_REVISION -> number(key, Field.MOD_REVISION, relation, message.getModRevision());
       case LEASE -> number(key, Field.LEASE, relation, message.getLease());
       case EXISTS -> Compare.existence(key, relation, message.getExists());
-      case TARGET_NOT_SET -> throw invalid("it says nothing to compare with");
+      case TARGET_NOT_SET -> throw invalid("the comparison has no target");
     };
   }
 

@@ -122,7 +122,7 @@ public final class MasterKeys {
       return cipher(Cipher.DECRYPT_MODE, key, record, sealed)
           .doFinal(sealed, start, sealed.length - start);
     } catch (GeneralSecurityException e) {
-      throw new SealedException(record + " was changed, or its secret is another record's", e);
+      throw new SealedException(record + " can't be decrypted: it was modified, or copied from another record", e);
     }
   }
 

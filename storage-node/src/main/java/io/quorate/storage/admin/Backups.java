@@ -166,10 +166,10 @@ final class Backups {
     if (!catalog.audit().getActor().getTenant().equals(source.getName())
         || source.getRestoredBy() != 0) {
       throw Identity.conflict(
-          "owners restore the backups of their own tenant, and no restored one");
+          "owners can restore only their own tenant, and not one that is a restored copy");
     }
     if (source.getSuspended() || source.getRemoveAtMs() > 0) {
-      throw ErrorCode.TENANT_SUSPENDED.error("no copy of a suspended or deleted tenant is served");
+      throw ErrorCode.TENANT_SUSPENDED.error("owners can't restore a suspended or deleted tenant");
     }
     long present =
         catalog.tenants().stream()
@@ -178,7 +178,7 @@ final class Backups {
             .count();
     if (present >= most) {
       throw Identity.conflict(
-          "a tenant's owners can have %s restored ones at a time, each for a week: ask the cluster's"
+          "owners are limited to %s restored tenants, each kept for a week: ask the cluster's"
                   .formatted(most)
               + " staff to delete one");
     }

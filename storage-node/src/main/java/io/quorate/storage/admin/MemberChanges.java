@@ -75,7 +75,7 @@ final class MemberChanges {
     List<String> all = new ArrayList<>(step.getVotersList());
     all.addAll(step.getLearnersList());
     if (step.getVotersCount() == 0 || Set.copyOf(all).size() < all.size()) {
-      throw Identity.invalid("a group needs a voter, and each node once");
+      throw Identity.invalid("a group needs a voter, and no node may be listed twice");
     }
     for (String nodeId : all) {
       if (catalog.get(CatalogKeys.node(nodeId), NodeRecord.parser()).isEmpty()) {

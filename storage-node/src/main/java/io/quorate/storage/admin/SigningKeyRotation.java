@@ -46,7 +46,7 @@ final class SigningKeyRotation {
     }
     if (present.size() == MAX_KEYS) {
       throw Identity.conflict(
-          "there are " + MAX_KEYS + " keys; old ones go when their last tokens have ended");
+          "there are " + MAX_KEYS + " keys; retry when the tokens of the oldest have expired");
     }
     SigningKeyRecord key =
         SigningKeys.generate(catalog.nowMs(), masterKeys).toBuilder()

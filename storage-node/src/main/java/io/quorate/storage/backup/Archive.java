@@ -225,7 +225,7 @@ record Archive(BackupStore store, String clusterId, String groupId) {
         || reader.position().revision() != segment.to()) {
       reader.close();
       throw ErrorCode.BACKUP_DAMAGED.error(
-          "the archive can't be used: %s/%s is another file"
+          "the archive can't be used: %s/%s has the wrong cluster, group or revision"
               .formatted(directory(), segment.name()));
     }
     return reader;

@@ -107,7 +107,7 @@ final class WriteBatch {
         acceptedNanos = nanoTime.getAsLong();
       } else if (nanoTime.getAsLong() - acceptedNanos > LONGEST_OVERLOAD_NANOS) {
         throw ErrorCode.CONFLICT.error(
-            "the group has accepted no keys for minutes, as when its leader's disk is full: free some"
+            "the group has accepted no keys for minutes; its leader's disk may be full: free some"
                 + " space and restore again");
       }
       if (!left.isEmpty()) {

@@ -188,7 +188,7 @@ final class BackupSteps {
               + " space and back up again";
     } else if (nowNanos - step.startedNanos > LONGEST_BACKUP_NANOS) {
       reason =
-          "the backup has kept history for a day: check the backup store, or raise"
+          "the backup timed out after a day: check the backup store, or raise"
               + " backup.bytes_per_second, and back up again";
     }
     if (!reason.isEmpty()) {

@@ -41,7 +41,7 @@ record NodeFindings(
           Findings.error(
               "certificate_refused",
               "The new TLS files can't be used: " + refusal + ".",
-              "Replace them by good ones, taken within seconds. The old certificate is in use"
+              "Replace them; they are reloaded within seconds. The old certificate is in use"
                   + " until "
                   + state.expiresAt()
                   + "."));

@@ -150,7 +150,7 @@ class BackupStepsTest {
     tickUntilItHangs();
     nowNanos.addAndGet(TimeUnit.DAYS.toNanos(1) + 1);
     tick();
-    assertThat(ended().getDetail()).contains("has kept history for a day");
+    assertThat(ended().getDetail()).contains("timed out after a day");
     assertThat(isHistoryKept()).isFalse();
   }
 
