@@ -1,6 +1,6 @@
 package io.quorate.cli;
 
-/** A command, or a group of them, with the shell that it runs in. */
+/** A command, a group of commands, or a mixin of a command method, with the shell that it runs in. */
 public abstract class ShellCommand {
   /** Set before any option is. */
   @SuppressWarnings("NullAway.Init")

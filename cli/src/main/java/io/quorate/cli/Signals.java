@@ -1,12 +1,12 @@
 package io.quorate.cli;
 
-/** What is to be done when a signal ends the process. */
+/** Shutdown hooks, which run when a signal ends the process. */
 public final class Signals {
   private Signals() {}
 
   /**
-   * Takes a hook back. When a signal came first, the hook has the word and the process ends under
-   * this thread, which must not say anything more.
+   * Removes a hook. If a signal came first, the hook is running, and this blocks until the process
+   * exits, so that the caller prints nothing more.
    */
   public static void release(Thread hook) throws InterruptedException {
     try {

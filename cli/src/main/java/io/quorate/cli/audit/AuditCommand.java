@@ -4,8 +4,9 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.Usage;
-import io.quorate.cli.context.ConnectionOptions;
+import io.quorate.cli.context.ConnectionOptions.Audience;
 import io.quorate.cli.context.GatewayOptions;
+import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.RowWriter;
 import io.quorate.cli.output.Table;
 import io.quorate.client.Audit;
@@ -20,9 +21,11 @@ import io.quorate.proto.audit.AuditLine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -45,7 +48,7 @@ import picocli.CommandLine.TypeConversionException;
       "  quorate audit verify audit.ndjson"
     })
 public final class AuditCommand extends CommandGroup {
-  private static final int PIECE = 1_000;
+  static final int PAGE_ENTRIES = 1_000;
 
   @Command(
       name = "list",
@@ -56,8 +59,8 @@ public final class AuditCommand extends CommandGroup {
         "  quorate audit list --tenant default --limit 1000 -o jsonl"
       })
   void list(
-      @Mixin GatewayOptions options,
-      @Mixin Wanted wanted,
+      @Mixin ResultOptions options,
+      @Mixin AuditFilter filter,
       @Option(
               names = "--limit",
               paramLabel = "N",
@@ -73,12 +76,12 @@ public final class AuditCommand extends CommandGroup {
             .text("ACTION", AuditEntry::action)
             .text("TARGET", AuditEntry::target)
             .text("RESULT", AuditEntry::result);
-    Audit audit = audit(options.connection());
-    Map<String, String> parameters = wanted.parameters();
+    Audit audit = audit(options);
+    Map<String, String> parameters = filter.parameters();
     int left = limit;
-    try (RowWriter<AuditEntry> rows = options.rows(shell, table)) {
+    try (RowWriter<AuditEntry> rows = options.rows(table)) {
       while (left > 0) {
-        parameters.put("limit", Integer.toString(Math.min(left, PIECE)));
+        parameters.put("limit", Integer.toString(Math.min(left, PAGE_ENTRIES)));
         AuditPage page = audit.page(parameters);
         page.items().forEach(rows::write);
         left -= page.items().size();
@@ -111,8 +114,8 @@ public final class AuditCommand extends CommandGroup {
         "  quorate audit export --after 1204 >> audit.ndjson"
       })
   void export(
-      @Mixin ConnectionOptions connection,
-      @Mixin Wanted wanted,
+      @Mixin GatewayOptions options,
+      @Mixin AuditFilter filter,
       @Option(
               names = "--after",
               paramLabel = "LINE",
@@ -125,14 +128,14 @@ public final class AuditCommand extends CommandGroup {
               description = "The file to create (default: standard output).")
           @Nullable Path file)
       throws IOException {
-    Audit audit = audit(connection);
+    Audit audit = audit(options);
     if (file == null) {
-      write(audit, wanted.parameters(), after, shell.out());
+      write(audit, filter.parameters(), after, shell.out());
       return;
     }
     try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW)) {
-      write(audit, wanted.parameters(), after, out);
-    } catch (java.nio.file.FileAlreadyExistsException e) {
+      write(audit, filter.parameters(), after, out);
+    } catch (FileAlreadyExistsException e) {
       throw new CliException(ExitCode.USAGE, file + " exists; name another file", e);
     }
   }
@@ -141,11 +144,11 @@ public final class AuditCommand extends CommandGroup {
       Audit audit, Map<String, String> parameters, long after, OutputStream out)
       throws IOException {
     long reached = after;
-    byte[] piece = audit.export(parameters, reached, PIECE);
-    while (piece.length > 0) {
-      out.write(piece);
-      reached = lastSequence(piece);
-      piece = audit.export(parameters, reached, PIECE);
+    byte[] page = audit.export(parameters, reached, PAGE_ENTRIES);
+    while (page.length > 0) {
+      out.write(page);
+      reached = lastSequence(page);
+      page = audit.export(parameters, reached, PAGE_ENTRIES);
     }
   }
 
@@ -154,7 +157,7 @@ public final class AuditCommand extends CommandGroup {
     while (start > 0 && lines[start - 1] != '\n') {
       start--;
     }
-    return AuditLine.read(java.util.Arrays.copyOfRange(lines, start, lines.length)).getSequence();
+    return AuditLine.read(Arrays.copyOfRange(lines, start, lines.length)).getSequence();
   }
 
   @Command(
@@ -170,7 +173,7 @@ public final class AuditCommand extends CommandGroup {
         "  quorate audit verify audit.ndjson --expect 1204:5feceb66ffc8..."
       })
   void verify(
-      @Mixin ConnectionOptions connection,
+      @Mixin GatewayOptions options,
       @Option(
               names = "--tenant",
               paramLabel = "NAME",
@@ -190,7 +193,7 @@ public final class AuditCommand extends CommandGroup {
     try {
       if (file == null) {
         Map<String, String> log = tenant == null ? Map.of() : Map.of("tenant", tenant);
-        chain = Verification.ofCluster(audit(connection), log, expected);
+        chain = Verification.ofCluster(audit(options), log, expected);
       } else {
         try (InputStream lines =
             file.equals("-") ? shell.in() : Files.newInputStream(Path.of(file))) {
@@ -218,7 +221,7 @@ public final class AuditCommand extends CommandGroup {
       header = "Show or change the retention of logs, as staff.",
       footer = {"  quorate audit settings", "  quorate audit settings --max-age 90d"})
   void settings(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Option(
               names = "--max-age",
               paramLabel = "TIME",
@@ -236,15 +239,12 @@ public final class AuditCommand extends CommandGroup {
           @Nullable Long maxTenantLines) {
     boolean isChange = maxAge != null || maxLines != null || maxTenantLines != null;
     AuditSettings settings =
-        options
-            .admin(shell)
+        options.admin()
             .call(
                 isChange
                     ? new UpdateAuditSettings(maxAge, maxLines, maxTenantLines)
                     : new GetAuditSettings());
-    options.print(
-        shell,
-        settings,
+    options.print(settings,
         now ->
             String.format(
                 Locale.ROOT,
@@ -254,8 +254,8 @@ public final class AuditCommand extends CommandGroup {
                 now.maxTenantLines()));
   }
 
-  private Audit audit(ConnectionOptions connection) {
-    return connection.connect(shell, ConnectionOptions.Audience.ANY).admin().audit();
+  private static Audit audit(GatewayOptions options) {
+    return options.client(Audience.ANY).admin().audit();
   }
 
   /** Reads what {@code verify} has printed. */

@@ -18,10 +18,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a log to its end, or to the first line that shows that it isn't whole. */
+/** Verifies the hash chain of an audit log; stops at the first entry that breaks it. */
 final class Verification {
-  private static final int PIECE = 1_000;
-
   private Verification() {}
 
   /** An export, by itself. */
@@ -44,7 +42,7 @@ final class Verification {
     AuditChain chain = new AuditChain(known);
     long reached = 0;
     while (reached < head.sequence()
-        && read(new ByteArrayInputStream(audit.export(log, reached, PIECE)), chain)) {
+        && read(new ByteArrayInputStream(audit.export(log, reached, AuditCommand.PAGE_ENTRIES)), chain)) {
       AuditPosition last = chain.last();
       reached = last == null ? 0 : last.getSequence();
     }

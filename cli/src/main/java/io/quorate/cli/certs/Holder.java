@@ -4,11 +4,11 @@ import io.quorate.proto.tls.ClusterCertificate;
 import java.util.Locale;
 import javax.naming.ldap.Rdn;
 
-/** Who gets a certificate. */
+/** The kind of a certificate's subject. */
 public enum Holder {
   NODE,
   GATEWAY,
-  /** Whoever goes to storage nodes with a user's token: the certificate opens the door only. */
+  /** A direct client of storage nodes: the certificate allows the connection, the token the requests. */
   CLIENT;
 
   /** Only servers get names of hosts: a client's certificate must not pass for a server's. */

@@ -4,10 +4,9 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.context.ConnectionOptions;
 import io.quorate.cli.context.GatewayOptions;
+import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Format;
-import io.quorate.cli.output.OutputOptions;
 import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Units;
 import io.quorate.client.Admin;
@@ -105,19 +104,13 @@ public final class BackupCommand extends CommandGroup {
         "  quorate backup create --cluster --no-wait"
       })
   int create(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @ArgGroup(multiplicity = "1") Scope scope,
-      @Option(
-              names = "--wait",
-              negatable = true,
-              defaultValue = "true",
-              fallbackValue = "true",
-              description = "Wait until the backup is complete; --no-wait returns at once.")
-          boolean wait) {
-    Admin admin = options.admin(shell);
+      @Mixin WaitOption waitOption) {
+    Admin admin = options.admin();
     JobInfo job = admin.call(scope.request());
     String backupId = job.target().substring(job.target().indexOf('/') + 1);
-    if (wait) {
+    if (waitOption.waits) {
       job = new JobWait(shell, admin).untilEnded(job);
       if (job.state().equals("ok")) {
         print(options, backupId, table(), admin.call(new GetBackup(backupId)));
@@ -125,14 +118,14 @@ public final class BackupCommand extends CommandGroup {
       }
     }
     print(options, backupId, JobCommand.table(), job);
-    return wait ? ExitCode.CONFLICT : ExitCode.OK;
+    return waitOption.waits ? ExitCode.CONFLICT : ExitCode.OK;
   }
 
-  private <T> void print(OutputOptions output, String backupId, Table<T> table, T item) {
-    if (output.format() == Format.JSON || output.format() == Format.YAML) {
-      output.print(shell, new Created<>(backupId, List.of(item)), Created::id);
+  private static <T> void print(ResultOptions options, String backupId, Table<T> table, T item) {
+    if (options.format() == Format.JSON || options.format() == Format.YAML) {
+      options.print(new Created<>(backupId, List.of(item)), Created::id);
     } else {
-      output.print(shell, table, List.of(item));
+      options.print(table, List.of(item));
     }
   }
 
@@ -140,14 +133,9 @@ public final class BackupCommand extends CommandGroup {
       name = "list",
       header = "List the backups, newest first.",
       footer = "  quorate backup list")
-  void list(@Mixin GatewayOptions options, @Mixin StoreOptions store) {
-    options.print(
-        shell,
-        table(),
-        store
-            .open()
-            .map(StoredBackups::list)
-            .orElseGet(() -> options.admin(shell).call(new ListBackups())));
+  void list(@Mixin ResultOptions options, @Mixin StoreOptions store) {
+    options.print(table(),
+        store.readOrCall(StoredBackups::list, options, new ListBackups()));
   }
 
   @Command(
@@ -158,7 +146,7 @@ public final class BackupCommand extends CommandGroup {
         "  quorate backup show acme-20261231-3f9a1c-12 --directory /backups"
       })
   void show(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Mixin StoreOptions store,
       @Parameters(paramLabel = "BACKUP", description = ID) String backup) {
     Table<BackupInfo.Part> parts =
@@ -169,11 +157,8 @@ public final class BackupCommand extends CommandGroup {
             .number("KEYS", BackupInfo.Part::keys)
             .text("SIZE", part -> Units.bytes(part.sizeBytes()));
     BackupInfo found =
-        store
-            .open()
-            .map(stored -> stored.read(backup))
-            .orElseGet(() -> options.admin(shell).call(new GetBackup(backup)));
-    options.print(shell, parts, found.parts());
+        store.readOrCall(stored -> stored.read(backup), options, new GetBackup(backup));
+    options.print(parts, found.parts());
   }
 
   @Command(
@@ -184,16 +169,11 @@ public final class BackupCommand extends CommandGroup {
         "  quorate backup verify acme-20261231-3f9a1c-12 --directory /backups --key-file backup.key"
       })
   void verify(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Mixin StoreOptions store,
       @Parameters(paramLabel = "BACKUP", description = ID) String backup) {
-    options.connection().atLeast(TIMEOUT_SECONDS);
-    options.print(
-        shell,
-        store
-            .open()
-            .map(stored -> stored.verify(backup))
-            .orElseGet(() -> options.admin(shell).call(new VerifyBackup(backup))),
+    options.timeoutAtLeast(TIMEOUT_SECONDS);
+    options.print(store.readOrCall(stored -> stored.verify(backup), options, new VerifyBackup(backup)),
         intact ->
             "%s is intact: %s keys, %s"
                 .formatted(intact.backupId(), intact.keys(), Units.bytes(intact.sizeBytes())));
@@ -242,12 +222,11 @@ public final class BackupCommand extends CommandGroup {
       },
       footer = "  quorate backup try acme-20261231-3f9a1c-12")
   int tryRestore(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "BACKUP", description = ID) String backup) {
-    Admin admin = options.admin(shell);
-    JobInfo job = new JobWait(shell, admin).untilEnded(admin.call(new TryBackup(backup)));
-    options.print(shell, JobCommand.table(), List.of(job));
-    return job.state().equals("ok") ? ExitCode.OK : ExitCode.CONFLICT;
+    Admin admin = options.admin();
+    JobInfo job = admin.call(new TryBackup(backup));
+    return new JobWait(shell, admin).report(options, JobCommand.table(), job, true);
   }
 
   @Command(
@@ -265,7 +244,7 @@ public final class BackupCommand extends CommandGroup {
         "  quorate backup schedule acme --cron '0 4 * * *' --keep-weeks 0 --no-try"
       })
   void schedule(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "TENANT", description = "Its name.") String tenant,
       @Option(
               names = "--cron",
@@ -309,7 +288,7 @@ public final class BackupCommand extends CommandGroup {
               negatable = true,
               description = "Test-restore each backup; --no-try disables it.")
           @Nullable Boolean trial) {
-    Admin admin = options.admin(shell);
+    Admin admin = options.admin();
     BackupScheduleInfo present =
         admin.call(new ListBackupSchedules()).stream()
             .filter(schedule -> schedule.tenant().equals(tenant))
@@ -326,7 +305,7 @@ public final class BackupCommand extends CommandGroup {
             or(keepMonths, present, BackupScheduleInfo::keepMonths),
             Boolean.TRUE.equals(or(trial, present, BackupScheduleInfo::trial)),
             or(keepWithin, present, BackupScheduleInfo::keepWithin));
-    options.print(shell, schedules(), List.of(admin.call(schedule)));
+    options.print(schedules(), List.of(admin.call(schedule)));
   }
 
   /** The request replaces all rules, so one that is not given is that of the present schedule. */
@@ -342,17 +321,17 @@ public final class BackupCommand extends CommandGroup {
       header = "End the backup schedule of a tenant; its backups stay.",
       footer = "  quorate backup unschedule acme")
   void unschedule(
-      @Mixin ConnectionOptions connection,
+      @Mixin GatewayOptions options,
       @Parameters(paramLabel = "TENANT", description = "Its name.") String tenant) {
-    var unused = connection.admin(shell).call(new UnscheduleBackups(tenant));
+    var unused = options.admin().call(new UnscheduleBackups(tenant));
   }
 
   @Command(
       name = "schedules",
       header = "List the backup schedules.",
       footer = "  quorate backup schedules")
-  void schedules(@Mixin GatewayOptions options) {
-    options.print(shell, schedules(), options.admin(shell).call(new ListBackupSchedules()));
+  void schedules(@Mixin ResultOptions options) {
+    options.print(schedules(), options.admin().call(new ListBackupSchedules()));
   }
 
   private static Table<BackupScheduleInfo> schedules() {
@@ -369,12 +348,12 @@ public final class BackupCommand extends CommandGroup {
       header = "Delete a backup.",
       footer = "  quorate backup delete acme-20261231-3f9a1c-12 --yes")
   void delete(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Mixin Confirmation confirmation,
       @Parameters(paramLabel = "BACKUP", description = ID) String backup) {
-    Admin admin = options.admin(shell);
+    Admin admin = options.admin();
     confirmation.ask(shell, "This deletes " + description(admin, backup) + ".", backup);
-    options.print(shell, table(), List.of(admin.call(new DeleteBackup(backup))));
+    options.print(table(), List.of(admin.call(new DeleteBackup(backup))));
   }
 
   private static String description(Admin admin, String backup) {

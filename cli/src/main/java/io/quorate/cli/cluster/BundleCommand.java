@@ -3,8 +3,7 @@ package io.quorate.cli.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.cli.ShellCommand;
-import io.quorate.cli.context.ConnectionOptions;
+import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.output.Json;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.AdminRequest;
@@ -21,9 +20,8 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
-/** {@code quorate cluster bundle}: what is asked for when somebody else is to find a fault. */
+/** {@code quorate cluster bundle}: a support bundle of diagnostics. */
 @Command(
     name = "bundle",
     header = "Print everything that support needs, as JSON.",
@@ -33,7 +31,7 @@ import picocli.CommandLine.Mixin;
       "error in its place."
     },
     footer = "  quorate cluster bundle > bundle.json")
-public final class BundleCommand extends ShellCommand implements Runnable {
+public final class BundleCommand extends GatewayOptions implements Runnable {
   private static final Map<String, AdminRequest<?>> PARTS = new LinkedHashMap<>();
 
   static {
@@ -47,15 +45,13 @@ public final class BundleCommand extends ShellCommand implements Runnable {
     PARTS.put("metrics", new GetMetrics("2h"));
   }
 
-  @Mixin private ConnectionOptions connection = new ConnectionOptions();
-
   @Override
   public void run() {
-    Admin admin = connection.admin(shell);
+    Admin admin = admin();
     ObjectNode bundle = JsonNodeFactory.instance.objectNode();
     bundle.put("created_at", Instant.now().toString());
     PARTS.forEach((name, request) -> bundle.set(name, part(admin, request)));
-    shell.out().println(Json.compact(bundle));
+    shell.out().println(bundle);
   }
 
   private static JsonNode part(Admin admin, AdminRequest<?> request) {

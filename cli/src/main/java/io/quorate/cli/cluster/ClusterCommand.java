@@ -4,8 +4,8 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.context.ConnectionOptions;
 import io.quorate.cli.context.GatewayOptions;
+import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Colours;
 import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Units;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate cluster}: what the cluster is made of and how it is. */
+/** {@code quorate cluster}: nodes, groups, health and membership changes. */
 @Command(
     name = "cluster",
     header = "Show the cluster, change members and leaders, as staff (tenant \"system\").",
@@ -61,8 +61,8 @@ public final class ClusterCommand extends CommandGroup {
       name = "info",
       header = "Show the cluster in one view.",
       footer = {"  quorate cluster info", "  quorate cluster info --json"})
-  void info(@Mixin GatewayOptions options) {
-    options.print(shell, options.admin(shell).cluster(), this::text);
+  void info(@Mixin ResultOptions options) {
+    options.print(options.admin().cluster(), this::text);
   }
 
   @Command(
@@ -70,9 +70,9 @@ public final class ClusterCommand extends CommandGroup {
       header = "Show the health of the cluster, with remedies.",
       description = "Exit code 0 when healthy, 8 when degraded, 5 when there is no quorum.",
       footer = "  quorate cluster health || echo 'not healthy'")
-  int health(@Mixin GatewayOptions options) {
-    Health health = options.admin(shell).health();
-    options.print(shell, health, this::text);
+  int health(@Mixin ResultOptions options) {
+    Health health = options.admin().health();
+    options.print(health, this::text);
     return switch (health.state()) {
       case "healthy" -> ExitCode.OK;
       case "degraded" -> ExitCode.DEGRADED;
@@ -84,8 +84,8 @@ public final class ClusterCommand extends CommandGroup {
       name = "nodes",
       header = "List the storage nodes.",
       footer = {"  quorate cluster nodes", "  quorate cluster nodes -o jsonl"})
-  void nodes(@Mixin GatewayOptions options) {
-    options.print(shell, nodeTable(), options.admin(shell).nodes());
+  void nodes(@Mixin ResultOptions options) {
+    options.print(nodeTable(), options.admin().nodes());
   }
 
   static Table<NodeInfo> nodeTable() {
@@ -102,7 +102,7 @@ public final class ClusterCommand extends CommandGroup {
   }
 
   @Command(name = "groups", header = "List the Raft groups.", footer = "  quorate cluster groups")
-  void groups(@Mixin GatewayOptions options) {
+  void groups(@Mixin ResultOptions options) {
     Table<GroupInfo> table =
         Table.of(GroupInfo.class)
             .text("GROUP", GroupInfo::groupId)
@@ -117,7 +117,7 @@ public final class ClusterCommand extends CommandGroup {
             .number("KEYS", GroupInfo::keys)
             .text("SIZE", group -> Units.bytes(group.sizeBytes()))
             .text("LOG", group -> Units.bytes(group.logBytes()));
-    options.print(shell, table, options.admin(shell).groups());
+    options.print(table, options.admin().groups());
   }
 
   @Command(
@@ -125,7 +125,7 @@ public final class ClusterCommand extends CommandGroup {
       header = "List the replicas of a group.",
       footer = "  quorate cluster members g1")
   void members(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "GROUP", description = "The group, such as g1.") String group) {
     Table<MemberInfo> table =
         Table.of(MemberInfo.class)
@@ -141,7 +141,7 @@ public final class ClusterCommand extends CommandGroup {
             .text("LAG SIZE", member -> Units.bytes(member.lagBytes()))
             .text("LAG TIME", member -> duration(member.lagMs()))
             .text("LAST CONTACT", member -> duration(member.lastContactMs()));
-    options.print(shell, table, options.admin(shell).members(group));
+    options.print(table, options.admin().members(group));
   }
 
   @Command(
@@ -149,16 +149,16 @@ public final class ClusterCommand extends CommandGroup {
       header = "Show one replica of a group.",
       footer = "  quorate cluster member g1 n2")
   void member(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "GROUP", description = "The group, such as g1.") String group,
       @Parameters(paramLabel = "NODE", description = "The node that has it.") String node) {
     MemberInfo found =
-        options.admin(shell).members(group).stream()
+        options.admin().members(group).stream()
             .filter(member -> member.nodeId().equals(node))
             .findFirst()
             .orElseThrow(
                 () -> new CliException(ExitCode.NOT_FOUND, node + " has no replica of " + group));
-    options.print(shell, found, this::text);
+    options.print(found, this::text);
   }
 
   @Command(
@@ -169,7 +169,7 @@ public final class ClusterCommand extends CommandGroup {
       },
       footer = {"  quorate cluster leader", "  quorate cluster leader g1"})
   int leader(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(
               paramLabel = "GROUP",
               arity = "0..1",
@@ -181,15 +181,15 @@ public final class ClusterCommand extends CommandGroup {
               .text("GROUP", GroupInfo::groupId)
               .text("LEADER", GroupInfo::leader)
               .number("TERM", GroupInfo::term);
-      options.print(shell, table, options.admin(shell).groups());
+      options.print(table, options.admin().groups());
       return ExitCode.OK;
     }
-    String leader = options.admin(shell).group(group).leader();
+    String leader = options.admin().group(group).leader();
     if (leader == null) {
       throw new CliException(
           ExitCode.UNAVAILABLE, group + " has no leader; quorate cluster health says why");
     }
-    options.print(shell, new Leadership(group, leader), Leadership::leader);
+    options.print(new Leadership(group, leader), Leadership::leader);
     return ExitCode.OK;
   }
 
@@ -202,13 +202,13 @@ public final class ClusterCommand extends CommandGroup {
       },
       footer = "  quorate cluster join-token --ttl 10m > join.token")
   void joinToken(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Option(
               names = "--ttl",
               paramLabel = "TIME",
               description = "How long nodes can join with it (default: 1h).")
           @Nullable String ttl) {
-    options.print(shell, options.admin(shell).call(new CreateJoinToken(ttl)), JoinTokenInfo::token);
+    options.print(options.admin().call(new CreateJoinToken(ttl)), JoinTokenInfo::token);
   }
 
   @Command(
@@ -217,12 +217,12 @@ public final class ClusterCommand extends CommandGroup {
       description = "The other nodes reject it from then on.",
       footer = "  quorate cluster remove-node n3")
   void removeNode(
-      @Mixin ConnectionOptions connection,
+      @Mixin GatewayOptions options,
       @Mixin Confirmation confirmation,
       @Parameters(paramLabel = "NODE", description = "The node.") String node,
       @Option(names = "--dry-run", description = "Only show whether it can be removed.")
           boolean dryRun) {
-    Admin admin = connection.admin(shell);
+    Admin admin = options.admin();
     if (!dryRun) {
       confirmation.ask(shell, removal(node), node);
       var unused = admin.call(new RemoveNode(node));
@@ -248,10 +248,10 @@ public final class ClusterCommand extends CommandGroup {
           "The node hands its leaderships over, and gets none as long as others can lead.",
       footer = {"  quorate cluster maintenance n3", "  quorate cluster maintenance n3 --end"})
   void maintenance(
-      @Mixin ConnectionOptions connection,
+      @Mixin GatewayOptions options,
       @Parameters(paramLabel = "NODE", description = "The node.") String node,
       @Option(names = "--end", description = "End the maintenance.") boolean end) {
-    var unused = connection.admin(shell).call(new UpdateNode(node, !end));
+    var unused = options.admin().call(new UpdateNode(node, !end));
   }
 
   /** Of an unreachable node only the catalog's facts are known. */

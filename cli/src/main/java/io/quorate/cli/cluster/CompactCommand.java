@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate compact}: gives up old versions of a group's keys. */
+/** {@code quorate compact}: purges old versions of a group's keys. */
 @Command(
     name = "compact",
     header = "Compact a group's history below a revision, as staff (tenant \"system\").",
@@ -34,16 +34,14 @@ public final class CompactCommand extends ResultCommand {
 
   @Override
   public Integer call() {
-    Admin admin = connection.admin(shell);
+    Admin admin = admin();
     confirmation.ask(
         shell,
         "Versions in %s from before %s can't be read any more."
             .formatted(group, revision == null ? "now" : "revision " + revision),
         group);
     Compaction done = admin.compact(group, revision);
-    output.print(
-        shell,
-        done,
+    print(done,
         c ->
             "%s keeps history from revision %s; it is at %s"
                 .formatted(c.groupId(), c.compactRevision(), c.revision()));

@@ -1,8 +1,8 @@
 package io.quorate.cli.cluster;
 
 import io.quorate.cli.CommandGroup;
-import io.quorate.cli.context.ConnectionOptions;
 import io.quorate.cli.context.GatewayOptions;
+import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Table;
 import io.quorate.client.admin.IssuerInfo;
 import java.util.List;
@@ -28,14 +28,14 @@ import picocli.CommandLine.TypeConversionException;
     })
 public final class IssuerCommand extends CommandGroup {
   @Command(name = "list", header = "List the issuers.", footer = "  quorate issuer list")
-  void list(@Mixin GatewayOptions options) {
+  void list(@Mixin ResultOptions options) {
     Table<IssuerInfo> table =
         Table.of(IssuerInfo.class)
             .text("ISSUER", IssuerInfo::name)
             .text("URL", IssuerInfo::url)
             .text("AUDIENCE", IssuerInfo::audience)
             .text("GRANTS", IssuerCommand::grants);
-    options.print(shell, table, options.admin(shell).issuers());
+    options.print(table, options.admin().issuers());
   }
 
   private static String grants(IssuerInfo issuer) {
@@ -64,7 +64,7 @@ public final class IssuerCommand extends CommandGroup {
         "    --grant groups=data-team:default:writer --grant groups=ops:system:operator"
       })
   void set(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "NAME", description = "The issuer.") String name,
       @Option(
               names = "--issuer-url",
@@ -90,10 +90,7 @@ public final class IssuerCommand extends CommandGroup {
               converter = GrantConverter.class,
               description = "Roles for tokens with this claim; can be repeated.")
           @Nullable List<IssuerInfo.Grant> grants) {
-    options.print(
-        shell,
-        options
-            .admin(shell)
+    options.print(options.admin()
             .putIssuer(name, url, audience, usernameClaim, grants == null ? List.of() : grants),
         issuer -> issuer.name() + ": " + issuer.url() + " " + grants(issuer));
   }
@@ -103,9 +100,9 @@ public final class IssuerCommand extends CommandGroup {
       header = "Delete an issuer; its tokens are rejected.",
       footer = "  quorate issuer delete corp")
   void delete(
-      @Mixin ConnectionOptions connection,
+      @Mixin GatewayOptions options,
       @Parameters(paramLabel = "NAME", description = "The issuer.") String name) {
-    connection.admin(shell).deleteIssuer(name);
+    options.admin().deleteIssuer(name);
   }
 
   /** The value may have colons; tenants and roles have none. */

@@ -1,8 +1,7 @@
 package io.quorate.cli.cluster;
 
 import io.quorate.cli.CommandGroup;
-import io.quorate.cli.ExitCode;
-import io.quorate.cli.context.GatewayOptions;
+import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Table;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.JobInfo;
@@ -36,15 +35,15 @@ public final class JobCommand extends CommandGroup {
       name = "list",
       header = "List the last 1,000 jobs, newest first.",
       footer = "  quorate job list")
-  void list(@Mixin GatewayOptions options) {
-    options.print(shell, table(), options.admin(shell).call(new ListJobs()));
+  void list(@Mixin ResultOptions options) {
+    options.print(table(), options.admin().call(new ListJobs()));
   }
 
   @Command(name = "show", header = "Show a job.", footer = "  quorate job show 12")
   void show(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "JOB", description = "Its number.") String job) {
-    options.print(shell, table(), List.of(options.admin(shell).call(new GetJob(job))));
+    options.print(table(), List.of(options.admin().call(new GetJob(job))));
   }
 
   @Command(
@@ -53,12 +52,10 @@ public final class JobCommand extends CommandGroup {
       description = "Exit code 6 when it was cancelled or failed.",
       footer = "  quorate job follow 12")
   int follow(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "JOB", description = "Its number.") String job) {
-    Admin admin = options.admin(shell);
-    JobInfo ended = new JobWait(shell, admin).untilEnded(admin.call(new GetJob(job)));
-    options.print(shell, table(), List.of(ended));
-    return ended.state().equals("ok") ? ExitCode.OK : ExitCode.CONFLICT;
+    Admin admin = options.admin();
+    return new JobWait(shell, admin).report(options, table(), admin.call(new GetJob(job)), true);
   }
 
   @Command(
@@ -69,8 +66,8 @@ public final class JobCommand extends CommandGroup {
               + " that a restore in place has written stay.",
       footer = "  quorate job cancel 12")
   void cancel(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "JOB", description = "Its number.") String job) {
-    options.print(shell, table(), List.of(options.admin(shell).call(new CancelJob(job))));
+    options.print(table(), List.of(options.admin().call(new CancelJob(job))));
   }
 }

@@ -1,11 +1,15 @@
 package io.quorate.cli.cluster;
 
+import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
+import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.StatusLine;
+import io.quorate.cli.output.Table;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MemberRequests.GetJob;
 import io.quorate.proto.error.QuorateException;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -13,24 +17,29 @@ import java.util.regex.Pattern;
 
 /**
  * Follows a job to its end, with its progress on a terminal; elsewhere, such as in a log, there is
- * a line for each phase.
+ * a line for each phase. It polls, and retries after errors that are retryable.
+ *
+ * @param restart called once for each node that the job wants restarted
  */
-record JobWait(Shell shell, Admin admin) {
+record JobWait(Shell shell, Admin admin, Consumer<String> restart) {
   private static final long INTERVAL_MS = 300;
 
   /** What changes within a phase; names such as n1 are none. */
   private static final Pattern COUNTS = Pattern.compile("\\b\\d+\\b");
 
-  JobInfo untilEnded(JobInfo job) {
-    return untilEnded(job, node -> {});
+  JobWait(Shell shell, Admin admin) {
+    this(shell, admin, node -> {});
   }
 
-  /**
-   * Interrupting it leaves the job running.
-   *
-   * @param restart called once for each node that the job wants restarted
-   */
-  JobInfo untilEnded(JobInfo job, Consumer<String> restart) {
+  /** Prints a job, after its end if {@code waits}, and returns the command's exit code. */
+  int report(ResultOptions options, Table<JobInfo> table, JobInfo begun, boolean waits) {
+    JobInfo job = waits ? untilEnded(begun) : begun;
+    options.print(table, List.of(job));
+    return !waits || job.state().equals("ok") ? ExitCode.OK : ExitCode.CONFLICT;
+  }
+
+  /** Interrupting it leaves the job running. */
+  JobInfo untilEnded(JobInfo job) {
     StatusLine line = new StatusLine(shell);
     JobInfo now = job;
     String restarting = null;

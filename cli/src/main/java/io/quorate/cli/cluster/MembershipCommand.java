@@ -1,8 +1,8 @@
 package io.quorate.cli.cluster;
 
-import io.quorate.cli.CliException;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.ExitCode;
+import io.quorate.cli.Usage;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.output.Units;
 import io.quorate.client.Admin;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Commands that change the members of groups: each shows its plan, asks, starts a job, and waits
+ * Commands that change the members of groups: each shows its plan, asks for confirmation, starts a job, and waits
  * for it.
  */
 abstract class MembershipCommand extends ResultCommand {
@@ -37,13 +37,7 @@ abstract class MembershipCommand extends ResultCommand {
   @Option(names = "--dry-run", description = "Only show the plan.")
   boolean dryRun;
 
-  @Option(
-      names = "--wait",
-      negatable = true,
-      defaultValue = "true",
-      fallbackValue = "true",
-      description = "Wait until the job has ended, or return when it has started (default: wait).")
-  boolean waits;
+  @Mixin WaitOption waitOption = new WaitOption();
 
   /**
    * What is sent.
@@ -67,10 +61,10 @@ abstract class MembershipCommand extends ResultCommand {
 
   @Override
   public Integer call() {
-    Admin admin = connection.admin(shell);
+    Admin admin = admin();
     MembershipPlan plan = admin.call(request(true, null));
     if (dryRun) {
-      output.print(shell, plan, MembershipCommand::text);
+      print(plan, MembershipCommand::text);
       return ExitCode.OK;
     }
     shell.say(text(plan));
@@ -83,14 +77,10 @@ abstract class MembershipCommand extends ResultCommand {
     MembershipPlan begun = admin.call(request(false, plan.planId()));
     JobInfo job = begun.job();
     if (job == null) {
-      output.print(shell, begun, done -> done.groups().get(0).groupId());
+      print(begun, done -> done.groups().get(0).groupId());
       return ExitCode.OK;
     }
-    if (waits) {
-      job = new JobWait(shell, admin).untilEnded(job);
-    }
-    output.print(shell, JobCommand.table(), List.of(job));
-    return !waits || job.state().equals("ok") ? ExitCode.OK : ExitCode.CONFLICT;
+    return new JobWait(shell, admin).report(this, JobCommand.table(), job, waitOption.waits);
   }
 
   private static String text(MembershipPlan plan) {
@@ -251,7 +241,9 @@ abstract class MembershipCommand extends ResultCommand {
     @Nullable List<String> groups;
 
     /** Null: the gateway chooses a node for each group. */
-    abstract @Nullable String replacement();
+    @Nullable String replacement() {
+      return null;
+    }
 
     @Override
     AdminRequest<MembershipPlan> request(boolean planOnly, @Nullable String planId) {
@@ -274,10 +266,6 @@ abstract class MembershipCommand extends ResultCommand {
       },
       footer = {"  quorate cluster drain n3 --dry-run", "  quorate cluster drain n3"})
   static final class Drain extends OfNode {
-    @Override
-    @Nullable String replacement() {
-      return null;
-    }
   }
 
   @Command(
@@ -310,11 +298,6 @@ abstract class MembershipCommand extends ResultCommand {
       footer = {"  quorate cluster decommission n3 --dry-run", "  quorate cluster decommission n3"})
   static final class Decommission extends OfNode {
     @Override
-    @Nullable String replacement() {
-      return null;
-    }
-
-    @Override
     String warning() {
       return ClusterCommand.removal(node);
     }
@@ -326,13 +309,10 @@ abstract class MembershipCommand extends ResultCommand {
 
     @Override
     public Integer call() {
-      if (!waits) {
-        throw new CliException(
-            ExitCode.USAGE, "to return at once, use drain, and later remove-node");
-      }
+      Usage.check(waitOption.waits, "to return at once, use drain, and later remove-node");
       int drained = super.call();
       if (drained == ExitCode.OK && !dryRun) {
-        var unused = connection.admin(shell).call(new RemoveNode(node));
+        var unused = admin().call(new RemoveNode(node));
         shell.say(node + " is removed");
       }
       return drained;

@@ -3,10 +3,8 @@ package io.quorate.cli.cluster;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
-import io.quorate.cli.ExitCode;
-import io.quorate.cli.context.GatewayOptions;
+import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Json;
-import io.quorate.cli.output.OutputOptions;
 import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Units;
 import io.quorate.client.Admin;
@@ -37,9 +35,19 @@ import picocli.CommandLine.Parameters;
       "  quorate restore start acme-20261231-3f9a1c-12 --into acme-restored"
     })
 public final class RestoreCommand extends CommandGroup {
-  private static final String AT =
-      "Restore the state of a later moment, such as 2026-12-31T14:05:00Z or latest, with the"
-          + " changes that nodes have archived.";
+  /** The options of all commands that start a restore. */
+  static final class RunOptions {
+    @Option(
+        names = "--at",
+        paramLabel = "TIME",
+        description =
+            "Restore the state of a later moment, such as 2026-12-31T14:05:00Z or latest, with the"
+                + " changes that nodes have archived.")
+    @Nullable String at;
+
+    @Option(names = "--no-wait", description = "Return when the job has started.")
+    boolean noWait;
+  }
 
   @Command(
       name = "plan",
@@ -53,7 +61,7 @@ public final class RestoreCommand extends CommandGroup {
         "  quorate restore plan acme-20261231-3f9a1c-12 --in-place acme"
       })
   void plan(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "BACKUP", description = BackupCommand.ID) String backup,
       @Option(names = "--into", paramLabel = "TENANT", description = "The new tenant.")
           @Nullable String into,
@@ -67,11 +75,11 @@ public final class RestoreCommand extends CommandGroup {
               paramLabel = "TARGET",
               description = "The tenant or group whose present keys would be replaced.")
           @Nullable String target) {
-    Admin admin = options.admin(shell);
+    Admin admin = options.admin();
     RestorePlan plan = admin.call(new PlanRestore(backup, into, source, target));
     ObjectNode result = (ObjectNode) Json.tree(admin.call(new GetBackup(backup)));
     result.setAll((ObjectNode) Json.tree(plan));
-    options.print(shell, result, unused -> text(plan));
+    options.print(result, unused -> text(plan));
   }
 
   /** An owner does not choose the new tenant's name. */
@@ -104,16 +112,14 @@ public final class RestoreCommand extends CommandGroup {
       header = "Show a restore, or the last restores.",
       footer = {"  quorate restore status", "  quorate restore status 12"})
   void status(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(
               paramLabel = "JOB",
               arity = "0..1",
               description = "The restore's job, as `quorate restore start` shows it.")
           @Nullable String job) {
-    Admin admin = options.admin(shell);
-    options.print(
-        shell,
-        table(),
+    Admin admin = options.admin();
+    options.print(table(),
         job == null ? admin.call(new ListRestores()) : List.of(admin.call(new GetJob(job))));
   }
 
@@ -126,12 +132,12 @@ public final class RestoreCommand extends CommandGroup {
       },
       footer = "  quorate restore cancel 12")
   void cancel(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(
               paramLabel = "JOB",
               description = "The restore's job, as `quorate restore start` shows it.")
           String job) {
-    options.print(shell, table(), List.of(options.admin(shell).call(new CancelRestore(job))));
+    options.print(table(), List.of(options.admin().call(new CancelRestore(job))));
   }
 
   @Command(
@@ -149,7 +155,7 @@ public final class RestoreCommand extends CommandGroup {
         "  quorate restore start acme-20261231-3f9a1c-12 --into acme-2 --at 2026-12-31T14:05:00Z"
       })
   int start(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "BACKUP", description = BackupCommand.ID) String backup,
       @Option(
               names = "--into",
@@ -166,23 +172,15 @@ public final class RestoreCommand extends CommandGroup {
               paramLabel = "TENANT",
               description = "Of a cluster's backup: the tenant whose keys are restored.")
           @Nullable String source,
-      @Option(names = "--at", paramLabel = "TIME", description = AT) @Nullable String at,
       @Option(
               names = "--prefix",
               paramLabel = "PREFIX",
               description = "Restore only keys with this prefix.")
           @Nullable String prefix,
-      @Option(names = "--no-wait", description = "Return when the job has started.")
-          boolean noWait) {
-    Admin admin = options.admin(shell);
-    RestoreBackup restore = new RestoreBackup(backup, into, shards, source, at, prefix);
-    return follow(admin, admin.call(restore), noWait, options);
-  }
-
-  private int follow(Admin admin, JobInfo begun, boolean noWait, OutputOptions output) {
-    JobInfo job = noWait ? begun : new JobWait(shell, admin).untilEnded(begun);
-    output.print(shell, table(), List.of(job));
-    return noWait || job.state().equals("ok") ? ExitCode.OK : ExitCode.CONFLICT;
+      @Mixin RunOptions run) {
+    Admin admin = options.admin();
+    JobInfo begun = admin.call(new RestoreBackup(backup, into, shards, source, run.at, prefix));
+    return new JobWait(shell, admin).report(options, table(), begun, !run.noWait);
   }
 
   @Command(
@@ -198,22 +196,20 @@ public final class RestoreCommand extends CommandGroup {
         "  quorate restore in-place acme-20261231-3f9a1c-12 acme --prefix users/"
       })
   int inPlace(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Mixin Confirmation confirmation,
       @Parameters(paramLabel = "BACKUP", description = BackupCommand.ID) String backup,
       @Parameters(
               paramLabel = "TARGET",
               description = "The tenant whose keys are replaced; for a group's backup, the group.")
           String target,
-      @Option(names = "--at", paramLabel = "TIME", description = AT) @Nullable String at,
       @Option(
               names = "--prefix",
               paramLabel = "PREFIX",
               description = "Replace only keys with this prefix.")
           @Nullable String prefix,
-      @Option(names = "--no-wait", description = "Return when the job has started.")
-          boolean noWait) {
-    Admin admin = options.admin(shell);
+      @Mixin RunOptions run) {
+    Admin admin = options.admin();
     BackupInfo found = admin.call(new GetBackup(backup));
     confirmation.ask(
         shell,
@@ -221,11 +217,11 @@ public final class RestoreCommand extends CommandGroup {
             .formatted(
                 target,
                 prefix == null ? "" : " that begin with " + prefix,
-                at == null ? found.createdAt() : at),
+                run.at == null ? found.createdAt() : run.at),
         target);
-    JobInfo begun = admin.call(new RestoreInPlace(backup, target, at, prefix));
+    JobInfo begun = admin.call(new RestoreInPlace(backup, target, run.at, prefix));
     shell.say("The present keys will be saved as backup " + begun.savedAs());
-    return follow(admin, begun, noWait, options);
+    return new JobWait(shell, admin).report(options, table(), begun, !run.noWait);
   }
 
   @Command(
@@ -238,14 +234,13 @@ public final class RestoreCommand extends CommandGroup {
       },
       footer = "  quorate restore cluster system-20261231-3f9a1c-12")
   int cluster(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Mixin Confirmation confirmation,
       @Parameters(paramLabel = "BACKUP", description = BackupCommand.ID) String backup,
-      @Option(names = "--at", paramLabel = "TIME", description = AT) @Nullable String at,
-      @Option(names = "--no-wait", description = "Return when the job has started.")
-          boolean noWait) {
-    Admin admin = options.admin(shell);
+      @Mixin RunOptions run) {
+    Admin admin = options.admin();
     confirmation.ask(shell, "This replaces all users of this cluster.", backup);
-    return follow(admin, admin.call(new RestoreCluster(backup, at)), noWait, options);
+    JobInfo begun = admin.call(new RestoreCluster(backup, run.at));
+    return new JobWait(shell, admin).report(options, table(), begun, !run.noWait);
   }
 }

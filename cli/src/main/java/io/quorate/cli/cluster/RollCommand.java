@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -32,7 +33,6 @@ import picocli.CommandLine.Parameters;
       "  quorate cluster roll --restart 'ssh root@10.0.0.$${QUORATE_NODE#n} systemctl restart quorate-node'"
     })
 final class RollCommand extends ResultCommand {
-
   @Parameters(
       paramLabel = "NODE",
       arity = "0..*",
@@ -48,13 +48,7 @@ final class RollCommand extends ResultCommand {
   @Option(names = "--dry-run", description = "Only show the nodes, in this order.")
   boolean dryRun;
 
-  @Option(
-      names = "--wait",
-      negatable = true,
-      defaultValue = "true",
-      fallbackValue = "true",
-      description = "Wait until the job has ended, or return when it has started (default: wait).")
-  boolean waits;
+  @Mixin WaitOption waitOption = new WaitOption();
 
   @Option(
       names = {"-y", "--yes"},
@@ -63,11 +57,11 @@ final class RollCommand extends ResultCommand {
 
   @Override
   public Integer call() {
-    Admin admin = connection.admin(shell);
+    Admin admin = admin();
     if (dryRun) {
       List<NodeInfo> planned =
           nodes.isEmpty() ? admin.nodes() : nodes.stream().map(admin::node).toList();
-      output.print(shell, ClusterCommand.nodeTable(), planned);
+      print(ClusterCommand.nodeTable(), planned);
       return ExitCode.OK;
     }
     Optional<JobInfo> running =
@@ -76,9 +70,7 @@ final class RollCommand extends ResultCommand {
             .findFirst();
     running.ifPresent(job -> shell.say("continuing job " + job.jobId()));
     JobInfo job = running.orElseGet(() -> admin.call(new RestartNodes(nodes)));
-    JobInfo ended = waits ? new JobWait(shell, admin).untilEnded(job, this::restart) : job;
-    output.print(shell, JobCommand.table(), List.of(ended));
-    return !waits || ended.state().equals("ok") ? ExitCode.OK : ExitCode.CONFLICT;
+    return new JobWait(shell, admin, this::restart).report(this, JobCommand.table(), job, waitOption.waits);
   }
 
   private void restart(String node) {

@@ -1,7 +1,7 @@
 package io.quorate.cli.cluster;
 
 import io.quorate.cli.CommandGroup;
-import io.quorate.cli.context.GatewayOptions;
+import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Table;
 import io.quorate.client.admin.SigningKeyInfo;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ public final class SigningKeyCommand extends CommandGroup {
       name = "list",
       header = "List the keys, newest first.",
       footer = "  quorate signing-key list")
-  void list(@Mixin GatewayOptions options) {
+  void list(@Mixin ResultOptions options) {
     Table<SigningKeyInfo> table =
         Table.of(SigningKeyInfo.class)
             .text("KEY", SigningKeyInfo::keyId)
@@ -27,7 +27,7 @@ public final class SigningKeyCommand extends CommandGroup {
             .text("CREATED", SigningKeyInfo::createdAt)
             .text("SIGNS FROM", SigningKeyInfo::signsFrom)
             .text("MASTER KEY", SigningKeyInfo::masterKey);
-    options.print(shell, table, options.admin(shell).signingKeys());
+    options.print(table, options.admin().signingKeys());
   }
 
   @Command(
@@ -42,7 +42,7 @@ public final class SigningKeyCommand extends CommandGroup {
         "  quorate signing-key rotate --revoke-old --publish-for 1m"
       })
   void rotate(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Option(
               names = "--publish-for",
               paramLabel = "TIME",
@@ -54,9 +54,7 @@ public final class SigningKeyCommand extends CommandGroup {
                   "After a leak: delete the old keys when the new one signs. All users have to log in"
                       + " again.")
           boolean revokeOld) {
-    options.print(
-        shell,
-        options.admin(shell).rotateSigningKey(publishFor, revokeOld),
+    options.print(options.admin().rotateSigningKey(publishFor, revokeOld),
         key -> key.keyId() + " signs from " + key.signsFrom());
   }
 }

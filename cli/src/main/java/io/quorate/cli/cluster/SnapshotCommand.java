@@ -1,10 +1,9 @@
 package io.quorate.cli.cluster;
 
-import io.quorate.cli.CliException;
 import io.quorate.cli.CommandGroup;
-import io.quorate.cli.ExitCode;
-import io.quorate.cli.context.ConnectionOptions;
+import io.quorate.cli.Usage;
 import io.quorate.cli.context.GatewayOptions;
+import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Units;
 import io.quorate.client.Admin;
@@ -39,17 +38,16 @@ public final class SnapshotCommand extends CommandGroup {
       description = "The node's Raft log is then truncated up to it.",
       footer = {"  quorate snapshot create g1", "  quorate snapshot create g1 --node n2 --json"})
   void create(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "GROUP", description = "The group, such as g1.") String group,
       @Option(
               names = "--node",
               paramLabel = "NODE",
               description = "The node to create it on (default: the leader).")
           @Nullable String node) {
-    options.connection().atLeast(TIMEOUT_SECONDS);
-    SnapshotInfo made = options.admin(shell).call(new CreateSnapshot(group, node));
+    options.timeoutAtLeast(TIMEOUT_SECONDS);
+    SnapshotInfo made = options.admin().call(new CreateSnapshot(group, node));
     options.print(
-        shell,
         made,
         s ->
             "%s on %s: %s keys, %s, up to log index %s"
@@ -62,9 +60,9 @@ public final class SnapshotCommand extends CommandGroup {
       header = "List the snapshots of a group, newest first.",
       footer = "  quorate snapshot list g1")
   void list(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "GROUP", description = "The group, such as g1.") String group) {
-    options.print(shell, table(), options.admin(shell).snapshots(group));
+    options.print(table(), options.admin().snapshots(group));
   }
 
   private static Table<SnapshotInfo> table() {
@@ -84,7 +82,7 @@ public final class SnapshotCommand extends CommandGroup {
       header = "Read all of a snapshot and compare it with its checksums.",
       footer = "  quorate snapshot verify g1 g1-4711")
   void verify(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "GROUP", description = "The group, such as g1.") String group,
       @Parameters(
               paramLabel = "SNAPSHOT",
@@ -95,10 +93,9 @@ public final class SnapshotCommand extends CommandGroup {
               paramLabel = "NODE",
               description = "The node that has it (default: any).")
           @Nullable String node) {
-    options.connection().atLeast(TIMEOUT_SECONDS);
+    options.timeoutAtLeast(TIMEOUT_SECONDS);
     options.print(
-        shell,
-        options.admin(shell).call(new VerifySnapshot(group, snapshot, node)),
+        options.admin().call(new VerifySnapshot(group, snapshot, node)),
         s -> "%s on %s is intact: %s keys".formatted(s.snapshotId(), s.nodeId(), s.keys()));
   }
 
@@ -114,7 +111,7 @@ public final class SnapshotCommand extends CommandGroup {
         "  quorate snapshot download g1 g1-4711 - | sha256sum"
       })
   void download(
-      @Mixin ConnectionOptions connection,
+      @Mixin GatewayOptions options,
       @Parameters(paramLabel = "GROUP", description = "The group, such as g1.") String group,
       @Parameters(
               paramLabel = "SNAPSHOT",
@@ -133,7 +130,7 @@ public final class SnapshotCommand extends CommandGroup {
       throws IOException {
     Path target = file == null ? Path.of(snapshot.replace('/', '_') + ".qsnap") : file;
     try (InputStream content =
-        connection.admin(shell).open(new DownloadSnapshot(group, snapshot, node))) {
+        options.admin().open(new DownloadSnapshot(group, snapshot, node))) {
       WholeFile.write(shell, target, content::transferTo);
     }
   }
@@ -144,13 +141,13 @@ public final class SnapshotCommand extends CommandGroup {
       description = "Reported by each group's leader. To truncate a log, create a snapshot.",
       footer = {"  quorate snapshot log-info", "  quorate snapshot log-info g1"})
   void logInfo(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(
               paramLabel = "GROUP",
               arity = "0..1",
               description = "The group, such as g1 (default: all).")
           @Nullable String group) {
-    Admin admin = options.admin(shell);
+    Admin admin = options.admin();
     Table<GroupInfo> logs =
         Table.of(GroupInfo.class)
             .text("GROUP", GroupInfo::groupId)
@@ -159,7 +156,7 @@ public final class SnapshotCommand extends CommandGroup {
             .number("LAST", GroupInfo::logLastIndex)
             .text("SIZE", info -> Units.bytes(info.logBytes()))
             .number("SNAPSHOT", GroupInfo::snapshotIndex);
-    options.print(shell, logs, group == null ? admin.groups() : List.of(admin.group(group)));
+    options.print(logs, group == null ? admin.groups() : List.of(admin.group(group)));
   }
 
   @Command(
@@ -174,7 +171,7 @@ public final class SnapshotCommand extends CommandGroup {
         "  quorate snapshot delete g1 --older-than 7d"
       })
   void delete(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "GROUP", description = "The group, such as g1.") String group,
       @Option(
               names = "--keep",
@@ -186,10 +183,9 @@ public final class SnapshotCommand extends CommandGroup {
               paramLabel = "AGE",
               description = "Keep all that are younger, such as 12h or 7d.")
           @Nullable String olderThan) {
-    if (keep == null && olderThan == null) {
-      throw new CliException(ExitCode.USAGE, "say which to delete, by --keep or --older-than");
-    }
+    Usage.check(
+        keep != null || olderThan != null, "say which to delete, by --keep or --older-than");
     DeleteSnapshots delete = new DeleteSnapshots(group, keep, olderThan);
-    options.print(shell, table(), options.admin(shell).call(delete).items());
+    options.print(table(), options.admin().call(delete).items());
   }
 }

@@ -2,6 +2,9 @@ package io.quorate.cli.cluster;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
+import io.quorate.cli.Usage;
+import io.quorate.cli.context.GatewayOptions;
+import io.quorate.client.admin.AdminRequest;
 import io.quorate.proto.admin.StoredBackups;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.secret.SealedException;
@@ -15,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -38,12 +42,16 @@ final class StoreOptions {
       description = "Read the store that this configuration of a node names; no cluster is needed.")
   @Nullable Path config;
 
-  /** Empty when none is named: then a cluster is asked. */
+  /** Reads from the store that is named; without one, sends the request to the cluster. */
+  <T> T readOrCall(Function<StoredBackups, T> read, GatewayOptions options, AdminRequest<T> request) {
+    return open().map(read).orElseGet(() -> options.admin().call(request));
+  }
+
+  /** Empty when no store is named. */
   Optional<StoredBackups> open() {
-    if ((directory != null && config != null) || (keyFile != null && directory == null)) {
-      throw new CliException(
-          ExitCode.USAGE, "give --directory, with --key-file if it is encrypted, or --config");
-    }
+    Usage.check(
+        directory == null ? keyFile == null : config == null,
+        "give --directory, with --key-file if it is encrypted, or --config");
     if (directory == null && config == null) {
       return Optional.empty();
     }

@@ -23,7 +23,6 @@ import picocli.CommandLine.Parameters;
       "  quorate cluster transfer g1 --to n2 --dry-run"
     })
 final class TransferCommand extends ResultCommand {
-
   @Parameters(paramLabel = "GROUP", description = "The group, such as g1.")
   String group;
 
@@ -40,7 +39,7 @@ final class TransferCommand extends ResultCommand {
 
   @Override
   public Integer call() {
-    Admin admin = connection.admin(shell);
+    Admin admin = admin();
     if (dryRun) {
       GroupInfo present = admin.group(group);
       shell.say(
@@ -52,7 +51,7 @@ final class TransferCommand extends ResultCommand {
       return ExitCode.OK;
     }
     Leadership after = admin.transferLeader(group, target);
-    output.print(shell, after, l -> l.groupId() + " is led by " + l.leader());
+    print(after, l -> l.groupId() + " is led by " + l.leader());
     return ExitCode.OK;
   }
 }

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/** Writes files that exist once they are complete. */
+/** Writes a file under a temporary name, and renames it when it is complete. */
 final class WholeFile {
   private WholeFile() {}
 

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * Which cluster, as whom, how long: the options that all commands share which call the gateway.
+ * The gateway, credentials and deadline of a command.
  *
- * <p>An option goes before the environment, the environment before the current context. Tokens come
+ * <p>An option overrides the environment, which overrides the current context. Tokens come
  * from the context or from {@code QUORATE_TOKEN}, never from the command line, which others can
  * see.
  */
@@ -80,13 +80,9 @@ public final class ConnectionOptions {
     return url.replaceFirst("(?<!/)/ui([/?#].*)?$", "");
   }
 
-  public QuorateClient connect(Shell shell, Audience audience) {
-    return open(shell, audience).client();
-  }
-
-  /** What staff do. */
+  /** Connects as staff. */
   public Admin admin(Shell shell) {
-    return connect(shell, Audience.STAFF).admin();
+    return open(shell, Audience.STAFF).client().admin();
   }
 
   public Connection open(Shell shell, Audience audience) {
@@ -102,7 +98,7 @@ public final class ConnectionOptions {
       String tenant = shell.variable("QUORATE_TENANT").orElse("token");
       identity = "the token in QUORATE_TOKEN";
       QuorateClient client =
-          build(address.get(), caFile.orElse(null), TokenStore.of(Tokens.of(token.get())));
+          build(address.get(), caFile.orElse(null), TokenStore.of(Tokens.of(token.get())), timeout());
       return new Connection(client, tenant + "@" + address.get());
     }
     ContextFile file = new ContextFile(shell.configDirectory());
@@ -118,7 +114,7 @@ public final class ConnectionOptions {
             .orElseGet(() -> new ContextTokens(file, chosen, shell::say));
     String server = address.orElse(chosen.url());
     return new Connection(
-        build(server, caFile.orElse(chosen.ca()), tokens), chosen.tenant() + "@" + server);
+        build(server, caFile.orElse(chosen.ca()), tokens, timeout()), chosen.tenant() + "@" + server);
   }
 
   /** Of the environment, which may be another cluster's than the context that an option names. */
@@ -147,18 +143,12 @@ public final class ConnectionOptions {
     return Duration.ofSeconds(timeoutSeconds);
   }
 
-  /** Raises the deadline of requests that take long; a longer --timeout stays. */
-  public void atLeast(int seconds) {
-    timeoutSeconds = Math.max(timeoutSeconds, seconds);
-  }
-
-  /** A client that is not signed in yet. */
-  QuorateClient build(String server, @Nullable String caFile, TokenStore tokens) {
+  static QuorateClient build(String server, @Nullable String caFile, TokenStore tokens, Duration timeout) {
     try {
       QuorateClient.Builder builder =
           QuorateClient.builder(URI.create(server))
               .tokens(tokens)
-              .timeout(timeout())
+              .timeout(timeout)
               .userAgent("quorate-cli/" + Version.current());
       return (caFile == null ? builder : builder.ca(Path.of(caFile))).build();
     } catch (IllegalArgumentException e) {

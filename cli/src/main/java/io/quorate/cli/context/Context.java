@@ -6,7 +6,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sign-in as {@code contexts.json} has it: where, as whom, and its tokens.
+ * A saved session in {@code contexts.json}: gateway, user and tokens.
  *
  * @param ca the file of the authorities that sign the server's certificate; null for the JDK's
  * @param accessToken null after a logout

@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /**
- * {@code contexts.json}: sign-ins with their tokens, for the owner's eyes only.
+ * {@code contexts.json}: saved sessions with their tokens, readable by the owner only.
  *
  * <p>Several commands can run at once and each may renew tokens. So a change is made under a lock
  * on a file beside it, from what is in the file then, and the file is replaced as a whole. Safe for

@@ -60,14 +60,9 @@ record Contexts(
 
   /** With that context added, or in place of the one of its name. */
   Contexts with(Context context) {
-    List<Context> changed = new ArrayList<>();
-    boolean replaced = false;
-    for (Context present : all) {
-      boolean same = present.name().equals(context.name());
-      changed.add(same ? context : present);
-      replaced |= same;
-    }
-    if (!replaced) {
+    List<Context> changed = new ArrayList<>(all);
+    changed.replaceAll(present -> present.name().equals(context.name()) ? context : present);
+    if (!changed.contains(context)) {
       changed.add(context);
     }
     return new Contexts(current, changed);

@@ -1,20 +1,34 @@
 package io.quorate.cli.context;
 
-import io.quorate.cli.Shell;
-import io.quorate.cli.output.OutputOptions;
+import io.quorate.cli.ShellCommand;
+import io.quorate.cli.context.ConnectionOptions.Audience;
 import io.quorate.client.Admin;
+import io.quorate.client.QuorateClient;
 import picocli.CommandLine.Mixin;
 
-/** How a command reaches a gateway, and how it shows what that returns. */
-public final class GatewayOptions extends OutputOptions {
-  @Mixin private ConnectionOptions connection = new ConnectionOptions();
+/**
+ * The options of every command that calls a gateway. A command that is a method takes them as a
+ * mixin; one that is a class inherits them through {@link GatewayCommand}.
+ */
+public class GatewayOptions extends ShellCommand {
+  @Mixin protected ConnectionOptions connection = new ConnectionOptions();
 
-  public ConnectionOptions connection() {
-    return connection;
+  /** Connects as a user of a tenant. */
+  public QuorateClient client() {
+    return client(Audience.DATA);
   }
 
-  /** What staff do. */
-  public Admin admin(Shell shell) {
+  public QuorateClient client(Audience audience) {
+    return connection.open(shell, audience).client();
+  }
+
+  /** Connects as staff. */
+  public Admin admin() {
     return connection.admin(shell);
+  }
+
+  /** Raises the deadline of requests that take long; a longer --timeout stays. */
+  public void timeoutAtLeast(int seconds) {
+    connection.timeoutSeconds = Math.max(connection.timeoutSeconds, seconds);
   }
 }

@@ -15,6 +15,7 @@ import java.io.Console;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,8 @@ import picocli.CommandLine.Parameters;
       "  quorate login https://127.0.0.1:8080 --ca data/certs/ca.pem"
     })
 public final class LoginCommand extends ShellCommand implements Callable<Integer> {
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
   @Parameters(
       arity = "0..1",
       paramLabel = "URL",
@@ -106,13 +109,11 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
                 url, shell.variable("QUORATE_URL").orElse("http://127.0.0.1:8080")));
     String tenantName =
         Objects.requireNonNullElse(tenant, shell.variable("QUORATE_TENANT").orElse("default"));
-    ConnectionOptions connection = new ConnectionOptions();
-    connection.timeoutSeconds = 15;
     Path authorities = ca == null ? shell.variable("QUORATE_CA").map(Path::of).orElse(null) : ca;
     // Contexts are used from any directory.
     String caFile =
         authorities == null ? null : authorities.toAbsolutePath().normalize().toString();
-    QuorateClient client = connection.build(server, caFile, TokenStore.inMemory());
+    QuorateClient client = ConnectionOptions.build(server, caFile, TokenStore.inMemory(), TIMEOUT);
     Tokens tokens;
     String userName = user;
     if (apiKeyFile != null) {

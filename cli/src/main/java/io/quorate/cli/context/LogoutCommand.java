@@ -4,6 +4,7 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.ShellCommand;
 import io.quorate.proto.error.QuorateException;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -14,7 +15,7 @@ import picocli.CommandLine.Option;
     header = "End the session of a context and delete its tokens.",
     footer = {"  quorate logout", "  quorate logout --context staff"})
 public final class LogoutCommand extends ShellCommand implements Runnable {
-  private static final int TIMEOUT_SECONDS = 5;
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   @Option(
       names = "--context",
@@ -26,11 +27,9 @@ public final class LogoutCommand extends ShellCommand implements Runnable {
   public void run() {
     ContextFile file = new ContextFile(shell.configDirectory());
     Context context = chosen(file.read());
-    ConnectionOptions connection = new ConnectionOptions();
-    connection.timeoutSeconds = TIMEOUT_SECONDS;
     ContextTokens tokens = new ContextTokens(file, context, shell::say);
     try {
-      connection.build(context.url(), context.ca(), tokens).auth().logout();
+      ConnectionOptions.build(context.url(), context.ca(), tokens, TIMEOUT).auth().logout();
     } catch (QuorateException e) {
       sayNotRevoked(e.detail());
     } catch (CliException e) {

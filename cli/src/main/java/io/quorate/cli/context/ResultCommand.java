@@ -1,9 +1,6 @@
 package io.quorate.cli.context;
 
-import io.quorate.cli.output.OutputOptions;
-import picocli.CommandLine.Mixin;
+import java.util.concurrent.Callable;
 
-/** A command that shows what a gateway returns. */
-public abstract class ResultCommand extends GatewayCommand {
-  @Mixin protected OutputOptions output = new OutputOptions();
-}
+/** A command that prints what a gateway returns. */
+public abstract class ResultCommand extends ResultOptions implements Callable<Integer> {}

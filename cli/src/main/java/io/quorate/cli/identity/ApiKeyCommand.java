@@ -1,7 +1,8 @@
 package io.quorate.cli.identity;
 
 import io.quorate.cli.CommandGroup;
-import io.quorate.cli.output.OutputOptions;
+import io.quorate.cli.context.GatewayOptions;
+import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Table;
 import io.quorate.client.admin.ApiKeyInfo;
 import java.util.List;
@@ -12,7 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate api-key}: how programs sign in. */
+/** {@code quorate api-key}: credentials for programs. */
 @Command(
     name = "api-key",
     header = "Create and revoke API keys, with which programs sign in.",
@@ -30,8 +31,7 @@ public final class ApiKeyCommand extends CommandGroup {
         "  quorate api-key create report --user ada --role reader --expires-in 30d"
       })
   void create(
-      @Mixin WhoseOptions whose,
-      @Mixin OutputOptions output,
+      @Mixin ResultOptions options, @Mixin TenantOption tenant,
       @Parameters(paramLabel = "NAME", description = "Name of the key.") String name,
       @Option(
               names = "--user",
@@ -51,15 +51,15 @@ public final class ApiKeyCommand extends CommandGroup {
               description = "Time to live, such as 30d, or \"never\" (default: ${DEFAULT-VALUE}).")
           String expiresIn) {
     ApiKeyInfo made =
-        whose.open(shell).createApiKey(name, user, roles == null ? List.of() : roles, expiresIn);
-    output.print(shell, made, key -> Objects.requireNonNullElse(key.apiKey(), key.id()));
+        tenant.identities(options).createApiKey(name, user, roles == null ? List.of() : roles, expiresIn);
+    options.print(made, key -> Objects.requireNonNullElse(key.apiKey(), key.id()));
   }
 
   @Command(
       name = "list",
       header = "List the API keys, without their secrets.",
       footer = "  quorate api-key list")
-  void list(@Mixin WhoseOptions whose, @Mixin OutputOptions output) {
+  void list(@Mixin ResultOptions options, @Mixin TenantOption tenant) {
     Table<ApiKeyInfo> table =
         Table.of(ApiKeyInfo.class)
             .text("ID", ApiKeyInfo::id)
@@ -68,7 +68,7 @@ public final class ApiKeyCommand extends CommandGroup {
             .text("ROLES", key -> key.roles().isEmpty() ? "all" : String.join(",", key.roles()))
             .text("LAST USED", key -> Objects.requireNonNullElse(key.lastUsedAt(), "never"))
             .text("EXPIRES", key -> Objects.requireNonNullElse(key.expiresAt(), "never"));
-    output.print(shell, table, whose.open(shell).apiKeys());
+    options.print(table, tenant.identities(options).apiKeys());
   }
 
   @Command(
@@ -76,9 +76,9 @@ public final class ApiKeyCommand extends CommandGroup {
       header = "Revoke an API key and its tokens.",
       footer = "  quorate api-key revoke 2k0123456789abcdef")
   void revoke(
-      @Mixin WhoseOptions whose,
+      @Mixin GatewayOptions options, @Mixin TenantOption tenant,
       @Parameters(paramLabel = "ID", description = "The id, as shown by quorate api-key list.")
           String id) {
-    whose.open(shell).deleteApiKey(id);
+    tenant.identities(options).deleteApiKey(id);
   }
 }

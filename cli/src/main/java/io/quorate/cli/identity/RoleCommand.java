@@ -2,7 +2,8 @@ package io.quorate.cli.identity;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.CommandGroup;
-import io.quorate.cli.output.OutputOptions;
+import io.quorate.cli.context.GatewayOptions;
+import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Show;
 import io.quorate.cli.output.Table;
 import io.quorate.client.admin.GrantInfo;
@@ -35,11 +36,10 @@ public final class RoleCommand extends CommandGroup {
         "  quorate role create first-half --read-range a n"
       })
   void create(
-      @Mixin WhoseOptions whose,
-      @Mixin OutputOptions output,
+      @Mixin ResultOptions options, @Mixin TenantOption tenant,
       @Mixin GrantOptions grants,
       @Parameters(paramLabel = "NAME", description = "The role.") String name) {
-    show(output, whose.admin(shell).createRole(whose.tenant, name, grants.grants()));
+    show(options, tenant.admin(options).createRole(tenant.name, name, grants.grants()));
   }
 
   @Command(
@@ -48,32 +48,30 @@ public final class RoleCommand extends CommandGroup {
       description = "Takes effect within seconds, also in existing sessions.",
       footer = "  quorate role update billing --read billing/")
   void update(
-      @Mixin WhoseOptions whose,
-      @Mixin OutputOptions output,
+      @Mixin ResultOptions options, @Mixin TenantOption tenant,
       @Mixin GrantOptions grants,
       @Parameters(paramLabel = "NAME", description = "The role.") String name) {
-    show(output, whose.admin(shell).updateRole(whose.tenant, name, grants.grants()));
+    show(options, tenant.admin(options).updateRole(tenant.name, name, grants.grants()));
   }
 
   @Command(
       name = "list",
       header = "List the custom roles of a tenant.",
       footer = {"  quorate role list", "  quorate role list --tenant default"})
-  void list(@Mixin WhoseOptions whose, @Mixin OutputOptions output) {
+  void list(@Mixin ResultOptions options, @Mixin TenantOption tenant) {
     Table<RoleInfo> table =
         Table.<RoleInfo>of(RoleCommand::json)
             .text("ROLE", RoleInfo::name)
             .text("ALLOWS", role -> grants(role, "; "))
             .text("CREATED", RoleInfo::createdAt);
-    output.print(shell, table, whose.admin(shell).roles(whose.tenant));
+    options.print(table, tenant.admin(options).roles(tenant.name));
   }
 
   @Command(name = "show", header = "Show a role.", footer = "  quorate role show billing")
   void show(
-      @Mixin WhoseOptions whose,
-      @Mixin OutputOptions output,
+      @Mixin ResultOptions options, @Mixin TenantOption tenant,
       @Parameters(paramLabel = "NAME", description = "The role.") String name) {
-    show(output, whose.admin(shell).role(whose.tenant, name));
+    show(options, tenant.admin(options).role(tenant.name, name));
   }
 
   @Command(
@@ -81,13 +79,13 @@ public final class RoleCommand extends CommandGroup {
       header = "Delete a role that no user has.",
       footer = "  quorate role delete billing")
   void delete(
-      @Mixin WhoseOptions whose,
+      @Mixin GatewayOptions options, @Mixin TenantOption tenant,
       @Parameters(paramLabel = "NAME", description = "The role.") String name) {
-    whose.admin(shell).deleteRole(whose.tenant, name);
+    tenant.admin(options).deleteRole(tenant.name, name);
   }
 
-  private void show(OutputOptions output, RoleInfo role) {
-    output.print(shell, json(role), json -> text(role));
+  private static void show(ResultOptions options, RoleInfo role) {
+    options.print(json(role), json -> text(role));
   }
 
   private static String text(RoleInfo role) {

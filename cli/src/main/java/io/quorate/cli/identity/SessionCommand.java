@@ -1,7 +1,8 @@
 package io.quorate.cli.identity;
 
 import io.quorate.cli.CommandGroup;
-import io.quorate.cli.output.OutputOptions;
+import io.quorate.cli.context.GatewayOptions;
+import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Table;
 import io.quorate.client.admin.SessionInfo;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate session}: who is signed in. */
+/** {@code quorate session}: lists and revokes sessions. */
 @Command(
     name = "session",
     header = "List and end sessions.",
@@ -21,8 +22,7 @@ public final class SessionCommand extends CommandGroup {
       header = "List sessions.",
       footer = {"  quorate session list", "  quorate session list --user ada"})
   void list(
-      @Mixin WhoseOptions whose,
-      @Mixin OutputOptions output,
+      @Mixin ResultOptions options, @Mixin TenantOption tenant,
       @Option(names = "--user", paramLabel = "NAME", description = "Only sessions of this user.")
           @Nullable String user) {
     Table<SessionInfo> table =
@@ -32,7 +32,7 @@ public final class SessionCommand extends CommandGroup {
             .text("ADDRESS", SessionInfo::address)
             .text("SINCE", SessionInfo::createdAt)
             .text("RENEWED", SessionInfo::renewedAt);
-    output.print(shell, table, whose.open(shell).sessions(user));
+    options.print(table, tenant.identities(options).sessions(user));
   }
 
   @Command(
@@ -41,7 +41,7 @@ public final class SessionCommand extends CommandGroup {
       description = "Takes effect on all gateways and nodes within five seconds.",
       footer = {"  quorate session revoke ada", "  quorate session revoke ada 0123456789abcdef"})
   void revoke(
-      @Mixin WhoseOptions whose,
+      @Mixin GatewayOptions options, @Mixin TenantOption tenant,
       @Parameters(index = "0", paramLabel = "USER", description = "The user.") String user,
       @Parameters(
               index = "1",
@@ -49,7 +49,7 @@ public final class SessionCommand extends CommandGroup {
               paramLabel = "SESSION",
               description = "The session's id (default: all sessions of the user).")
           @Nullable String session) {
-    int ended = whose.open(shell).endSessions(user, session);
+    int ended = tenant.identities(options).endSessions(user, session);
     shell.say(ended == 1 ? "1 session ended" : ended + " sessions ended");
   }
 }

@@ -3,7 +3,8 @@ package io.quorate.cli.identity;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.PrivateFiles;
-import io.quorate.cli.output.OutputOptions;
+import io.quorate.cli.context.GatewayOptions;
+import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Table;
 import io.quorate.client.Identities;
 import io.quorate.client.admin.UserInfo;
@@ -16,7 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate user}: who may sign in. */
+/** {@code quorate user}: the users of a tenant. */
 @Command(
     name = "user",
     header = "Manage the users of a tenant, as its owner or as staff.",
@@ -38,8 +39,7 @@ public final class UserCommand extends CommandGroup {
         "  quorate user create nightly --role reader --service-account"
       })
   void create(
-      @Mixin WhoseOptions whose,
-      @Mixin OutputOptions output,
+      @Mixin ResultOptions options, @Mixin TenantOption tenant,
       @Parameters(paramLabel = "NAME", description = "The user.") String name,
       @Option(
               names = "--role",
@@ -57,35 +57,34 @@ public final class UserCommand extends CommandGroup {
               description = "Create an account for a program, without a password.")
           boolean isService)
       throws IOException {
-    Identities users = whose.open(shell);
+    Identities users = tenant.identities(options);
     UserInfo made =
         isService
             ? users.createServiceAccount(name, roles)
             : users.createUser(
                 name, roles, passwordFile == null ? null : PrivateFiles.readSecret(passwordFile));
-    show(output, made);
+    show(options, made);
   }
 
   @Command(
       name = "list",
       header = "List the users.",
       footer = {"  quorate user list", "  quorate user list --tenant default"})
-  void list(@Mixin WhoseOptions whose, @Mixin OutputOptions output) {
+  void list(@Mixin ResultOptions options, @Mixin TenantOption tenant) {
     Table<UserInfo> table =
         Table.of(UserInfo.class)
             .text("USER", UserInfo::username)
             .text("ROLES", user -> String.join(",", user.roles()))
             .text("STATE", UserCommand::state)
             .text("CREATED", UserInfo::createdAt);
-    output.print(shell, table, whose.open(shell).users());
+    options.print(table, tenant.identities(options).users());
   }
 
   @Command(name = "show", header = "Show a user.", footer = "  quorate user show ada")
   void show(
-      @Mixin WhoseOptions whose,
-      @Mixin OutputOptions output,
+      @Mixin ResultOptions options, @Mixin TenantOption tenant,
       @Parameters(paramLabel = "NAME", description = "The user.") String name) {
-    show(output, whose.open(shell).user(name));
+    show(options, tenant.identities(options).user(name));
   }
 
   @Command(
@@ -94,8 +93,7 @@ public final class UserCommand extends CommandGroup {
       description = "Takes effect at once: programs of the user renew their tokens.",
       footer = "  quorate user update ada --role reader")
   void update(
-      @Mixin WhoseOptions whose,
-      @Mixin OutputOptions output,
+      @Mixin ResultOptions options, @Mixin TenantOption tenant,
       @Parameters(paramLabel = "NAME", description = "The user.") String name,
       @Option(
               names = "--role",
@@ -103,7 +101,7 @@ public final class UserCommand extends CommandGroup {
               paramLabel = "ROLE",
               description = "A role that the user gets; can be repeated.")
           List<String> roles) {
-    show(output, whose.open(shell).setRoles(name, roles));
+    show(options, tenant.identities(options).setRoles(name, roles));
   }
 
   @Command(
@@ -115,10 +113,9 @@ public final class UserCommand extends CommandGroup {
       },
       footer = "  quorate user password ada")
   void password(
-      @Mixin WhoseOptions whose,
-      @Mixin OutputOptions output,
+      @Mixin ResultOptions options, @Mixin TenantOption tenant,
       @Parameters(paramLabel = "NAME", description = "The user.") String name) {
-    show(output, whose.open(shell).resetPassword(name));
+    show(options, tenant.identities(options).resetPassword(name));
   }
 
   @Command(
@@ -126,10 +123,9 @@ public final class UserCommand extends CommandGroup {
       header = "Disable a user and end all sessions.",
       footer = "  quorate user disable ada")
   void disable(
-      @Mixin WhoseOptions whose,
-      @Mixin OutputOptions output,
+      @Mixin ResultOptions options, @Mixin TenantOption tenant,
       @Parameters(paramLabel = "NAME", description = "The user.") String name) {
-    show(output, whose.open(shell).setDisabled(name, true));
+    show(options, tenant.identities(options).setDisabled(name, true));
   }
 
   @Command(
@@ -137,10 +133,9 @@ public final class UserCommand extends CommandGroup {
       header = "Enable a disabled user.",
       footer = "  quorate user enable ada")
   void enable(
-      @Mixin WhoseOptions whose,
-      @Mixin OutputOptions output,
+      @Mixin ResultOptions options, @Mixin TenantOption tenant,
       @Parameters(paramLabel = "NAME", description = "The user.") String name) {
-    show(output, whose.open(shell).setDisabled(name, false));
+    show(options, tenant.identities(options).setDisabled(name, false));
   }
 
   @Command(
@@ -148,15 +143,15 @@ public final class UserCommand extends CommandGroup {
       header = "Delete a user with all sessions and API keys.",
       footer = {"  quorate user delete ada", "  quorate user delete ada --yes"})
   void delete(
-      @Mixin WhoseOptions whose,
+      @Mixin GatewayOptions options, @Mixin TenantOption tenant,
       @Mixin Confirmation confirmation,
       @Parameters(paramLabel = "NAME", description = "The user.") String name) {
     confirmation.ask(shell, "This deletes user " + name + " and all API keys of that user.", name);
-    whose.open(shell).deleteUser(name);
+    tenant.identities(options).deleteUser(name);
   }
 
-  private void show(OutputOptions output, UserInfo user) {
-    output.print(shell, user, UserCommand::text);
+  private void show(ResultOptions options, UserInfo user) {
+    options.print(user, UserCommand::text);
     if (user.oneTimePassword() != null) {
       shell.say(
           "This is a one-time password. %s replaces it by: quorate login URL --tenant %s --user %1$s"

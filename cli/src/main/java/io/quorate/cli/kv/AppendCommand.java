@@ -28,15 +28,13 @@ final class AppendCommand extends KeyCommand {
       description = "What to append: text, @FILE, or - for standard input.")
   String value;
 
-  @ArgGroup @Nullable Wanted wanted;
+  @ArgGroup @Nullable ConditionOptions condition;
 
   @Override
   public Integer call() throws IOException {
     byte[] suffix = Values.read(shell, value);
-    WriteResult result = client().kv().append(keys.bytes(key), suffix, Wanted.condition(wanted));
-    output.print(
-        shell,
-        result,
+    WriteResult result = client().kv().append(keys.bytes(key), suffix, ConditionOptions.parse(condition));
+    print(result,
         r -> (r.created() ? "created" : "appended") + " at revision " + r.modRevision());
     return ExitCode.OK;
   }

@@ -67,9 +67,7 @@ final class DeleteCommand extends ResultCommand {
     Kv kv = client().kv();
     long count =
         prefix == null ? deleteKey(kv, String.valueOf(target.key)) : deletePrefix(kv, prefix);
-    output.print(
-        shell,
-        new Deleted(count),
+    print(new Deleted(count),
         d ->
             (dryRun ? "would delete " : "deleted ")
                 + d.deleted()

@@ -43,7 +43,7 @@ final class GetCommand extends KeyCommand {
             .kv()
             .get(keys.bytes(key), new ReadOptions(revision, stale))
             .orElseThrow(() -> new CliException(ExitCode.NOT_FOUND, "no key " + key));
-    Format format = output.format();
+    Format format = format();
     if (format == null) {
       byte[] value = record.requireValue();
       shell.out().write(value, 0, value.length);
@@ -52,9 +52,9 @@ final class GetCommand extends KeyCommand {
         shell.out().println();
       }
     } else if (format == Format.TABLE) {
-      output.print(shell, ScanCommand.ROWS, List.of(record));
+      print(ScanCommand.ROWS, List.of(record));
     } else {
-      output.print(shell, Show.json(record), String::valueOf);
+      print(Show.json(record), String::valueOf);
     }
     return ExitCode.OK;
   }

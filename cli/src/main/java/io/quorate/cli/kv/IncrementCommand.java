@@ -35,15 +35,15 @@ final class IncrementCommand extends KeyCommand {
       description = "How much to add; may be negative (default: ${DEFAULT-VALUE}).")
   long by;
 
-  @ArgGroup @Nullable Wanted wanted;
+  @ArgGroup @Nullable ConditionOptions condition;
 
   @Override
   public Integer call() {
     Kv kv = client().kv();
     byte[] name = keys.bytes(key);
     try {
-      Counted counted = kv.increment(name, by, Wanted.condition(wanted));
-      output.print(shell, Show.json(counted), json -> json.path("value").asText());
+      Counted counted = kv.increment(name, by, ConditionOptions.parse(condition));
+      print(Show.json(counted), json -> json.path("value").asText());
       return ExitCode.OK;
     } catch (QuorateException e) {
       if (e.code() != ErrorCode.NOT_A_COUNTER) {

@@ -40,7 +40,7 @@ final class PutCommand extends KeyCommand {
       description = "The value: text, @FILE, or - for standard input.")
   String value;
 
-  @ArgGroup @Nullable Wanted wanted;
+  @ArgGroup @Nullable ConditionOptions condition;
 
   @Option(
       names = "--ttl",
@@ -59,15 +59,13 @@ final class PutCommand extends KeyCommand {
   public Integer call() throws IOException {
     byte[] content = Values.read(shell, value);
     WriteResult result = client().kv().put(keys.bytes(key), content, options());
-    output.print(
-        shell,
-        result,
+    print(result,
         r -> (r.created() ? "created" : "updated") + " at revision " + r.modRevision());
     return ExitCode.OK;
   }
 
   private PutOptions options() {
-    PutOptions options = PutOptions.DEFAULT.when(Wanted.condition(wanted));
+    PutOptions options = PutOptions.DEFAULT.when(ConditionOptions.parse(condition));
     if (ttl != null) {
       options = options.endsAfter(ttl);
     }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate kv revert}: undoes what was done to keys, out of the history. */
+/** {@code quorate kv revert}: restores keys to earlier versions from the history. */
 @Command(
     name = "revert",
     header = "Restore the keys with a prefix to what they were some time ago.",
@@ -80,7 +80,7 @@ final class RevertCommand extends ResultCommand {
       confirmation.ask(shell, "Keys: " + plan + ".", prefix.isEmpty() ? "all keys" : prefix);
       plan = revert(kv, true);
     }
-    output.print(shell, plan, done -> (dryRun ? "would be: " : "keys: ") + done);
+    print(plan, done -> (dryRun ? "would be: " : "keys: ") + done);
     return ExitCode.OK;
   }
 

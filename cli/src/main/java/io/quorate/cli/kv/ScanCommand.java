@@ -11,7 +11,6 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Scan;
 import io.quorate.client.ScanRequest;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,16 +39,7 @@ final class ScanCommand extends ResultCommand {
 
   static final Table<KeyValue> ROWS = KEYS.text("VALUE", row -> Show.shortText(row.requireValue()));
 
-  @Mixin KeyOption keys = new KeyOption();
-
-  @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only keys with this prefix.")
-  @Nullable String prefix;
-
-  @Option(names = "--start", paramLabel = "KEY", description = "First key, inclusive.")
-  @Nullable String start;
-
-  @Option(names = "--end", paramLabel = "KEY", description = "Last key, exclusive.")
-  @Nullable String end;
+  @Mixin RangeOptions keys = new RangeOptions();
 
   @Option(
       names = "--limit",
@@ -73,16 +63,14 @@ final class ScanCommand extends ResultCommand {
   @Override
   public Integer call() {
     Usage.check(
-        prefix == null || (start == null && end == null),
+        keys.prefix == null || !keys.isRange(),
         "--prefix can't be combined with --start and --end");
     Usage.check("--limit", limit, 0, Long.MAX_VALUE);
     ScanRequest range =
-        prefix == null
-            ? ScanRequest.range(keys.bound(start), keys.bound(end))
-            : ScanRequest.prefix(keys.bytes(prefix));
+        keys.select(ScanRequest::prefix, ScanRequest::range);
     range = range.withLimit(limit).withKeysOnly(keysOnly).withReverse(reverse);
     Scan scan = client().kv().scan(range.withBefore(before));
-    try (RowWriter<KeyValue> rows = output.rows(shell, keysOnly ? KEYS : ROWS)) {
+    try (RowWriter<KeyValue> rows = rows(keysOnly ? KEYS : ROWS)) {
       // A reader that has gone away, as `head` does, ends the scan.
       while (scan.hasNext() && !shell.out().checkError()) {
         for (int i = 0; i < ScanRequest.DEFAULT_PAGE_SIZE && scan.hasNext(); i++) {

@@ -21,7 +21,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate kv watch}: changes as they come. */
+/** {@code quorate kv watch}: prints a stream of changes. */
 @Command(
     name = "watch",
     header = "Watch keys and print their changes.",
@@ -36,19 +36,10 @@ import picocli.CommandLine.Parameters;
       "  quorate kv watch --prefix jobs/ --after g1:120,g2:77"
     })
 final class WatchCommand extends GatewayCommand {
-  @Mixin KeyOption keys = new KeyOption();
+  @Mixin RangeOptions keys = new RangeOptions();
 
   @Parameters(arity = "0..1", paramLabel = "KEY", description = "One key (default: all keys).")
   @Nullable String key;
-
-  @Option(names = "--prefix", paramLabel = "PREFIX", description = "Only keys with this prefix.")
-  @Nullable String prefix;
-
-  @Option(names = "--start", paramLabel = "KEY", description = "First key, inclusive.")
-  @Nullable String start;
-
-  @Option(names = "--end", paramLabel = "KEY", description = "Last key, exclusive.")
-  @Nullable String end;
 
   @Option(
       names = "--filter",
@@ -90,9 +81,8 @@ final class WatchCommand extends GatewayCommand {
   }
 
   private WatchRequest request() {
-    boolean isRange = start != null || end != null;
     Usage.check(
-        (key == null ? 0 : 1) + (prefix == null ? 0 : 1) + (isRange ? 1 : 0) <= 1,
+        (key == null ? 0 : 1) + (keys.prefix == null ? 0 : 1) + (keys.isRange() ? 1 : 0) <= 1,
         "give only one of KEY, --prefix, and --start with --end");
     Usage.check("--count", count, 0, Long.MAX_VALUE);
     Usage.check("--start-revision", startRevision, 0, Long.MAX_VALUE);
@@ -101,9 +91,7 @@ final class WatchCommand extends GatewayCommand {
     WatchRequest request =
         key != null
             ? WatchRequest.key(keys.bytes(key))
-            : prefix != null
-                ? WatchRequest.prefix(keys.bytes(prefix))
-                : WatchRequest.range(keys.bound(start), keys.bound(end));
+            : keys.select(WatchRequest::prefix, WatchRequest::range);
     if (filter != null) {
       request =
           switch (filter) {

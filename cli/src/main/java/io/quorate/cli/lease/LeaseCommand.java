@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.TimeSpan;
 import io.quorate.cli.Usage;
-import io.quorate.cli.context.ConnectionOptions;
 import io.quorate.cli.context.GatewayOptions;
+import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Json;
 import io.quorate.cli.output.Show;
 import io.quorate.cli.output.Table;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate lease}: leases, which keys end with. */
+/** {@code quorate lease}: leases, whose keys are deleted when they expire. */
 @Command(
     name = "lease",
     header = "Manage leases, which keys are attached to.",
@@ -46,7 +46,7 @@ public final class LeaseCommand extends CommandGroup {
         "  quorate lease grant --ttl 10s --scope '{lock-7}'"
       })
   void grant(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Option(
               names = "--ttl",
               required = true,
@@ -65,14 +65,14 @@ public final class LeaseCommand extends CommandGroup {
               description = "Limit the lease to the shard of this key, which costs less.")
           @Nullable String scope) {
     Usage.check(id == null || scope == null, "--id can't be combined with --scope");
-    Leases leases = leases(options.connection());
+    Leases leases = options.client().leases();
     long granted =
         id != null
             ? leases.grant(ttl, id)
             : scope == null
                 ? leases.grant(ttl)
                 : leases.grant(ttl, scope.getBytes(StandardCharsets.UTF_8));
-    options.print(shell, new Alive(granted, ttl.toMillis()), lease -> Long.toString(lease.id()));
+    options.print(new Alive(granted, ttl.toMillis()), lease -> Long.toString(lease.id()));
   }
 
   @Command(
@@ -84,10 +84,10 @@ public final class LeaseCommand extends CommandGroup {
         "  while quorate lease keep-alive 7312; do sleep 10; done"
       })
   void keepAlive(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "ID", description = "The lease.") long id) {
-    long ttlMs = leases(options.connection()).keepAlive(id);
-    options.print(shell, new Alive(id, ttlMs), lease -> "alive for " + text(lease.ttlMs()));
+    long ttlMs = options.client().leases().keepAlive(id);
+    options.print(new Alive(id, ttlMs), lease -> "alive for " + text(lease.ttlMs()));
   }
 
   @Command(
@@ -96,9 +96,9 @@ public final class LeaseCommand extends CommandGroup {
       description = "Exit code 3: the lease has expired.",
       footer = "  quorate lease revoke 7312")
   void revoke(
-      @Mixin ConnectionOptions connection,
+      @Mixin GatewayOptions options,
       @Parameters(paramLabel = "ID", description = "The lease.") long id) {
-    leases(connection).revoke(id);
+    options.client().leases().revoke(id);
   }
 
   @Command(
@@ -107,22 +107,22 @@ public final class LeaseCommand extends CommandGroup {
       description = "Exit code 3: the lease has expired.",
       footer = {"  quorate lease show 7312", "  quorate lease show 7312 --json"})
   void show(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "ID", description = "The lease.") long id) {
-    options.print(shell, leases(options.connection()).infoWithKeys(id), LeaseCommand::text);
+    options.print(options.client().leases().infoWithKeys(id), LeaseCommand::text);
   }
 
   @Command(
       name = "list",
       header = "List the leases of the tenant.",
       footer = {"  quorate lease list", "  quorate lease list -o jsonl"})
-  void list(@Mixin GatewayOptions options) {
+  void list(@Mixin ResultOptions options) {
     Table<LeaseInfo> table =
         Table.<LeaseInfo>of(LeaseCommand::withoutKeys)
             .text("LEASE", info -> Long.toString(info.id()))
             .text("TTL", info -> text(info.ttlMs()))
             .text("REMAINING", info -> text(info.remainingMs()));
-    options.print(shell, table, leases(options.connection()).list());
+    options.print(table, options.client().leases().list());
   }
 
   private static JsonNode withoutKeys(LeaseInfo info) {
@@ -138,9 +138,5 @@ public final class LeaseCommand extends CommandGroup {
 
   private static String text(long ms) {
     return ms < 10_000 ? String.format(Locale.ROOT, "%.1fs", ms / 1_000.0) : ms / 1_000 + "s";
-  }
-
-  private Leases leases(ConnectionOptions connection) {
-    return connection.connect(shell, ConnectionOptions.Audience.DATA).leases();
   }
 }

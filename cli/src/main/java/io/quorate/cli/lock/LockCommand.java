@@ -55,7 +55,7 @@ public final class LockCommand extends ResultCommand {
     Locks locks = client().locks();
     if (show) {
       Usage.check(command.isEmpty(), "--show can't be combined with a command");
-      output.print(shell, TABLE, locks.queue(name));
+      print(TABLE, locks.queue(name));
       return ExitCode.OK;
     }
     return Tenure.run(shell, () -> take(locks), command);

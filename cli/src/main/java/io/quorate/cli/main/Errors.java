@@ -13,7 +13,6 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
@@ -22,7 +21,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Every way in which a command fails, as one line for a person and a code for a script. */
+/** Maps the failures of commands to error messages and exit codes. */
 record Errors(Shell shell) {
   /** A command line that is wrong. */
   int usage(ParameterException error, String[] args) {
@@ -126,16 +125,7 @@ record Errors(Shell shell) {
         }
       }
       case PRECONDITION_FAILED ->
-          details
-              .map(ProblemDetails::currentRevision)
-              .filter(OptionalLong::isPresent)
-              .map(OptionalLong::getAsLong)
-              .ifPresent(
-                  revision ->
-                      shell.say(
-                          revision == 0
-                              ? "The key is absent."
-                              : "Its revision is " + revision + "."));
+          details.ifPresent(problem -> problem.currentRevision().ifPresent(this::sayRevision));
       default -> {}
     }
     if (ExitCode.of(code) == ExitCode.ERROR) {
@@ -143,7 +133,11 @@ record Errors(Shell shell) {
     }
   }
 
-  /** Whose sign-in a command used. */
+  private void sayRevision(long revision) {
+    shell.say(revision == 0 ? "The key is absent." : "Its revision is " + revision + ".");
+  }
+
+  /** The credentials that a command used. */
   private static Optional<String> identity(CommandSpec command) {
     return command.userObject() instanceof ConnectionOptions connection
         ? connection.identity()

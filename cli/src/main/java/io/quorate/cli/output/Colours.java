@@ -2,7 +2,7 @@ package io.quorate.cli.output;
 
 import io.quorate.cli.Shell;
 
-/** States in the colours that people expect, when a person looks. */
+/** Colours the names of states on a terminal. */
 public final class Colours {
   private static final String GREEN = "\u001b[32m";
   private static final String YELLOW = "\u001b[33m";

@@ -4,7 +4,7 @@ import java.io.PrintStream;
 import java.util.function.Function;
 
 /**
- * Rows for programs, each written when it comes.
+ * Streams rows as JSON, JSON lines or YAML.
  *
  * @param <T> a row
  */

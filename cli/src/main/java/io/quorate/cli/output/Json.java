@@ -30,8 +30,4 @@ public final class Json {
   public static JsonNode bytes(byte[] bytes) {
     return MAPPER.valueToTree(bytes);
   }
-
-  public static String compact(JsonNode json) {
-    return json.toString();
-  }
 }

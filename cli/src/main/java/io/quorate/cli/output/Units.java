@@ -2,7 +2,7 @@ package io.quorate.cli.output;
 
 import java.util.Locale;
 
-/** Numbers as people say them. */
+/** Formats sizes and durations, such as {@code 1.5 MiB} and {@code 2h5m}. */
 public final class Units {
   private static final String[] SIZES = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};
 

@@ -66,9 +66,7 @@ final class CreateCommand extends ResultCommand {
   public Integer call() throws IOException {
     NewTenant tenant =
         new NewTenant(name, shards, groups, historyWindow, quota.over(null, null), first());
-    output.print(
-        shell,
-        connection.admin(shell).createTenant(tenant),
+    print(admin().createTenant(tenant),
         made -> "made " + made.name() + " with " + made.shards() + " shards");
     return ExitCode.OK;
   }

@@ -2,7 +2,7 @@ package io.quorate.cli.tenant;
 
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Usage;
-import io.quorate.cli.context.GatewayOptions;
+import io.quorate.cli.context.ResultOptions;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.StorageQuota;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +25,9 @@ public final class QuotaCommand extends CommandGroup {
       header = "Show the quota and the usage of a tenant.",
       footer = "  quorate quota show acme")
   void show(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "TENANT", description = "Its name.") String tenant) {
-    options.print(shell, options.admin(shell).tenantUsage(tenant), Quantities::text);
+    options.print(options.admin().tenantUsage(tenant), Quantities::text);
   }
 
   @Command(
@@ -42,7 +42,7 @@ public final class QuotaCommand extends CommandGroup {
         "  quorate quota set acme --max-keys none"
       })
   void set(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "TENANT", description = "Its name.") String tenant,
       @Mixin QuotaOptions quota,
       @Option(
@@ -53,11 +53,9 @@ public final class QuotaCommand extends CommandGroup {
     Usage.check(
         quota.maxBytes != null || quota.maxKeys != null || warnPercent != null,
         "nothing to set: give --max-bytes, --max-keys or --warn-percent");
-    Admin admin = options.admin(shell);
+    Admin admin = options.admin();
     StorageQuota present = admin.tenant(tenant).quota();
-    options.print(
-        shell,
-        admin.setQuota(tenant, quota.over(present, warnPercent)),
+    options.print(admin.setQuota(tenant, quota.over(present, warnPercent)),
         info -> info.name() + " may store: " + Quantities.text(info.quota()));
   }
 }

@@ -2,7 +2,7 @@ package io.quorate.cli.tenant;
 
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
-import io.quorate.cli.context.GatewayOptions;
+import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Table;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.TenantInfo;
@@ -28,7 +28,7 @@ public final class TenantCommand extends CommandGroup {
   private static final String CLUSTERS = "cluster";
 
   @Command(name = "list", header = "List the tenants.", footer = "  quorate tenant list")
-  void list(@Mixin GatewayOptions options) {
+  void list(@Mixin ResultOptions options) {
     Table<TenantInfo> table =
         Table.of(TenantInfo.class)
             .text("TENANT", TenantInfo::name)
@@ -38,14 +38,14 @@ public final class TenantCommand extends CommandGroup {
             .text("HISTORY", TenantCommand::window)
             .text("QUOTA", tenant -> Quantities.text(tenant.quota()))
             .text("CREATED", TenantInfo::createdAt);
-    options.print(shell, table, options.admin(shell).tenants());
+    options.print(table, options.admin().tenants());
   }
 
   @Command(name = "show", header = "Show one tenant.", footer = "  quorate tenant show acme")
   void show(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "NAME", description = "The tenant.") String name) {
-    options.print(shell, options.admin(shell).tenant(name), TenantCommand::describe);
+    options.print(options.admin().tenant(name), TenantCommand::describe);
   }
 
   @Command(
@@ -60,7 +60,7 @@ public final class TenantCommand extends CommandGroup {
         "  quorate tenant update default --history-window cluster"
       })
   void update(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "NAME", description = "The tenant.") String name,
       @Option(
               names = "--history-window",
@@ -69,9 +69,7 @@ public final class TenantCommand extends CommandGroup {
               description = "How far back its users can read, such as 90s or 2m, or \"cluster\".")
           String historyWindow) {
     @Nullable String window = historyWindow.equals(CLUSTERS) ? null : historyWindow;
-    options.print(
-        shell,
-        options.admin(shell).setHistoryWindow(name, window),
+    options.print(options.admin().setHistoryWindow(name, window),
         tenant -> tenant.name() + " can read back: " + window(tenant));
   }
 
@@ -80,9 +78,9 @@ public final class TenantCommand extends CommandGroup {
       header = "Stop serving a tenant; its data stays.",
       footer = "  quorate tenant suspend acme")
   void suspend(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "NAME", description = "The tenant.") String name) {
-    options.print(shell, options.admin(shell).suspendTenant(name), TenantCommand::state);
+    options.print(options.admin().suspendTenant(name), TenantCommand::state);
   }
 
   @Command(
@@ -90,9 +88,9 @@ public final class TenantCommand extends CommandGroup {
       header = "Serve a suspended tenant again.",
       footer = "  quorate tenant resume acme")
   void resume(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "NAME", description = "The tenant.") String name) {
-    options.print(shell, options.admin(shell).resumeTenant(name), TenantCommand::state);
+    options.print(options.admin().resumeTenant(name), TenantCommand::state);
   }
 
   @Command(
@@ -104,7 +102,7 @@ public final class TenantCommand extends CommandGroup {
       },
       footer = {"  quorate tenant delete acme", "  quorate tenant delete acme --grace 0s --yes"})
   void delete(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Mixin Confirmation confirmation,
       @Parameters(paramLabel = "NAME", description = "The tenant.") String name,
       @Option(
@@ -113,12 +111,12 @@ public final class TenantCommand extends CommandGroup {
               defaultValue = "7d",
               description = "Grace period before the purge (default: 7d).")
           String grace) {
-    Admin admin = options.admin(shell);
+    Admin admin = options.admin();
     confirmation.ask(
         shell,
         "This suspends tenant %s, and purges its data after %s.".formatted(name, grace),
         name);
-    options.print(shell, admin.deleteTenant(name, grace), TenantCommand::state);
+    options.print(admin.deleteTenant(name, grace), TenantCommand::state);
   }
 
   @Command(
@@ -126,9 +124,9 @@ public final class TenantCommand extends CommandGroup {
       header = "Restore a deleted tenant within its grace period.",
       footer = "  quorate tenant undelete acme")
   void undelete(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "NAME", description = "The tenant.") String name) {
-    options.print(shell, options.admin(shell).undeleteTenant(name), TenantCommand::state);
+    options.print(options.admin().undeleteTenant(name), TenantCommand::state);
   }
 
   @Command(
@@ -136,9 +134,9 @@ public final class TenantCommand extends CommandGroup {
       header = "Show what a tenant stores.",
       footer = "  quorate tenant usage acme")
   void usage(
-      @Mixin GatewayOptions options,
+      @Mixin ResultOptions options,
       @Parameters(paramLabel = "NAME", description = "The tenant.") String name) {
-    options.print(shell, options.admin(shell).tenantUsage(name), Quantities::text);
+    options.print(options.admin().tenantUsage(name), Quantities::text);
   }
 
   private static String state(TenantInfo tenant) {

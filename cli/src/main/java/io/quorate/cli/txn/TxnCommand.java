@@ -48,7 +48,6 @@ import picocli.CommandLine.Parameters;
       "  get {order-7}/state"
     })
 public final class TxnCommand extends ResultCommand {
-
   @Parameters(
       arity = "0..1",
       paramLabel = "FILE",
@@ -66,7 +65,7 @@ public final class TxnCommand extends ResultCommand {
     Transaction transaction = TxnInput.read(shell, file);
     TransactionResult result = kv.commit(transaction);
     TxnReport report = new TxnReport(transaction, result);
-    output.print(shell, report.json(), json -> report.text());
+    print(report.json(), json -> report.text());
     return exitCode && !result.succeeded() ? ExitCode.CONFLICT : ExitCode.OK;
   }
 }

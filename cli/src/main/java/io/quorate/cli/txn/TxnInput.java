@@ -17,7 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Where a transaction comes from: a file, standard input, or a person who is asked for it. */
+/** Where a transaction comes from: a file, standard input, or prompts at a terminal. */
 final class TxnInput {
   /** Beyond what a request can be, with room for comments. */
   private static final int MAX_BYTES = 8 << 20;

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The condition of a write: at most one of these. */
-final class Wanted {
+final class ConditionOptions {
   @Option(names = "--if-absent", description = "Only if the key does not exist.")
   boolean absent;
 
@@ -19,13 +19,13 @@ final class Wanted {
   @Nullable Long revision;
 
   /** Of a group of options of which none need be given. */
-  static Condition condition(@Nullable Wanted wanted) {
-    if (wanted == null) {
+  static Condition parse(@Nullable ConditionOptions given) {
+    if (given == null) {
       return Condition.ALWAYS;
     }
-    if (wanted.revision != null) {
-      return new Condition.Revisions(new long[] {wanted.revision});
+    if (given.revision != null) {
+      return new Condition.Revisions(new long[] {given.revision});
     }
-    return wanted.absent ? Condition.ABSENT : wanted.present ? Condition.EXISTS : Condition.ALWAYS;
+    return given.absent ? Condition.ABSENT : given.present ? Condition.EXISTS : Condition.ALWAYS;
   }
 }

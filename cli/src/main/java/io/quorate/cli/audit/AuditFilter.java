@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which lines of which log: options of several commands, named as the API's parameters. */
-final class Wanted {
+/** Options that select a log and filter its entries, named as the API's parameters. */
+final class AuditFilter {
   @Option(
       names = "--tenant",
       paramLabel = "NAME",

@@ -1,0 +1,33 @@
+package io.quorate.cli.context;
+
+import io.quorate.cli.output.Format;
+import io.quorate.cli.output.OutputOptions;
+import io.quorate.cli.output.RowWriter;
+import io.quorate.cli.output.Table;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+
+/** {@link GatewayOptions} with an output format, for commands that print a result. */
+public class ResultOptions extends GatewayOptions {
+  @Mixin protected OutputOptions output = new OutputOptions();
+
+  /** The format that was given; null when none was. */
+  public @Nullable Format format() {
+    return output.format();
+  }
+
+  /** A writer of rows to stdout; the caller closes it. */
+  public <T> RowWriter<T> rows(Table<T> table) {
+    return output.rows(shell, table);
+  }
+
+  public <T> void print(Table<T> table, Iterable<? extends T> rows) {
+    output.print(shell, table, rows);
+  }
+
+  /** Prints one result: an object for programs, {@code text} for people. */
+  public <T> void print(T result, Function<T, String> text) {
+    output.print(shell, result, text);
+  }
+}

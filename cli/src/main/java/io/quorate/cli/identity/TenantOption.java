@@ -1,0 +1,27 @@
+package io.quorate.cli.identity;
+
+import io.quorate.cli.context.ConnectionOptions.Audience;
+import io.quorate.cli.context.GatewayOptions;
+import io.quorate.client.Admin;
+import io.quorate.client.Identities;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The tenant whose users or roles a command manages: the caller's own or, for staff, any. */
+final class TenantOption {
+  @Option(
+      names = "--tenant",
+      paramLabel = "NAME",
+      description = "For staff: the tenant (default: the context's).")
+  @Nullable String name;
+
+  Identities identities(GatewayOptions options) {
+    return name == null
+        ? options.client(Audience.ANY).identities()
+        : options.client(Audience.STAFF).identities(name);
+  }
+
+  Admin admin(GatewayOptions options) {
+    return name == null ? options.client().admin() : options.admin();
+  }
+}
