@@ -1,6 +1,8 @@
 package io.quorate.cli;
 
-/** A command, a group of commands, or a mixin of a command method, with the shell that it runs in. */
+/**
+ * A command, a group of commands, or a mixin of a command method, with the shell that it runs in.
+ */
 public abstract class ShellCommand {
   /** Set before any option is. */
   @SuppressWarnings("NullAway.Init")

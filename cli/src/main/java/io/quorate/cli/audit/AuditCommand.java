@@ -239,12 +239,14 @@ public final class AuditCommand extends CommandGroup {
           @Nullable Long maxTenantLines) {
     boolean isChange = maxAge != null || maxLines != null || maxTenantLines != null;
     AuditSettings settings =
-        options.admin()
+        options
+            .admin()
             .call(
                 isChange
                     ? new UpdateAuditSettings(maxAge, maxLines, maxTenantLines)
                     : new GetAuditSettings());
-    options.print(settings,
+    options.print(
+        settings,
         now ->
             String.format(
                 Locale.ROOT,

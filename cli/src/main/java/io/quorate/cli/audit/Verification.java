@@ -42,7 +42,9 @@ final class Verification {
     AuditChain chain = new AuditChain(known);
     long reached = 0;
     while (reached < head.sequence()
-        && read(new ByteArrayInputStream(audit.export(log, reached, AuditCommand.PAGE_ENTRIES)), chain)) {
+        && read(
+            new ByteArrayInputStream(audit.export(log, reached, AuditCommand.PAGE_ENTRIES)),
+            chain)) {
       AuditPosition last = chain.last();
       reached = last == null ? 0 : last.getSequence();
     }

@@ -8,7 +8,10 @@ import javax.naming.ldap.Rdn;
 public enum Holder {
   NODE,
   GATEWAY,
-  /** A direct client of storage nodes: the certificate allows the connection, the token the requests. */
+  /**
+   * A direct client of storage nodes: the certificate allows the connection, the token the
+   * requests.
+   */
   CLIENT;
 
   /** Only servers get names of hosts: a client's certificate must not pass for a server's. */

@@ -134,8 +134,7 @@ public final class BackupCommand extends CommandGroup {
       header = "List the backups, newest first.",
       footer = "  quorate backup list")
   void list(@Mixin ResultOptions options, @Mixin StoreOptions store) {
-    options.print(table(),
-        store.readOrCall(StoredBackups::list, options, new ListBackups()));
+    options.print(table(), store.readOrCall(StoredBackups::list, options, new ListBackups()));
   }
 
   @Command(
@@ -173,7 +172,8 @@ public final class BackupCommand extends CommandGroup {
       @Mixin StoreOptions store,
       @Parameters(paramLabel = "BACKUP", description = ID) String backup) {
     options.timeoutAtLeast(TIMEOUT_SECONDS);
-    options.print(store.readOrCall(stored -> stored.verify(backup), options, new VerifyBackup(backup)),
+    options.print(
+        store.readOrCall(stored -> stored.verify(backup), options, new VerifyBackup(backup)),
         intact ->
             "%s is intact: %s keys, %s"
                 .formatted(intact.backupId(), intact.keys(), Units.bytes(intact.sizeBytes())));

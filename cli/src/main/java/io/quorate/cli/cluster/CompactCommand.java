@@ -41,7 +41,8 @@ public final class CompactCommand extends ResultCommand {
             .formatted(group, revision == null ? "now" : "revision " + revision),
         group);
     Compaction done = admin.compact(group, revision);
-    print(done,
+    print(
+        done,
         c ->
             "%s keeps history from revision %s; it is at %s"
                 .formatted(c.groupId(), c.compactRevision(), c.revision()));

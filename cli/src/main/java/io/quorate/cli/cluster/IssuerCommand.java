@@ -90,7 +90,9 @@ public final class IssuerCommand extends CommandGroup {
               converter = GrantConverter.class,
               description = "Roles for tokens with this claim; can be repeated.")
           @Nullable List<IssuerInfo.Grant> grants) {
-    options.print(options.admin()
+    options.print(
+        options
+            .admin()
             .putIssuer(name, url, audience, usernameClaim, grants == null ? List.of() : grants),
         issuer -> issuer.name() + ": " + issuer.url() + " " + grants(issuer));
   }

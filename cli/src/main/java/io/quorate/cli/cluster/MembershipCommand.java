@@ -28,8 +28,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Commands that change the members of groups: each shows its plan, asks for confirmation, starts a job, and waits
- * for it.
+ * Commands that change the members of groups: each shows its plan, asks for confirmation, starts a
+ * job, and waits for it.
  */
 abstract class MembershipCommand extends ResultCommand {
   @Mixin Confirmation confirmation = new Confirmation();
@@ -265,8 +265,7 @@ abstract class MembershipCommand extends ResultCommand {
         "drained node need not be up. Remove it afterwards: quorate cluster remove-node NODE"
       },
       footer = {"  quorate cluster drain n3 --dry-run", "  quorate cluster drain n3"})
-  static final class Drain extends OfNode {
-  }
+  static final class Drain extends OfNode {}
 
   @Command(
       name = "replace",

@@ -119,7 +119,8 @@ public final class RestoreCommand extends CommandGroup {
               description = "The restore's job, as `quorate restore start` shows it.")
           @Nullable String job) {
     Admin admin = options.admin();
-    options.print(table(),
+    options.print(
+        table(),
         job == null ? admin.call(new ListRestores()) : List.of(admin.call(new GetJob(job))));
   }
 

@@ -70,7 +70,8 @@ final class RollCommand extends ResultCommand {
             .findFirst();
     running.ifPresent(job -> shell.say("continuing job " + job.jobId()));
     JobInfo job = running.orElseGet(() -> admin.call(new RestartNodes(nodes)));
-    return new JobWait(shell, admin, this::restart).report(this, JobCommand.table(), job, waitOption.waits);
+    return new JobWait(shell, admin, this::restart)
+        .report(this, JobCommand.table(), job, waitOption.waits);
   }
 
   private void restart(String node) {

@@ -54,7 +54,8 @@ public final class SigningKeyCommand extends CommandGroup {
                   "After a leak: delete the old keys when the new one signs. All users have to log in"
                       + " again.")
           boolean revokeOld) {
-    options.print(options.admin().rotateSigningKey(publishFor, revokeOld),
+    options.print(
+        options.admin().rotateSigningKey(publishFor, revokeOld),
         key -> key.keyId() + " signs from " + key.signsFrom());
   }
 }

@@ -129,8 +129,7 @@ public final class SnapshotCommand extends CommandGroup {
           @Nullable String node)
       throws IOException {
     Path target = file == null ? Path.of(snapshot.replace('/', '_') + ".qsnap") : file;
-    try (InputStream content =
-        options.admin().open(new DownloadSnapshot(group, snapshot, node))) {
+    try (InputStream content = options.admin().open(new DownloadSnapshot(group, snapshot, node))) {
       WholeFile.write(shell, target, content::transferTo);
     }
   }

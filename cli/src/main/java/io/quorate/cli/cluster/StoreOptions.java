@@ -43,7 +43,8 @@ final class StoreOptions {
   @Nullable Path config;
 
   /** Reads from the store that is named; without one, sends the request to the cluster. */
-  <T> T readOrCall(Function<StoredBackups, T> read, GatewayOptions options, AdminRequest<T> request) {
+  <T> T readOrCall(
+      Function<StoredBackups, T> read, GatewayOptions options, AdminRequest<T> request) {
     return open().map(read).orElseGet(() -> options.admin().call(request));
   }
 

@@ -19,9 +19,8 @@ import picocli.CommandLine.Option;
 /**
  * The gateway, credentials and deadline of a command.
  *
- * <p>An option overrides the environment, which overrides the current context. Tokens come
- * from the context or from {@code QUORATE_TOKEN}, never from the command line, which others can
- * see.
+ * <p>An option overrides the environment, which overrides the current context. Tokens come from the
+ * context or from {@code QUORATE_TOKEN}, never from the command line, which others can see.
  */
 public final class ConnectionOptions {
   /** What a command works on, which decides whose sign-in suits it. */
@@ -98,7 +97,8 @@ public final class ConnectionOptions {
       String tenant = shell.variable("QUORATE_TENANT").orElse("token");
       identity = "the token in QUORATE_TOKEN";
       QuorateClient client =
-          build(address.get(), caFile.orElse(null), TokenStore.of(Tokens.of(token.get())), timeout());
+          build(
+              address.get(), caFile.orElse(null), TokenStore.of(Tokens.of(token.get())), timeout());
       return new Connection(client, tenant + "@" + address.get());
     }
     ContextFile file = new ContextFile(shell.configDirectory());
@@ -114,7 +114,8 @@ public final class ConnectionOptions {
             .orElseGet(() -> new ContextTokens(file, chosen, shell::say));
     String server = address.orElse(chosen.url());
     return new Connection(
-        build(server, caFile.orElse(chosen.ca()), tokens, timeout()), chosen.tenant() + "@" + server);
+        build(server, caFile.orElse(chosen.ca()), tokens, timeout()),
+        chosen.tenant() + "@" + server);
   }
 
   /** Of the environment, which may be another cluster's than the context that an option names. */
@@ -143,7 +144,8 @@ public final class ConnectionOptions {
     return Duration.ofSeconds(timeoutSeconds);
   }
 
-  static QuorateClient build(String server, @Nullable String caFile, TokenStore tokens, Duration timeout) {
+  static QuorateClient build(
+      String server, @Nullable String caFile, TokenStore tokens, Duration timeout) {
     try {
       QuorateClient.Builder builder =
           QuorateClient.builder(URI.create(server))

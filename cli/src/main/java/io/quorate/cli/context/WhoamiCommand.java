@@ -12,7 +12,8 @@ import picocli.CommandLine.Command;
 public final class WhoamiCommand extends ResultCommand {
   @Override
   public Integer call() {
-    print(client(Audience.ANY).auth().whoami(),
+    print(
+        client(Audience.ANY).auth().whoami(),
         who ->
             "%s of tenant %s (%s)"
                 .formatted(who.subject(), who.tenant(), String.join(", ", who.roles())));

@@ -31,7 +31,8 @@ public final class ApiKeyCommand extends CommandGroup {
         "  quorate api-key create report --user ada --role reader --expires-in 30d"
       })
   void create(
-      @Mixin ResultOptions options, @Mixin TenantOption tenant,
+      @Mixin ResultOptions options,
+      @Mixin TenantOption tenant,
       @Parameters(paramLabel = "NAME", description = "Name of the key.") String name,
       @Option(
               names = "--user",
@@ -51,7 +52,9 @@ public final class ApiKeyCommand extends CommandGroup {
               description = "Time to live, such as 30d, or \"never\" (default: ${DEFAULT-VALUE}).")
           String expiresIn) {
     ApiKeyInfo made =
-        tenant.identities(options).createApiKey(name, user, roles == null ? List.of() : roles, expiresIn);
+        tenant
+            .identities(options)
+            .createApiKey(name, user, roles == null ? List.of() : roles, expiresIn);
     options.print(made, key -> Objects.requireNonNullElse(key.apiKey(), key.id()));
   }
 
@@ -76,7 +79,8 @@ public final class ApiKeyCommand extends CommandGroup {
       header = "Revoke an API key and its tokens.",
       footer = "  quorate api-key revoke 2k0123456789abcdef")
   void revoke(
-      @Mixin GatewayOptions options, @Mixin TenantOption tenant,
+      @Mixin GatewayOptions options,
+      @Mixin TenantOption tenant,
       @Parameters(paramLabel = "ID", description = "The id, as shown by quorate api-key list.")
           String id) {
     tenant.identities(options).deleteApiKey(id);

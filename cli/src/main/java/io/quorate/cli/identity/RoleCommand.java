@@ -36,7 +36,8 @@ public final class RoleCommand extends CommandGroup {
         "  quorate role create first-half --read-range a n"
       })
   void create(
-      @Mixin ResultOptions options, @Mixin TenantOption tenant,
+      @Mixin ResultOptions options,
+      @Mixin TenantOption tenant,
       @Mixin GrantOptions grants,
       @Parameters(paramLabel = "NAME", description = "The role.") String name) {
     show(options, tenant.admin(options).createRole(tenant.name, name, grants.grants()));
@@ -48,7 +49,8 @@ public final class RoleCommand extends CommandGroup {
       description = "Takes effect within seconds, also in existing sessions.",
       footer = "  quorate role update billing --read billing/")
   void update(
-      @Mixin ResultOptions options, @Mixin TenantOption tenant,
+      @Mixin ResultOptions options,
+      @Mixin TenantOption tenant,
       @Mixin GrantOptions grants,
       @Parameters(paramLabel = "NAME", description = "The role.") String name) {
     show(options, tenant.admin(options).updateRole(tenant.name, name, grants.grants()));
@@ -69,7 +71,8 @@ public final class RoleCommand extends CommandGroup {
 
   @Command(name = "show", header = "Show a role.", footer = "  quorate role show billing")
   void show(
-      @Mixin ResultOptions options, @Mixin TenantOption tenant,
+      @Mixin ResultOptions options,
+      @Mixin TenantOption tenant,
       @Parameters(paramLabel = "NAME", description = "The role.") String name) {
     show(options, tenant.admin(options).role(tenant.name, name));
   }
@@ -79,7 +82,8 @@ public final class RoleCommand extends CommandGroup {
       header = "Delete a role that no user has.",
       footer = "  quorate role delete billing")
   void delete(
-      @Mixin GatewayOptions options, @Mixin TenantOption tenant,
+      @Mixin GatewayOptions options,
+      @Mixin TenantOption tenant,
       @Parameters(paramLabel = "NAME", description = "The role.") String name) {
     tenant.admin(options).deleteRole(tenant.name, name);
   }

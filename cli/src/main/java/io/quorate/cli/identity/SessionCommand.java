@@ -22,7 +22,8 @@ public final class SessionCommand extends CommandGroup {
       header = "List sessions.",
       footer = {"  quorate session list", "  quorate session list --user ada"})
   void list(
-      @Mixin ResultOptions options, @Mixin TenantOption tenant,
+      @Mixin ResultOptions options,
+      @Mixin TenantOption tenant,
       @Option(names = "--user", paramLabel = "NAME", description = "Only sessions of this user.")
           @Nullable String user) {
     Table<SessionInfo> table =
@@ -41,7 +42,8 @@ public final class SessionCommand extends CommandGroup {
       description = "Takes effect on all gateways and nodes within five seconds.",
       footer = {"  quorate session revoke ada", "  quorate session revoke ada 0123456789abcdef"})
   void revoke(
-      @Mixin GatewayOptions options, @Mixin TenantOption tenant,
+      @Mixin GatewayOptions options,
+      @Mixin TenantOption tenant,
       @Parameters(index = "0", paramLabel = "USER", description = "The user.") String user,
       @Parameters(
               index = "1",

@@ -39,7 +39,8 @@ public final class UserCommand extends CommandGroup {
         "  quorate user create nightly --role reader --service-account"
       })
   void create(
-      @Mixin ResultOptions options, @Mixin TenantOption tenant,
+      @Mixin ResultOptions options,
+      @Mixin TenantOption tenant,
       @Parameters(paramLabel = "NAME", description = "The user.") String name,
       @Option(
               names = "--role",
@@ -82,7 +83,8 @@ public final class UserCommand extends CommandGroup {
 
   @Command(name = "show", header = "Show a user.", footer = "  quorate user show ada")
   void show(
-      @Mixin ResultOptions options, @Mixin TenantOption tenant,
+      @Mixin ResultOptions options,
+      @Mixin TenantOption tenant,
       @Parameters(paramLabel = "NAME", description = "The user.") String name) {
     show(options, tenant.identities(options).user(name));
   }
@@ -93,7 +95,8 @@ public final class UserCommand extends CommandGroup {
       description = "Takes effect at once: programs of the user renew their tokens.",
       footer = "  quorate user update ada --role reader")
   void update(
-      @Mixin ResultOptions options, @Mixin TenantOption tenant,
+      @Mixin ResultOptions options,
+      @Mixin TenantOption tenant,
       @Parameters(paramLabel = "NAME", description = "The user.") String name,
       @Option(
               names = "--role",
@@ -113,7 +116,8 @@ public final class UserCommand extends CommandGroup {
       },
       footer = "  quorate user password ada")
   void password(
-      @Mixin ResultOptions options, @Mixin TenantOption tenant,
+      @Mixin ResultOptions options,
+      @Mixin TenantOption tenant,
       @Parameters(paramLabel = "NAME", description = "The user.") String name) {
     show(options, tenant.identities(options).resetPassword(name));
   }
@@ -123,7 +127,8 @@ public final class UserCommand extends CommandGroup {
       header = "Disable a user and end all sessions.",
       footer = "  quorate user disable ada")
   void disable(
-      @Mixin ResultOptions options, @Mixin TenantOption tenant,
+      @Mixin ResultOptions options,
+      @Mixin TenantOption tenant,
       @Parameters(paramLabel = "NAME", description = "The user.") String name) {
     show(options, tenant.identities(options).setDisabled(name, true));
   }
@@ -133,7 +138,8 @@ public final class UserCommand extends CommandGroup {
       header = "Enable a disabled user.",
       footer = "  quorate user enable ada")
   void enable(
-      @Mixin ResultOptions options, @Mixin TenantOption tenant,
+      @Mixin ResultOptions options,
+      @Mixin TenantOption tenant,
       @Parameters(paramLabel = "NAME", description = "The user.") String name) {
     show(options, tenant.identities(options).setDisabled(name, false));
   }
@@ -143,7 +149,8 @@ public final class UserCommand extends CommandGroup {
       header = "Delete a user with all sessions and API keys.",
       footer = {"  quorate user delete ada", "  quorate user delete ada --yes"})
   void delete(
-      @Mixin GatewayOptions options, @Mixin TenantOption tenant,
+      @Mixin GatewayOptions options,
+      @Mixin TenantOption tenant,
       @Mixin Confirmation confirmation,
       @Parameters(paramLabel = "NAME", description = "The user.") String name) {
     confirmation.ask(shell, "This deletes user " + name + " and all API keys of that user.", name);

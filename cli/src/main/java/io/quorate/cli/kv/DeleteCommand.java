@@ -67,7 +67,8 @@ final class DeleteCommand extends ResultCommand {
     Kv kv = client().kv();
     long count =
         prefix == null ? deleteKey(kv, String.valueOf(target.key)) : deletePrefix(kv, prefix);
-    print(new Deleted(count),
+    print(
+        new Deleted(count),
         d ->
             (dryRun ? "would delete " : "deleted ")
                 + d.deleted()

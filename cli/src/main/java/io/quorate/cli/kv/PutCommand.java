@@ -59,8 +59,7 @@ final class PutCommand extends KeyCommand {
   public Integer call() throws IOException {
     byte[] content = Values.read(shell, value);
     WriteResult result = client().kv().put(keys.bytes(key), content, options());
-    print(result,
-        r -> (r.created() ? "created" : "updated") + " at revision " + r.modRevision());
+    print(result, r -> (r.created() ? "created" : "updated") + " at revision " + r.modRevision());
     return ExitCode.OK;
   }
 

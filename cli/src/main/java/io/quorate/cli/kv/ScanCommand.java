@@ -66,8 +66,7 @@ final class ScanCommand extends ResultCommand {
         keys.prefix == null || !keys.isRange(),
         "--prefix can't be combined with --start and --end");
     Usage.check("--limit", limit, 0, Long.MAX_VALUE);
-    ScanRequest range =
-        keys.select(ScanRequest::prefix, ScanRequest::range);
+    ScanRequest range = keys.select(ScanRequest::prefix, ScanRequest::range);
     range = range.withLimit(limit).withKeysOnly(keysOnly).withReverse(reverse);
     Scan scan = client().kv().scan(range.withBefore(before));
     try (RowWriter<KeyValue> rows = rows(keysOnly ? KEYS : ROWS)) {

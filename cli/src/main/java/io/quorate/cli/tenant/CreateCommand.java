@@ -66,7 +66,8 @@ final class CreateCommand extends ResultCommand {
   public Integer call() throws IOException {
     NewTenant tenant =
         new NewTenant(name, shards, groups, historyWindow, quota.over(null, null), first());
-    print(admin().createTenant(tenant),
+    print(
+        admin().createTenant(tenant),
         made -> "made " + made.name() + " with " + made.shards() + " shards");
     return ExitCode.OK;
   }

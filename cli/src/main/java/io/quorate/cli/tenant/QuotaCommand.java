@@ -55,7 +55,8 @@ public final class QuotaCommand extends CommandGroup {
         "nothing to set: give --max-bytes, --max-keys or --warn-percent");
     Admin admin = options.admin();
     StorageQuota present = admin.tenant(tenant).quota();
-    options.print(admin.setQuota(tenant, quota.over(present, warnPercent)),
+    options.print(
+        admin.setQuota(tenant, quota.over(present, warnPercent)),
         info -> info.name() + " may store: " + Quantities.text(info.quota()));
   }
 }

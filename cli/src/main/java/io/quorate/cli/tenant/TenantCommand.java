@@ -69,7 +69,8 @@ public final class TenantCommand extends CommandGroup {
               description = "How far back its users can read, such as 90s or 2m, or \"cluster\".")
           String historyWindow) {
     @Nullable String window = historyWindow.equals(CLUSTERS) ? null : historyWindow;
-    options.print(options.admin().setHistoryWindow(name, window),
+    options.print(
+        options.admin().setHistoryWindow(name, window),
         tenant -> tenant.name() + " can read back: " + window(tenant));
   }
 
