@@ -64,8 +64,8 @@ import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The administration routes. They want staff (tenant {@code system}), but for those of roles, which
- * are a tenant's owner's too.
+ * The admin API. It requires a staff login (tenant {@code system}), except that a tenant's owners
+ * can manage its roles.
  */
 public final class Admin {
   private final Transport transport;
@@ -82,8 +82,7 @@ public final class Admin {
   @SuppressWarnings({"unchecked", "NullAway"}) // As the request declares it; Void is always null.
   public <R> R call(AdminRequest<R> request) {
     AdminAction<R> action = AdminAction.of(typeOf(request));
-    var sent = transport.send(callOf(action, request), Answer.BODY);
-    byte[] body = action.method().equals("GET") ? Blocking.read(sent) : Blocking.write(sent);
+    byte[] body = transport.await(callOf(action, request), Answer.BODY);
     if (action.response().hasRawClass(byte[].class)) {
       return (R) body;
     }
@@ -140,9 +139,9 @@ public final class Admin {
    */
   public InputStream open(AdminRequest<byte[]> request) {
     AdminAction<byte[]> action = AdminAction.of(typeOf(request));
-    StreamBody body = Blocking.read(transport.stream(callOf(action, request)));
+
     BodySubscriber<InputStream> content = BodySubscribers.ofInputStream();
-    Objects.requireNonNull(body.content()).subscribe(content);
+    Blocking.read(transport.stream(callOf(action, request))).subscribe(content);
     return content.getBody().toCompletableFuture().join();
   }
 

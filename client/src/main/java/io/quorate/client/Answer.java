@@ -5,7 +5,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a call makes of the gateway's answer.
+ * Decodes a gateway's response into the result of a call.
  *
  * @param read of a success (2xx)
  * @param absent of {@code not_found}; null where that is an error

@@ -63,7 +63,7 @@ public final class AsyncLeases {
         Answer.ofBody(json -> granted.apply(Answers.leaseId(Json.object(json).path("id")))));
   }
 
-  /** Lets a lease have its whole time again; completes with that time in milliseconds. */
+  /** Renews a lease for its full TTL; completes with that time in milliseconds. */
   public CompletableFuture<Long> keepAlive(long leaseId) {
     Call call = new Call("PUT", path(leaseId), Call.Effect.REPEATABLE);
     return transport.send(call, Answer.ofBody(body -> Answers.number(Json.object(body), "ttl_ms")));

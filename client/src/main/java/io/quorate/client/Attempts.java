@@ -6,15 +6,15 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call from its first attempt to its end, as the future that its caller holds.
+ * The retry loop of a call, as the future that its caller holds: backoff, token refresh, and one
+ * deadline for all attempts.
  *
- * <p>The tension: a caller wants a busy or restarting server bridged, and never a write applied
- * twice. So each failure says what it knows of its effect, and each call what a repetition would
- * do; only together they allow one. A deadline covers all attempts of a call.
+ * <p>A write must never be applied twice. So a retry needs both a {@link Failure} that permits it
+ * and a {@link Call.Effect} that makes it safe. Blocking calls wait for this future, so the rules
+ * exist only here.
  *
- * <p>These rules exist here and nowhere else: blocking calls wait for this future. Attempts follow
- * each other, each on the thread that ended the one before; no thread waits. When the future is
- * completed from outside, by a cancellation or a timeout, what is under way is let go of.
+ * <p>Each attempt runs on the thread that completed the previous one; no thread waits. Cancelling
+ * the future, or a timeout on it, cancels the request in flight.
  */
 final class Attempts<T> extends Steps<T> {
   private final Way<T> way;
@@ -59,18 +59,18 @@ final class Attempts<T> extends Steps<T> {
 
   private void send(@Nullable Tokens tokens) {
     Duration remaining = Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()));
-    follow(way.attempt(tokens, remaining), tried -> judge(tried, tokens));
+    follow(
+        way.attempt(tokens, remaining),
+        tried -> {
+          if (tried instanceof Tried.Answered<T> answered) {
+            complete(answered.answer());
+          } else if (tried instanceof Tried.Failed<T> failed) {
+            retryOrFail(failed.failure(), tokens);
+          }
+        });
   }
 
-  private void judge(Tried<T> tried, @Nullable Tokens tokens) {
-    if (tried instanceof Tried.Answered<T> answered) {
-      complete(answered.answer());
-    } else if (tried instanceof Tried.Failed<T> failed) {
-      judge(failed.failure(), tokens);
-    }
-  }
-
-  private void judge(Failure last, @Nullable Tokens tokens) {
+  private void retryOrFail(Failure last, @Nullable Tokens tokens) {
     // What an earlier attempt may have done is not undone by a later one's refusal.
     isUnknown |= last.applied();
     Failure failure = isUnknown ? last.afterUnknown() : last;
@@ -87,6 +87,6 @@ final class Attempts<T> extends Steps<T> {
       return;
     }
     attempt++;
-    hold(Timer.in(delay, () -> guarded(this::next)));
+    pending.set(Timer.in(delay, () -> guarded(this::next)));
   }
 }

@@ -6,13 +6,12 @@ import io.quorate.client.admin.AuditRequests.GetAuditHead;
 import io.quorate.client.admin.AuditRequests.GetAuditSettings;
 import io.quorate.client.admin.AuditSettings;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
- * Audit logs: the cluster's for staff, that of his tenant for its owner. What is wanted of them is
- * said by the parameters of {@code GET /admin/v1/audit}, such as {@code since}, {@code actor} and
- * {@code tenant}.
+ * Audit logs: the cluster's for staff, a tenant's for its owners. Filters are the parameters of
+ * {@code GET /admin/v1/audit}, such as {@code since}, {@code actor} and {@code tenant}.
  */
 public final class Audit {
   private static final String ROOT = "/admin/v1/audit";
@@ -65,16 +64,13 @@ public final class Audit {
   public AuditSettings update(Map<String, Object> changes) {
     Call call =
         new Call("PATCH", ROOT + "/settings", Call.Effect.REPEATABLE).json(Json.body(changes));
-    return Json.read(Blocking.write(transport.send(call, Answer.BODY)), AuditSettings.class);
+    return Json.read(transport.await(call, Answer.BODY), AuditSettings.class);
   }
 
   private byte[] get(Map<String, String> parameters, String type) {
-    String query =
-        new TreeMap<>(parameters)
-            .entrySet().stream()
-                .map(one -> one.getKey() + "=" + PercentEncoding.query(one.getValue()))
-                .collect(Collectors.joining("&"));
-    String target = ROOT + (query.isEmpty() ? "" : "?" + query);
-    return Blocking.read(transport.send(Call.get(target).with("Accept", type), Answer.BODY));
+    StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
+    new TreeMap<>(parameters)
+        .forEach((name, value) -> query.add(name + "=" + PercentEncoding.query(value)));
+    return transport.await(Call.get(ROOT + query).with("Accept", type), Answer.BODY);
   }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Signing in and out. */
+/** Login, logout and token refresh. */
 public final class Auth {
   private final Transport transport;
 
@@ -83,7 +83,7 @@ public final class Auth {
     try {
       if (hasSession) {
         Call call = new Call("POST", "/v1/auth/logout", Call.Effect.REPEATABLE);
-        Blocking.write(transport.send(call, Answer.NOTHING));
+        transport.await(call, Answer.NOTHING);
       }
     } catch (QuorateException e) {
       if (e.code() != ErrorCode.UNAUTHENTICATED) {
@@ -95,9 +95,8 @@ public final class Auth {
   }
 
   public Identity whoami() {
-    return Blocking.read(
-        transport.send(
-            Call.get("/v1/auth/whoami"), Answer.ofBody(body -> Json.read(body, Identity.class))));
+    return transport.await(
+        Call.get("/v1/auth/whoami"), Answer.ofBody(body -> Json.read(body, Identity.class)));
   }
 
   /**
@@ -137,8 +136,8 @@ public final class Auth {
 
   /** Requests for tokens are sent without one. */
   private Tokens ask(Call call, Object body) {
-    Call anonymous = call.json(Json.body(body)).anonymous();
-    return Blocking.write(transport.send(anonymous, Answer.ofBody(Auth::tokens)));
+    return Blocking.write(
+        transport.sendAnonymous(call.json(Json.body(body)), Answer.ofBody(Auth::tokens)));
   }
 
   private Tokens stored(Tokens tokens) {

@@ -5,27 +5,29 @@ import io.quorate.proto.error.QuorateException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/** Waits for calls. Who is interrupted gives the call up; the thread stays interrupted. */
+/** Waits for a call. An interrupt cancels the call, and the thread stays interrupted. */
 final class Blocking {
   private Blocking() {}
 
   /** A call without effect. */
   static <T> T read(CompletableFuture<T> call) {
-    return await(call, ErrorCode.DEADLINE_EXCEEDED);
+    return await(call, Call.Effect.NONE);
   }
 
   /** A call that may have happened though nobody waits for it any more. */
   static <T> T write(CompletableFuture<T> call) {
-    return await(call, ErrorCode.OUTCOME_UNKNOWN);
+    return await(call, Call.Effect.ONCE);
   }
 
-  private static <T> T await(CompletableFuture<T> call, ErrorCode whenInterrupted) {
+  static <T> T await(CompletableFuture<T> call, Call.Effect effect) {
     try {
       return call.get();
     } catch (InterruptedException e) {
       call.cancel(true);
       Thread.currentThread().interrupt();
-      throw whenInterrupted.error("interrupted while waiting for the server", e).thrownHere();
+      ErrorCode code =
+          effect == Call.Effect.NONE ? ErrorCode.DEADLINE_EXCEEDED : ErrorCode.OUTCOME_UNKNOWN;
+      throw code.error("interrupted while waiting for the server", e).thrownHere();
     } catch (ExecutionException e) {
       Throwable cause = Steps.unwrapped(e.getCause() == null ? e : e.getCause());
       if (cause instanceof QuorateException error) {

@@ -9,19 +9,18 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request before it is sent, as often as it may be.
+ * An immutable HTTP request that can be resent. Its {@link Effect} decides whether a retry is safe;
+ * {@link #once} adds an idempotency key for deduplication.
  *
  * @param target path and query, encoded
  * @param headers names and values in turn
- * @param signedIn whether it carries the access token
  */
 record Call(
     String method,
     String target,
     List<String> headers,
     @Nullable BodyPublisher body,
-    Effect effect,
-    boolean signedIn) {
+    Effect effect) {
 
   private static final String REQUEST_ID = "Idempotency-Key";
 
@@ -40,7 +39,7 @@ record Call(
   }
 
   Call(String method, String target, Effect effect) {
-    this(method, target, List.of(), null, effect, true);
+    this(method, target, List.of(), null, effect);
   }
 
   static Call get(String target) {
@@ -64,38 +63,28 @@ record Call(
   }
 
   private Call content(String type, BodyPublisher content) {
-    return new Call(method, target, headers, content, effect, signedIn).with("Content-Type", type);
+    return new Call(method, target, headers, content, effect).with("Content-Type", type);
   }
 
   Call with(String name, String value) {
     List<String> more = new ArrayList<>(headers);
     more.add(name);
     more.add(value);
-    return new Call(method, target, more, body, effect, signedIn);
+    return new Call(method, target, more, body, effect);
   }
 
-  /**
-   * Under an id by which the server does it once, however often it comes: so it may be sent again
-   * whatever became of it. Of a read, nothing.
-   */
+  /** Adds an idempotency key to a write, so that the server deduplicates any retry. */
   Call once() {
     return effect == Effect.NONE
         ? this
-        : with(REQUEST_ID, UUID.randomUUID().toString()).withEffect(Effect.REPEATABLE);
+        : new Call(method, target, headers, body, Effect.REPEATABLE)
+            .with(REQUEST_ID, UUID.randomUUID().toString());
   }
 
-  /** The id under which it happens once; empty for none. */
+  /** The idempotency key; empty for none. */
   String requestId() {
     int at = headers.indexOf(REQUEST_ID);
     return at < 0 ? "" : headers.get(at + 1);
-  }
-
-  Call withEffect(Effect newEffect) {
-    return new Call(method, target, headers, body, newEffect, signedIn);
-  }
-
-  Call anonymous() {
-    return new Call(method, target, headers, body, effect, false);
   }
 
   void applyTo(HttpRequest.Builder request) {

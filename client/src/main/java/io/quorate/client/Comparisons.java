@@ -23,8 +23,6 @@ public final class Comparisons {
   /** The same for storage nodes. */
   private final TxnRequest.Builder message = TxnRequest.newBuilder();
 
-  private int size;
-
   Comparisons() {}
 
   public Comparisons exists(String key) {
@@ -132,10 +130,11 @@ public final class Comparisons {
 
   private Compare.Builder start(byte[] key, Relation relation, String field) {
     Keys.check(key);
+    int size = message.getComparesCount();
     if (size == Limits.MAX_TXN_OPERATIONS) {
       throw Operations.tooMany("comparisons");
     }
-    json.write((size++ == 0 ? "{\"key\":" : ",{\"key\":").getBytes(UTF_8));
+    json.write((size == 0 ? "{\"key\":" : ",{\"key\":").getBytes(UTF_8));
     JsonBytes.write(json, key);
     if (relation != Relation.EQUAL) {
       json.write((",\"op\":\"" + operator(relation) + '"').getBytes(UTF_8));

@@ -8,9 +8,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Good tokens for calls. A token store may wait for other processes while it renews, so that has a
- * thread of its own, which is there for its time only; all calls that meet the same old token wait
- * for the same renewal. Safe for many threads.
+ * Supplies access tokens and refreshes them before they expire. A token store may block on other
+ * processes, so each refresh runs on its own thread. Calls with the same stale token share one
+ * refresh. Thread-safe.
  */
 final class Credentials {
   private final TokenStore store;

@@ -11,8 +11,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way straight to storage nodes: the routing table, who leads which group, and the connections.
- * It may be left at any time for the gateway, which serves everything. Safe for many threads.
+ * State for direct access to storage nodes: the routing table, the cached leader of each group, and
+ * the connections. Any call can fall back to the gateway. Thread-safe.
  */
 final class Direct {
   private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(5);

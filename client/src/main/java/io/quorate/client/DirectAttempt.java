@@ -12,12 +12,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * One attempt of a call at storage nodes: at the one that led the key's group last, then where a
- * refusal points, and through the gateway when nodes do not help.
+ * One attempt of a call on storage nodes: it goes to the cached leader of the key's group, follows
+ * redirects, and falls back to the gateway.
  *
- * <p>The tension: the gateway can do everything, and asking it after a node may apply a write
- * twice. So it is asked in the same attempt only when no node can have done anything; what is not
- * known ends the attempt, and whoever counts attempts decides.
+ * <p>A fallback after a node may have applied a write could apply it twice. So an unknown outcome
+ * ends the attempt, and {@link Attempts} decides on a retry.
  */
 final class DirectAttempt<R, T> extends Steps<Tried<T>> {
   private static final int MAX_REDIRECTS = 3;

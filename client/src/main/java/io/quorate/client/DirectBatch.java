@@ -11,8 +11,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch in parts, one for each group, since a node takes only what it leads. Each part is a call
- * of its own, with its own id and its own attempts; a key's operations stay in one part, in order.
+ * Splits a batch by group, since a node only serves the groups it leads. Each part is a separate
+ * call with its own request id and retries. Operations on one key stay in one part, in order.
  */
 final class DirectBatch extends Steps<List<BatchResult>> {
   private final int size;

@@ -41,7 +41,8 @@ public final class Elections {
    */
   public Leadership campaign(String name, byte[] value, Duration ttl) {
     return campaign(name, value, ttl, Turns.FOREVER)
-        .orElseThrow(() -> ErrorCode.NOT_ELECTED.error("not elected within the maximum wait of ten years"));
+        .orElseThrow(
+            () -> ErrorCode.NOT_ELECTED.error("not elected within the maximum wait of ten years"));
   }
 
   /** Becomes leader, and waits that long for it; empty when others lead all the time. */

@@ -9,12 +9,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings items to one subscriber: one at a time, no more than it asked for, in order.
+ * A subscription with backpressure: delivers items in order, and no more than were requested.
  *
- * <p>The tension: items come in bundles (pages, chunks of a stream), and demand comes one by one
- * and from any thread. So the source is asked for a bundle only when nothing is ready and something
- * is wanted, and at most one bundle lies here. Whoever finds the turn free delivers, others leave a
- * note; so signals are serial without a lock.
+ * <p>The source produces chunks, such as pages. It is pulled only when the buffer is empty and
+ * there is demand, so at most one chunk is buffered. Any thread may signal; one drains at a time,
+ * so signals are serial without a lock.
  */
 final class Emitter<T> implements Flow.Subscription {
   /** Where items come from. */

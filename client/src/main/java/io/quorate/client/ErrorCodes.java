@@ -7,12 +7,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Codes by their names, and what to make of an answer that names none. */
+/** Maps a response's error name, or else its HTTP status, to an error code. */
 final class ErrorCodes {
   private static final Map<String, ErrorCode> BY_NAME =
       Stream.of(ErrorCode.values()).collect(Collectors.toMap(ErrorCode::code, Function.identity()));
 
   private ErrorCodes() {}
+
+  /** Whether a retry of an idempotent request can succeed after this error. */
+  static boolean isTransient(ErrorCode code) {
+    return code.retryable() || code == ErrorCode.OUTCOME_UNKNOWN;
+  }
 
   /** A newer server may name a code that this client does not know: the status decides then. */
   static ErrorCode of(@Nullable String name, int status) {

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Takes a stream of server-sent events apart, however it is cut into pieces. For one thread. */
+/** Incremental parser of server-sent events. Not thread-safe. */
 final class EventReader {
   /** Far above what a transaction's changes come to. */
   private static final int MAX_EVENT_BYTES = 64 << 20;

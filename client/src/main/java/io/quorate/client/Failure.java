@@ -14,7 +14,7 @@ import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt that failed, and what is known of its effect.
+ * A failed attempt: its error, and whether its outcome is unknown.
  *
  * @param applied whether a write may have taken effect all the same
  * @param retryAfterMs what the server asked for, or 0
@@ -27,14 +27,14 @@ record Failure(QuorateException error, boolean applied, long retryAfterMs) {
   /** An answer that is no success. */
   static Failure of(HttpResponse<?> response, byte[] body, Call.Effect effect) {
     JsonNode problem = parse(body);
-    String detail = text(problem, "detail");
+    String detail = problem.path("detail").textValue();
     return refused(
-        ErrorCodes.of(text(problem, "code"), response.statusCode()),
+        ErrorCodes.of(problem.path("code").textValue(), response.statusCode()),
         detail == null ? "the server answered HTTP " + response.statusCode() : detail,
         new ProblemDetails(
             response.statusCode(),
             response.headers().firstValue("Quorate-Request-Id").orElse(null),
-            problem == null ? -1 : problem.path("current_revision").asLong(-1)),
+            problem.path("current_revision").asLong(-1)),
         retryAfterMs(response),
         effect);
   }
@@ -69,13 +69,13 @@ record Failure(QuorateException error, boolean applied, long retryAfterMs) {
     return lost("lost the connection to " + server, cause, effect, ErrorCode.UNAVAILABLE);
   }
 
-  /** No answer in time. */
-  static Failure late(Call.Effect effect, String server) {
+  /** No response before the deadline. */
+  static Failure late(Call.Effect effect, URI server) {
     return lost("no answer in time from " + server, null, effect, ErrorCode.DEADLINE_EXCEEDED);
   }
 
-  /** What never left certainly had no effect. */
-  static Failure notSent(String detail, @Nullable Throwable cause) {
+  /** A request that was never sent, and so had no effect. */
+  private static Failure notSent(String detail, Throwable cause) {
     return new Failure(ErrorCode.UNAVAILABLE.error(detail, cause), false, 0);
   }
 
@@ -108,7 +108,7 @@ record Failure(QuorateException error, boolean applied, long retryAfterMs) {
     return switch (effect) {
       case NONE -> error.code().retryable();
       case ONCE -> error.code().retryable() && !applied;
-      case REPEATABLE -> error.code().retryable() || error.code() == ErrorCode.OUTCOME_UNKNOWN;
+      case REPEATABLE -> ErrorCodes.isTransient(error.code());
     };
   }
 
@@ -118,20 +118,16 @@ record Failure(QuorateException error, boolean applied, long retryAfterMs) {
     return seconds && !value.isEmpty() ? Long.parseLong(value) * 1_000 : 0;
   }
 
-  /** Null for whatever is no JSON object: a proxy's page, an empty body. */
-  static @Nullable JsonNode parse(byte[] body) {
+  /** A missing node for anything but a JSON object: a proxy's page, an empty body. */
+  static JsonNode parse(byte[] body) {
     if (body.length == 0 || body[0] != '{') {
-      return null;
+      return Json.MAPPER.missingNode();
     }
     try {
       return Json.MAPPER.readTree(body);
     } catch (IOException e) {
       // Also what can't be the characters of any JSON, which Jackson does not call malformed.
-      return null;
+      return Json.MAPPER.missingNode();
     }
-  }
-
-  private static @Nullable String text(@Nullable JsonNode problem, String name) {
-    return problem == null ? null : problem.path(name).textValue();
   }
 }

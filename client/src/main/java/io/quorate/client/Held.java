@@ -10,19 +10,21 @@ import java.util.concurrent.CompletionStage;
  * meanwhile. Safe for many threads.
  */
 public abstract sealed class Held implements AutoCloseable permits Lock, Leadership {
-  private final QueueName name;
+  final Turns turns;
+  final QueueName queue;
   private final Lease lease;
   private final long fencingToken;
 
-  Held(QueueName name, Lease lease, long fencingToken) {
-    this.name = name;
+  Held(Turns turns, QueueName queue, Lease lease, long fencingToken) {
+    this.turns = turns;
+    this.queue = queue;
     this.lease = lease;
     this.fencingToken = fencingToken;
   }
 
   /** The key that stands for it; of the shard of {@code {name}}. */
   public byte[] key() {
-    return name.key(lease.id());
+    return queue.key(lease.id());
   }
 
   /** A number that each holder has higher than all before; to be shown wherever it matters. */

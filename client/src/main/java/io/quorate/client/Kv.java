@@ -6,15 +6,14 @@ import io.quorate.proto.op.Condition;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keys and values of the tenant that is signed in.
  *
- * <p>All calls block and throw {@link QuorateException}. They are repeated while that can help and
- * there is time; writes carry an id, under which the server does each once. So {@link
- * ErrorCode#OUTCOME_UNKNOWN} means that nobody answered until the deadline.
+ * <p>All calls block and throw {@link QuorateException}. They retry transient errors until the
+ * deadline. Writes carry an idempotency key, so the server applies each once; {@link
+ * ErrorCode#OUTCOME_UNKNOWN} means that no response came before the deadline.
  */
 public final class Kv {
   private final Transport transport;
@@ -128,10 +127,7 @@ public final class Kv {
    * @throws QuorateException when an operation can't be done; then nothing was changed
    */
   public TransactionResult commit(Transaction transaction) {
-    CompletableFuture<TransactionResult> committed = async.commit(transaction);
-    return transaction.effect() == Call.Effect.NONE
-        ? Blocking.read(committed)
-        : Blocking.write(committed);
+    return Blocking.await(async.commit(transaction), transaction.effect());
   }
 
   /** Deletes every key with that prefix, in steps of which each is atomic for one shard. */

@@ -7,13 +7,9 @@ import io.quorate.proto.queue.QueueName;
 
 /** A term as leader. Its {@link #key} holds what it proclaims. */
 public final class Leadership extends Held {
-  private final Turns turns;
-  private final QueueName name;
 
-  Leadership(Turns turns, QueueName name, Lease lease, long fencingToken) {
-    super(name, lease, fencingToken);
-    this.turns = turns;
-    this.name = name;
+  Leadership(Turns turns, QueueName queue, Lease lease, long fencingToken) {
+    super(turns, queue, lease, fencingToken);
   }
 
   /**
@@ -22,7 +18,7 @@ public final class Leadership extends Held {
    * @throws QuorateException with {@link ErrorCode#NOT_A_CANDIDATE} when the term has ended
    */
   public void proclaim(byte[] value) {
-    JsonNode unused = turns.put(turns.path(name) + "?lease=" + lease().id(), value);
+    JsonNode unused = turns.put(turns.path(queue) + "?lease=" + lease().id(), value);
   }
 
   /** Resigns. */

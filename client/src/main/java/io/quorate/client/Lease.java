@@ -5,12 +5,10 @@ import io.quorate.proto.error.QuorateException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A lease that is kept alive, by a call at each third of its time, until it is closed or lost.
+ * A lease that is renewed after each third of its TTL, until it is closed or lost.
  *
  * <pre>{@code
  * try (Lease lease = client.leases().hold(Duration.ofSeconds(15))) {
@@ -39,8 +37,7 @@ public final class Lease implements AutoCloseable {
   /** Counted from before a call: the server's time began after that. */
   private volatile long aliveSinceNanos;
 
-  private volatile boolean closed;
-  private volatile @Nullable Future<?> next;
+  private final PendingStep nextRenewal = new PendingStep();
 
   /**
    * A lease that was granted.
@@ -82,14 +79,11 @@ public final class Lease implements AutoCloseable {
   }
 
   private void keepAliveLater() {
-    next = Timer.in(Duration.ofNanos(pauseNanos()), this::keepAlive);
-    if (closed) {
-      stop();
-    }
+    nextRenewal.set(Timer.in(Duration.ofNanos(pauseNanos()), this::keepAlive));
   }
 
   private void keepAlive() {
-    if (closed) {
+    if (nextRenewal.isCancelled()) {
       return;
     }
     long calledNanos = System.nanoTime();
@@ -136,17 +130,9 @@ public final class Lease implements AutoCloseable {
     return Duration.ofNanos(Math.min(leftNanos, MAX_CALL_NANOS));
   }
 
-  private void stop() {
-    closed = true;
-    Future<?> waiting = next;
-    if (waiting != null) {
-      waiting.cancel(true);
-    }
-  }
-
-  /** Lets go of it without a word: it ends by itself, with its keys, when its time is over. */
+  /** Stops renewing it without revoking it: it expires, with its keys, after its TTL. */
   public void abandon() {
-    stop();
+    nextRenewal.cancel();
   }
 
   /**
@@ -156,7 +142,7 @@ public final class Lease implements AutoCloseable {
    */
   @Override
   public void close() {
-    stop();
+    nextRenewal.cancel();
     if (isLost()) {
       return;
     }

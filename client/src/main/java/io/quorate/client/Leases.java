@@ -52,7 +52,7 @@ public final class Leases {
     return Blocking.write(async.grant(ttl, leaseId));
   }
 
-  /** Lets a lease have its whole time again; returns that time in milliseconds. */
+  /** Renews a lease for its full TTL; returns that time in milliseconds. */
   public long keepAlive(long leaseId) {
     return Blocking.write(async.keepAlive(leaseId));
   }

@@ -5,19 +5,16 @@ import java.nio.charset.StandardCharsets;
 
 /** A lock that is held. */
 public final class Lock extends Held {
-  private final Turns turns;
-  private final QueueName name;
+
   private final boolean ownsLease;
 
-  Lock(Turns turns, QueueName name, Lease lease, boolean ownsLease, long fencingToken) {
-    super(name, lease, fencingToken);
-    this.turns = turns;
-    this.name = name;
+  Lock(Turns turns, QueueName queue, Lease lease, boolean ownsLease, long fencingToken) {
+    super(turns, queue, lease, fencingToken);
     this.ownsLease = ownsLease;
   }
 
   public String name() {
-    return new String(name.name(), StandardCharsets.UTF_8);
+    return new String(queue.name(), StandardCharsets.UTF_8);
   }
 
   @Override
@@ -25,7 +22,7 @@ public final class Lock extends Held {
     if (ownsLease) {
       lease().close();
     } else if (!isLost()) {
-      turns.leave(name, lease());
+      turns.leave(queue, lease());
     }
   }
 }

@@ -43,7 +43,10 @@ public final class Locks {
    */
   public Lock lock(String name, Duration ttl) {
     return tryLock(name, ttl, Turns.FOREVER)
-        .orElseThrow(() -> ErrorCode.LOCK_HELD.error("lock not acquired within the maximum wait of ten years"));
+        .orElseThrow(
+            () ->
+                ErrorCode.LOCK_HELD.error(
+                    "lock not acquired within the maximum wait of ten years"));
   }
 
   /** Takes a lock if it is free. */

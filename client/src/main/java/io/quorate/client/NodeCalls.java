@@ -31,9 +31,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Unary calls of storage nodes, over one HTTP/2 connection to each, on one event loop whose thread
- * is a daemon. Before a call is sent its failure is certain; from then on only an answer is. Safe
- * for many threads.
+ * Unary gRPC calls to storage nodes, over one HTTP/2 connection per node, on one daemon event loop.
+ * A call that fails after it was sent has an unknown outcome. Thread-safe.
  */
 final class NodeCalls {
   /** A batch's answer holds some 16 MiB of values. */
@@ -159,11 +158,8 @@ final class NodeCalls {
     private void finish(GrpcClientResponse<?, R> response) {
       ended = true;
       R answer = message;
-      if (response.status() == GrpcStatus.OK && answer != null) {
-        reply.complete(new Answered<>(answer));
-      } else {
-        reply.complete(refusal(response));
-      }
+      boolean isOk = response.status() == GrpcStatus.OK;
+      reply.complete(isOk && answer != null ? new Answered<>(answer) : refusal(response));
     }
 
     void lost(Throwable cause) {

@@ -6,9 +6,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Entry;
 import io.quorate.v1.BatchResponse;
-import io.quorate.v1.Compare;
 import io.quorate.v1.DeleteRequest;
-import io.quorate.v1.GetRequest;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.PutResponse;
 import io.quorate.v1.TxnGetResult;
@@ -23,24 +21,16 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What calls are in messages of kv.proto, to the letter what a gateway makes of them: a write that
- * is sent again by the other way must be the same write. Null stands for what the messages can't
- * say. Pure.
+ * Converts requests and responses to and from kv.proto. Requests equal those that a gateway builds,
+ * since deduplication compares a retry with the original. Null means that the messages can't
+ * express a request.
  */
 final class NodeMessages {
   private NodeMessages() {}
 
-  static GetRequest get(byte[] key, ReadOptions options) {
-    return GetRequest.newBuilder()
-        .setKey(ByteString.copyFrom(key))
-        .setRevision(options.revision())
-        .setStale(options.stale())
-        .build();
-  }
-
   static PutRequest.@Nullable Builder put(
       byte[] key, byte[] value, PutOptions options, String requestId) {
-    if (!isSayable(options.condition())) {
+    if (!isSupported(options.condition())) {
       return null;
     }
     return PutRequest.newBuilder()
@@ -53,7 +43,7 @@ final class NodeMessages {
   }
 
   static DeleteRequest.@Nullable Builder delete(byte[] key, Condition condition, String requestId) {
-    if (!isSayable(condition)) {
+    if (!isSupported(condition)) {
       return null;
     }
     return DeleteRequest.newBuilder()
@@ -62,25 +52,8 @@ final class NodeMessages {
         .setRequestId(requestId);
   }
 
-  /** A change of one key that starts from its value: a transaction, as a gateway makes it. */
-  static @Nullable TxnRequest update(
-      byte[] key, Condition condition, TxnOperation step, String requestId) {
-    if (!isSayable(condition)) {
-      return null;
-    }
-    ByteString bytes = ByteString.copyFrom(key);
-    TxnRequest.Builder txn = TxnRequest.newBuilder().addSuccess(step).setRequestId(requestId);
-    txn.addFailureBuilder().getGetBuilder().setKey(bytes).setKeysOnly(true);
-    if (condition instanceof Condition.Revisions wanted) {
-      txn.addCompares(Compare.newBuilder().setKey(bytes).setModRevision(wanted.revisions()[0]));
-    } else if (!(condition instanceof Condition.Always)) {
-      boolean exists = condition instanceof Condition.Exists;
-      txn.addCompares(Compare.newBuilder().setKey(bytes).setExists(exists));
-    }
-    return txn.build();
-  }
-
-  private static boolean isSayable(Condition condition) {
+  /** The messages take one revision at most. */
+  static boolean isSupported(Condition condition) {
     return !(condition instanceof Condition.Revisions wanted && wanted.revisions().length != 1);
   }
 
@@ -115,7 +88,10 @@ final class NodeMessages {
    * @throws QuorateException PRECONDITION_FAILED, with what is there
    */
   static TxnResult updated(TxnResponse response) {
-    TxnResult result = only(response);
+    if (response.getResultsCount() != 1) {
+      throw unreadable(response.getResultsCount() + " results for one operation");
+    }
+    TxnResult result = response.getResults(0);
     if (response.getSucceeded()) {
       return result;
     }
@@ -125,13 +101,6 @@ final class NodeMessages {
             ? "the condition does not hold: the key is absent"
             : "the condition does not hold: the key is at revision " + revision,
         new ProblemDetails(ErrorCode.PRECONDITION_FAILED.httpStatus(), null, revision));
-  }
-
-  private static TxnResult only(TxnResponse response) {
-    if (response.getResultsCount() != 1) {
-      throw unreadable(response.getResultsCount() + " results for one operation");
-    }
-    return response.getResults(0);
   }
 
   static Counted counted(TxnIncrementResult increment) {

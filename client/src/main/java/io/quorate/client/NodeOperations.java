@@ -6,14 +6,17 @@ import io.quorate.proto.rpc.Methods;
 import io.quorate.v1.BatchOperation;
 import io.quorate.v1.BatchRequest;
 import io.quorate.v1.DeleteRequest;
+import io.quorate.v1.GetRequest;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.TxnOperation;
 import io.quorate.v1.TxnRequest;
+import io.quorate.v1.TxnResult;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The calls that storage nodes take; null for what only a gateway can do. Pure. */
+/** Builds the calls for storage nodes; null for a call that needs the gateway. */
 final class NodeOperations {
   private NodeOperations() {}
 
@@ -21,7 +24,11 @@ final class NodeOperations {
     return new OnNode<>(
         key,
         Methods.KV_GET,
-        NodeMessages.get(key, options),
+        GetRequest.newBuilder()
+            .setKey(ByteString.copyFrom(key))
+            .setRevision(options.revision())
+            .setStale(options.stale())
+            .build(),
         response -> Optional.of(NodeMessages.record(response.getKv(), true)),
         Optional.empty());
   }
@@ -46,30 +53,41 @@ final class NodeOperations {
       byte[] key, long by, Condition condition, String requestId) {
     TxnOperation.Builder step = TxnOperation.newBuilder();
     step.getIncrementBuilder().setKey(ByteString.copyFrom(key)).setBy(by);
-    TxnRequest txn = NodeMessages.update(key, condition, step.build(), requestId);
-    return txn == null
-        ? null
-        : new OnNode<>(
-            key,
-            Methods.KV_TXN,
-            txn,
-            response -> NodeMessages.counted(NodeMessages.updated(response).getIncrement()),
-            null);
+    return update(
+        key, condition, step, requestId, result -> NodeMessages.counted(result.getIncrement()));
   }
 
   static @Nullable OnNode<?, ?, WriteResult> append(
       byte[] key, byte[] suffix, Condition condition, String requestId) {
     TxnOperation.Builder step = TxnOperation.newBuilder();
     step.getAppendBuilder().setKey(ByteString.copyFrom(key)).setValue(ByteString.copyFrom(suffix));
-    TxnRequest txn = NodeMessages.update(key, condition, step.build(), requestId);
-    return txn == null
-        ? null
-        : new OnNode<>(
-            key,
-            Methods.KV_TXN,
-            txn,
-            response -> NodeMessages.written(NodeMessages.updated(response).getPut()),
-            null);
+    return update(key, condition, step, requestId, result -> NodeMessages.written(result.getPut()));
+  }
+
+  /** A read-modify-write of one key: the same transaction that a gateway builds for it. */
+  private static <T> @Nullable OnNode<?, ?, T> update(
+      byte[] key,
+      Condition condition,
+      TxnOperation.Builder step,
+      String requestId,
+      Function<TxnResult, T> read) {
+    if (!NodeMessages.isSupported(condition)) {
+      return null;
+    }
+    ByteString bytes = ByteString.copyFrom(key);
+    TxnRequest.Builder txn = TxnRequest.newBuilder().addSuccess(step).setRequestId(requestId);
+    txn.addFailureBuilder().getGetBuilder().setKey(bytes).setKeysOnly(true);
+    if (condition instanceof Condition.Revisions wanted) {
+      txn.addComparesBuilder().setKey(bytes).setModRevision(wanted.revisions()[0]);
+    } else if (!(condition instanceof Condition.Always)) {
+      txn.addComparesBuilder().setKey(bytes).setExists(condition instanceof Condition.Exists);
+    }
+    return new OnNode<>(
+        key,
+        Methods.KV_TXN,
+        txn.build(),
+        response -> read.apply(NodeMessages.updated(response)),
+        null);
   }
 
   /** A transaction that was made by JSON, or has no key of its own, is for the gateway. */

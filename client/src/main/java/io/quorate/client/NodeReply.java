@@ -2,7 +2,7 @@ package io.quorate.client;
 
 import io.quorate.proto.error.ErrorCode;
 
-/** What a storage node made of a call, or what is known when it made nothing of it. */
+/** The outcome of one gRPC call to a storage node. */
 sealed interface NodeReply<R> {
   record Answered<R>(R message) implements NodeReply<R> {}
 

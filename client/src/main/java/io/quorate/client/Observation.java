@@ -8,17 +8,16 @@ import io.quorate.proto.queue.Place;
 import io.quorate.proto.queue.QueueName;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who leads, as it changes: the leader there is, or that there is none, then each change of the
- * leader and of its value, in order. It goes on over restarts and new leaders of groups; after a
- * break that is longer than the history it goes on with what is then.
+ * A subscription to an election: first the current leader, or none, then each change of the leader
+ * or its value, in order. It survives restarts and leader changes of groups. If the history was
+ * compacted meanwhile, it continues with the current state.
  *
- * <p>One thread asks; another one may close it.
+ * <p>One thread reads; another one may close it.
  */
 public final class Observation implements AutoCloseable {
   private final Kv kv;
@@ -74,16 +73,16 @@ public final class Observation implements AutoCloseable {
   private void begin() {
     candidates = new Candidates(name);
     ScanRequest scan = ScanRequest.prefix(name.prefix());
-    Map<String, Long> revisions = Map.of();
+    Page page;
     @Nullable String token = null;
     do {
-      Page page = kv.page(scan, ScanRequest.DEFAULT_PAGE_SIZE, token);
+      page = kv.page(scan, ScanRequest.DEFAULT_PAGE_SIZE, token);
       page.items().forEach(item -> candidates.put(entry(item)));
-      revisions = page.revisions();
+
       token = page.nextPageToken();
     } while (token != null);
     String from =
-        revisions.entrySet().stream()
+        page.revisions().entrySet().stream()
             .map(group -> group.getKey() + ":" + group.getValue())
             .collect(Collectors.joining(","));
     Watch opened = kv.watch(WatchRequest.prefix(name.prefix()).after(from));

@@ -5,7 +5,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call as a storage node takes it.
+ * A call to a storage node: gRPC method, request, and decoder of the response.
  *
  * @param key any key of the call; all are of its group
  * @param read what the answer says; throws QuorateException for what is an error all the same

@@ -22,10 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QuorateClient implements AutoCloseable {
   private final Transport transport;
-  private final URI server;
 
-  private QuorateClient(URI server, Transport transport) {
-    this.server = server;
+  private QuorateClient(Transport transport) {
     this.transport = transport;
   }
 
@@ -73,7 +71,7 @@ public final class QuorateClient implements AutoCloseable {
   }
 
   public URI server() {
-    return server;
+    return transport.server();
   }
 
   /**
@@ -101,7 +99,7 @@ public final class QuorateClient implements AutoCloseable {
 
   /** The same client with another deadline for its calls. */
   public QuorateClient withTimeout(Duration timeout) {
-    return new QuorateClient(server, transport.withTimeout(timeout));
+    return new QuorateClient(transport.withTimeout(timeout));
   }
 
   /** Settings; all but the server have defaults. */
@@ -214,8 +212,7 @@ public final class QuorateClient implements AutoCloseable {
               null);
       Auth auth = new Auth(anonymous);
       Transport gateway = anonymous.withCredentials(new Credentials(tokens, auth::refresh));
-      return new QuorateClient(
-          server, isDirect ? gateway.by(new Direct(gateway, nodeTls)) : gateway);
+      return new QuorateClient(isDirect ? gateway.by(new Direct(gateway, nodeTls)) : gateway);
     }
   }
 }

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * How often, and how soon, a request is sent again; the deadline of the call ends it in any case.
+ * Retries with exponential backoff and jitter; the call's deadline ends them in any case.
  *
- * <p>The delay doubles from {@code firstDelay} up to {@code maxDelay} and is then drawn at random
- * below that, so that clients that failed together do not come back together.
+ * <p>The delay doubles from {@code firstDelay} up to {@code maxDelay}. Each delay is drawn at
+ * random below that, so that clients that failed together do not retry together.
  */
 public record RetryPolicy(int maxAttempts, Duration firstDelay, Duration maxDelay) {
   public static final RetryPolicy DEFAULT =

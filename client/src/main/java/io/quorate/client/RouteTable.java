@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest routing table that is known. Nobody waits for it: until there is one, calls go through
- * the gateway. It is looked at again when it is old, and when a node's answer shows that it has
- * changed; one look at a time, and few in a second. Safe for many threads.
+ * Cache of the routing table. Calls never wait for it: they use the gateway until it is loaded. It
+ * is refreshed when it expires or a node reports a stale route, one request at a time and rate
+ * limited. Thread-safe.
  */
 final class RouteTable {
   private static final long MAX_AGE_NANOS = Duration.ofMinutes(1).toNanos();

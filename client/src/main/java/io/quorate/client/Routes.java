@@ -5,6 +5,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.Shards;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,8 +14,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a tenant's data is, as {@code GET /v1/routing} tells it: shard to group, group to the
- * addresses of its replicas. Immutable, pure.
+ * A tenant's routing table from {@code GET /v1/routing}: shard to group, and group to replica
+ * addresses. Immutable.
  */
 final class Routes {
   private final long epoch;
@@ -76,9 +77,7 @@ final class Routes {
     if (first < 0 || last < first || last >= groupOfShard.length) {
       throw senseless("shards " + first + " to " + last);
     }
-    for (int shard = first; shard <= last; shard++) {
-      groupOfShard[shard] = groupId;
-    }
+    Arrays.fill(groupOfShard, first, last + 1, groupId);
   }
 
   private static QuorateException senseless(String what) {

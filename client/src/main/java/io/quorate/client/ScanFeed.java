@@ -2,9 +2,8 @@ package io.quorate.client;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
-import org.jspecify.annotations.Nullable;
 
-/** A scan for one subscriber: fetches a page when its rows are wanted. */
+/** A scan for one subscriber, with backpressure: a page is fetched only on demand. */
 final class ScanFeed implements Emitter.Source {
   private final AsyncKv kv;
   private final Emitter<KeyValue> emitter;
@@ -12,8 +11,7 @@ final class ScanFeed implements Emitter.Source {
   /** Changes while a page is fetched, which is once at a time. */
   private volatile ScanPosition position;
 
-  private volatile @Nullable CompletableFuture<Page> fetching;
-  private volatile boolean cancelled;
+  private final PendingStep fetching = new PendingStep();
 
   private ScanFeed(AsyncKv kv, ScanRequest request, Flow.Subscriber<? super KeyValue> subscriber) {
     this.kv = kv;
@@ -29,10 +27,7 @@ final class ScanFeed implements Emitter.Source {
   public void pull() {
     ScanPosition at = position;
     CompletableFuture<Page> page = kv.page(at.request(), at.rows(), at.pageToken());
-    fetching = page;
-    if (cancelled) {
-      page.cancel(true);
-    }
+    fetching.set(page);
     var unused =
         page.whenComplete(
             (fetched, error) -> {
@@ -55,10 +50,6 @@ final class ScanFeed implements Emitter.Source {
 
   @Override
   public void cancel() {
-    cancelled = true;
-    CompletableFuture<Page> page = fetching;
-    if (page != null) {
-      page.cancel(true);
-    }
+    fetching.cancel();
   }
 }

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 
-/** Requests on one key: their target, their conditions, and what the answer's head says. */
+/** HTTP encoding of single-key requests: paths, conditional headers and response headers. */
 final class SingleKey {
   static final String ROOT = "/v1/kv";
 

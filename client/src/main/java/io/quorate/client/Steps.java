@@ -2,25 +2,22 @@ package io.quorate.client;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A future that is reached in steps, each of which follows from the one before on the thread that
- * ended it. When it is completed from outside, by a cancellation or a timeout, the step that is
- * under way is let go of.
+ * A future that completes through a chain of asynchronous steps, each run on the thread that
+ * completed the previous one. Cancelling it, or a timeout on it, cancels the pending step.
  */
 abstract class Steps<T> extends CompletableFuture<T> {
-  private volatile @Nullable Future<?> underWay;
+  final PendingStep pending = new PendingStep();
 
   Steps() {
-    var unused = whenComplete((result, error) -> letGo());
+    var unused = whenComplete((result, error) -> pending.cancel());
   }
 
   /** Goes on with what a step comes to; its failure is the end. */
   final <S> void follow(CompletableFuture<S> step, Consumer<S> then) {
-    hold(step);
+    pending.set(step);
     var unused =
         step.whenComplete(
             (result, error) -> {
@@ -41,20 +38,6 @@ abstract class Steps<T> extends CompletableFuture<T> {
       step.run();
     } catch (RuntimeException e) {
       completeExceptionally(e);
-    }
-  }
-
-  final void hold(Future<?> step) {
-    underWay = step;
-    if (isDone()) {
-      letGo();
-    }
-  }
-
-  private void letGo() {
-    Future<?> step = underWay;
-    if (step != null) {
-      step.cancel(true);
     }
   }
 

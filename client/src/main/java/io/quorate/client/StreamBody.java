@@ -8,9 +8,9 @@ import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of an answer that may be a stream.
+ * The body of a streaming response: a publisher on success, else the buffered error.
  *
- * @param content of a success; null for a refusal
+ * @param content of a success; null for an error
  * @param refusal what a refusal says, which is short
  */
 record StreamBody(Flow.@Nullable Publisher<List<ByteBuffer>> content, byte[] refusal) {

@@ -6,8 +6,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs something later. The JDK has one thread for timers, which the whole process shares, so it
- * only hands over: what is due runs on the executor of asynchronous stages.
+ * Schedules a task. The JDK's one timer thread is shared by the whole process, so tasks run on the
+ * default asynchronous executor.
  */
 final class Timer {
   private Timer() {}

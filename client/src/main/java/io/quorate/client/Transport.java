@@ -11,15 +11,19 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes calls of a gateway; {@link Attempts} has the rules. Safe for many threads.
+ * Sends calls over HTTP to a gateway, or directly to storage nodes. {@link Attempts} has the retry
+ * rules. Thread-safe.
  *
  * @param direct null for a transport that knows the gateway only
  */
@@ -42,6 +46,17 @@ record Transport(
   /** The same, that goes to storage nodes where it can. */
   Transport by(Direct way) {
     return new Transport(http, server, credentials, retries, timeout, userAgent, way);
+  }
+
+  /** Sends a call and waits for its result. */
+  <T> T await(Call call, Answer<T> answer) {
+    return Blocking.await(send(call, answer), call.effect());
+  }
+
+  /** Sends a request for tokens, which carries none. */
+  <T> CompletableFuture<T> sendAnonymous(Call call, Answer<T> answer) {
+    return new Attempts<>(throughGateway(call, answer), call.effect(), null, retries, timeout)
+        .start();
   }
 
   /** Completes with what the answer says, or with a QuorateException for every other end. */
@@ -69,31 +84,26 @@ record Transport(
   }
 
   /** The body of a successful answer, as it comes: for streams, whose bodies have no deadline. */
-  CompletableFuture<StreamBody> stream(Call call) {
+  CompletableFuture<Flow.Publisher<List<ByteBuffer>>> stream(Call call) {
+    Function<HttpResponse<StreamBody>, Tried<Flow.Publisher<List<ByteBuffer>>>> read =
+        response -> {
+          var content = response.body().content();
+          return content != null
+              ? new Answered<>(content)
+              : new Failed<>(Failure.of(response, response.body().refusal(), call.effect()));
+        };
     return start(
-        call,
-        (tokens, remaining) ->
-            exchange(
-                call,
-                StreamBody.HANDLER,
-                tokens,
-                remaining,
-                response ->
-                    isSuccess(response)
-                        ? new Answered<>(response.body())
-                        : new Failed<>(
-                            Failure.of(response, response.body().refusal(), call.effect()))));
+        call, (tokens, remaining) -> exchange(call, StreamBody.HANDLER, tokens, remaining, read));
   }
 
   private <T> CompletableFuture<T> start(Call call, Way<T> way) {
-    return new Attempts<>(
-            way, call.effect(), call.signedIn() ? credentials : null, retries, timeout)
-        .start();
+    return new Attempts<>(way, call.effect(), credentials, retries, timeout).start();
   }
 
   private static <T> Function<HttpResponse<byte[]>, Tried<T>> read(Call call, Answer<T> answer) {
     return response -> {
-      if (isSuccess(response)) {
+      // 304 is the response to a conditional GET.
+      if (response.statusCode() / 100 == 2 || response.statusCode() == 304) {
         return new Answered<>(answer.read().apply(response));
       }
       Failure failure = Failure.of(response, response.body(), call.effect());
@@ -102,11 +112,6 @@ record Transport(
           ? new Answered<>(absent)
           : new Failed<>(failure);
     };
-  }
-
-  /** 304 comes to those who asked for it. */
-  private static boolean isSuccess(HttpResponse<?> response) {
-    return response.statusCode() / 100 == 2 || response.statusCode() == 304;
   }
 
   private <B, T> CompletableFuture<Tried<T>> exchange(
@@ -122,8 +127,7 @@ record Transport(
                 error == null ? read.apply(response) : new Failed<>(failure(error, call)));
     Future<?> late =
         Timer.in(
-            remaining,
-            () -> tried.complete(new Failed<>(Failure.late(call.effect(), server.toString()))));
+            remaining, () -> tried.complete(new Failed<>(Failure.late(call.effect(), server))));
     var unused =
         tried.whenComplete(
             (result, error) -> {

@@ -1,6 +1,6 @@
 package io.quorate.client;
 
-/** What came of one attempt of a call. */
+/** The outcome of one attempt of a call. */
 sealed interface Tried<T> {
   record Answered<T>(T answer) implements Tried<T> {}
 

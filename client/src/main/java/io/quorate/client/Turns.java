@@ -7,18 +7,14 @@ import io.quorate.proto.queue.QueueName;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes places in queues, and waits for their turn.
+ * Waits in the queue of a lock or an election by long polling.
  *
- * <p>The tension: a wait may take days, and no request should. So it is made of bounded requests
- * under one lease, which tell the server to keep the place; the same lease again has the same
- * place, and so a gateway that dies costs nobody theirs. What ends a wait is its time, or the
- * lease.
- *
- * <p>Safe for many threads.
+ * <p>A wait may take days, so it is a series of bounded long poll requests. The place in the queue
+ * belongs to the lease, and so survives the failure of a gateway. A wait ends at its deadline or
+ * when the lease is lost. Thread-safe.
  */
 final class Turns {
   /** Below what gateways and proxies allow a connection on which nothing happens. */
@@ -95,8 +91,7 @@ final class Turns {
 
   /** What the next request may not meet; the lease says for how long it is worth trying. */
   private static boolean isPassing(QuorateException e) {
-    return (e.code().retryable() || e.code() == ErrorCode.OUTCOME_UNKNOWN)
-        && !Thread.currentThread().isInterrupted();
+    return ErrorCodes.isTransient(e.code()) && !Thread.currentThread().isInterrupted();
   }
 
   private boolean pause(int failures, Lease lease) {
@@ -144,14 +139,9 @@ final class Turns {
   }
 
   private JsonNode send(Call call, Duration timeout) {
-    CompletableFuture<JsonNode> sent =
-        transport
-            .withTimeout(timeout)
-            .send(
-                call,
-                Answer.ofBody(
-                    body -> body.length == 0 ? Json.MAPPER.nullNode() : Json.object(body)));
-    return call.effect() == Call.Effect.NONE ? Blocking.read(sent) : Blocking.write(sent);
+    Answer<JsonNode> json =
+        Answer.ofBody(body -> body.length == 0 ? Json.MAPPER.nullNode() : Json.object(body));
+    return transport.withTimeout(timeout).await(call, json);
   }
 
   String path(QueueName name) {

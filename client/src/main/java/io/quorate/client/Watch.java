@@ -12,10 +12,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream of changes that goes on whatever happens to servers and connections: when it breaks, it
- * is opened again where it was, so that each change is told once and none is missed. Only when what
- * it should tell is not kept any more does it end, with {@link ErrorCode#REVISION_COMPACTED}: then
- * read the keys and watch anew.
+ * A stream of changes that reconnects and resumes by itself, so that each change is delivered
+ * exactly once. It ends with {@link ErrorCode#REVISION_COMPACTED} when the changes to deliver were
+ * compacted: then read the keys and start a new watch.
  *
  * <pre>{@code
  * try (Watch watch = client.kv().watch(WatchRequest.prefix("jobs/".getBytes(UTF_8)))) {

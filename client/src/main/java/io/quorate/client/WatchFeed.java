@@ -8,25 +8,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watch for one subscriber, whatever happens to servers and connections: when its stream breaks,
- * another one is opened where it was.
+ * A watch for one subscriber, with backpressure. When its stream breaks, it reconnects with backoff
+ * and resumes after the last event.
  *
- * <p>The tension: a connection that died without a word looks like one without changes, and one
- * that nobody reads from is silent too. The server gives signs of life, so a stream is taken for
- * dead when it was read from and none came. No thread waits: it runs on those of the HTTP client.
+ * <p>The server sends heartbeats, so a stream is dead after an idle timeout. The timeout only
+ * applies while there is demand, since a stream that is not read is silent too. It runs on the HTTP
+ * client's threads; no thread waits.
  */
 final class WatchFeed implements Emitter.Source {
   /** The server gives a sign of life every 15 seconds. */
-  private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(45);
+  private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(45);
 
-  private static final Duration LOOK = Duration.ofSeconds(15);
+  private static final Duration IDLE_CHECK_INTERVAL = Duration.ofSeconds(15);
 
   private final Transport transport;
   private final WatchRequest request;
@@ -37,10 +36,10 @@ final class WatchFeed implements Emitter.Source {
   private volatile long aliveNanos = System.nanoTime();
   private volatile boolean closed;
 
-  /** What is waited for when there is no stream; and the next look at its silence. */
-  private volatile @Nullable Future<?> step;
+  /** The backoff or the request while there is no stream. */
+  private final PendingStep reconnect = new PendingStep();
 
-  private volatile @Nullable Future<?> look;
+  private final PendingStep idleCheck = new PendingStep();
 
   private WatchFeed(
       Transport transport, WatchRequest request, Flow.Subscriber<? super WatchEvent> subscriber) {
@@ -55,10 +54,10 @@ final class WatchFeed implements Emitter.Source {
    *
    * @return completes when it is open
    */
-  static CompletableFuture<StreamBody> start(
+  static CompletableFuture<Flow.Publisher<List<ByteBuffer>>> start(
       Transport transport, WatchRequest request, Flow.Subscriber<? super WatchEvent> subscriber) {
     WatchFeed feed = new WatchFeed(transport, request, subscriber);
-    CompletableFuture<StreamBody> opening = feed.open();
+    var opening = feed.open();
     var unused =
         opening.whenComplete(
             (body, error) -> {
@@ -66,25 +65,22 @@ final class WatchFeed implements Emitter.Source {
                 Emitter.refuse(subscriber, Steps.unwrapped(error));
                 return;
               }
-              feed.lookLater();
+              feed.scheduleIdleCheck();
               feed.attach(body);
               subscriber.onSubscribe(feed.emitter);
             });
     return opening;
   }
 
-  private CompletableFuture<StreamBody> open() {
+  private CompletableFuture<Flow.Publisher<List<ByteBuffer>>> open() {
     return transport.stream(Call.get(request.target(token)));
   }
 
-  private void attach(StreamBody body) {
+  private void attach(Flow.Publisher<List<ByteBuffer>> body) {
     aliveNanos = System.nanoTime();
     Stream stream = new Stream();
     current.set(stream);
-    Flow.Publisher<List<ByteBuffer>> content = body.content();
-    if (content != null) {
-      content.subscribe(stream);
-    }
+    body.subscribe(stream);
   }
 
   @Override
@@ -104,30 +100,20 @@ final class WatchFeed implements Emitter.Source {
     if (stream != null) {
       stream.cancel();
     }
-    for (Future<?> waiting : new Future<?>[] {step, look}) {
-      if (waiting != null) {
-        waiting.cancel(true);
-      }
-    }
-  }
-
-  private void hold(Future<?> next) {
-    step = next;
-    if (closed) {
-      next.cancel(true);
-    }
+    reconnect.cancel();
+    idleCheck.cancel();
   }
 
   private void reopen() {
     if (!closed) {
       long delayMs = transport.retries().delayMs(Math.max(1, failures.get()), 0);
-      hold(Timer.in(Duration.ofMillis(delayMs), this::openAgain));
+      reconnect.set(Timer.in(Duration.ofMillis(delayMs), this::openAgain));
     }
   }
 
   private void openAgain() {
-    CompletableFuture<StreamBody> opening = open();
-    hold(opening);
+    var opening = open();
+    reconnect.set(opening);
     var unused =
         opening.whenComplete(
             (body, error) -> {
@@ -137,7 +123,7 @@ final class WatchFeed implements Emitter.Source {
                   cancel();
                 }
               } else if (Steps.unwrapped(error) instanceof QuorateException refusal
-                  && (refusal.code().retryable() || refusal.code() == ErrorCode.OUTCOME_UNKNOWN)) {
+                  && ErrorCodes.isTransient(refusal.code())) {
                 failures.incrementAndGet();
                 reopen();
               } else {
@@ -151,25 +137,21 @@ final class WatchFeed implements Emitter.Source {
     emitter.end(why);
   }
 
-  private void lookLater() {
-    look =
-        Timer.in(
-            LOOK,
-            () -> {
-              if (!closed) {
-                breakSilence();
-                lookLater();
-              }
-            });
+  private void scheduleIdleCheck() {
+    idleCheck.set(Timer.in(IDLE_CHECK_INTERVAL, this::checkIdle));
   }
 
-  private void breakSilence() {
+  private void checkIdle() {
+    if (closed) {
+      return;
+    }
     Stream stream = current.get();
-    boolean isSilent = System.nanoTime() - aliveNanos > SILENCE_NANOS;
+    boolean isSilent = System.nanoTime() - aliveNanos > IDLE_TIMEOUT_NANOS;
     if (stream != null && emitter.pulling() && isSilent) {
       stream.cancel();
       stream.lost();
     }
+    scheduleIdleCheck();
   }
 
   /** One stream of the server, until it ends. Its signals come one after the other. */

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** How one attempt of a call reaches a server. */
+/** Sends one attempt of a call, through the gateway or directly to a storage node. */
 interface Way<T> {
 
   /**
