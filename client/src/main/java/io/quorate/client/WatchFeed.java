@@ -189,17 +189,19 @@ final class WatchFeed implements Emitter.Source {
         return;
       }
       aliveNanos = System.nanoTime();
+      List<WatchEvent> changes = new ArrayList<>();
       try {
-        take(reader.read(piece));
+        take(reader.read(piece), changes);
       } catch (QuorateException unreadable) {
         cancel();
+        // The resume token is already past these.
+        emitter.add(changes);
         failures.incrementAndGet();
         lost();
       }
     }
 
-    private void take(List<EventReader.Event> events) {
-      List<WatchEvent> changes = new ArrayList<>();
+    private void take(List<EventReader.Event> events, List<WatchEvent> changes) {
       for (EventReader.Event event : events) {
         if (event.name().equals("change")) {
           changes.add(Answers.change(event));

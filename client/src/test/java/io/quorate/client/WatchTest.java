@@ -105,6 +105,17 @@ class WatchTest {
   }
 
   @Test
+  void deliversTheChangesBeforeAnInvalidEvent() {
+    stream(put(5, "a"), "id: g1:6\nevent: change\ndata: []\n\n");
+    stream(put(6, "b"));
+    try (Watch watch = client.kv().watch(WatchRequest.all())) {
+      assertThat(watch.next().revision()).isEqualTo(5);
+      assertThat(watch.next().revision()).isEqualTo(6);
+    }
+    assertThat(server.requests().get(1).target()).isEqualTo("/v1/watch?after=g1%3A5");
+  }
+
+  @Test
   void endsWhenHistoryIsGone() {
     stream(progress(4), put(5, "a"), end("resync", 5, "revision_compacted"));
     try (Watch watch = client.kv().watch(WatchRequest.all())) {
