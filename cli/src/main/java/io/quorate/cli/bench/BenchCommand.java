@@ -6,6 +6,7 @@ import io.quorate.cli.Usage;
 import io.quorate.cli.bench.BenchCommand.ProtocolName;
 import io.quorate.cli.bench.direct.DirectProtocol;
 import io.quorate.cli.bench.grpc.GrpcProtocol;
+import io.quorate.cli.bench.grpc.GrpcTarget;
 import io.quorate.cli.bench.http1.Http1Protocol;
 import io.quorate.cli.bench.load.LoadGenerator;
 import io.quorate.cli.bench.load.LoadPlan;
@@ -29,6 +30,7 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -182,12 +184,10 @@ public final class BenchCommand extends ResultCommand {
     long begun = System.nanoTime();
     long keys = work.keys();
     try {
-      new Preload(
-              work,
-              client.kv(),
-              stored ->
-                  status.show(String.format(Locale.ROOT, "storing: %,d of %,d keys", stored, keys)))
-          .run();
+      LongConsumer progress =
+          stored ->
+              status.show(String.format(Locale.ROOT, "storing: %,d of %,d keys", stored, keys));
+      new Preload(work, client.kv(), progress).run();
     } finally {
       status.clear();
     }
@@ -197,16 +197,12 @@ public final class BenchCommand extends ResultCommand {
   private Protocol open(
       Workload work, URI url, List<String> targets, Supplier<String> authorization) {
     Values values = work.values();
+    Supplier<GrpcTarget> grpc = () -> new QuorateGrpc(work, values, authorization);
     if (direct) {
-      return new DirectProtocol(
-          targets,
-          load.streams,
-          work.keySpace(),
-          () -> new QuorateGrpc(work, values, authorization));
+      return new DirectProtocol(targets, load.streams, work.keySpace(), grpc);
     }
     if (protocol == ProtocolName.GRPC) {
-      return new GrpcProtocol(
-          Server.http2(url), load.streams, () -> new QuorateGrpc(work, values, authorization));
+      return new GrpcProtocol(Server.http2(url), load.streams, grpc);
     }
     return new Http1Protocol(
         Server.http1(url), () -> new QuorateHttp(work, values, url.getAuthority(), authorization));

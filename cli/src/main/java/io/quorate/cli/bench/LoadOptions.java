@@ -8,7 +8,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How hard and how long. */
+/** Options for the concurrency, rate and duration of a load test. */
 final class LoadOptions {
   private static final int MAX_CONNECTIONS = 10_000;
   private static final int MAX_THREADS = 64;

@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
 
 /** Writes all keys of a workload by batches, so that reads find them. */
 public final class Preload {
@@ -74,10 +75,9 @@ public final class Preload {
     for (long from; (from = next.getAndAdd(size)) < workload.keys(); ) {
       int count = (int) Math.min(size, workload.keys() - from);
       Batch batch = new Batch();
-      long[] numbers = new long[count];
-      for (int i = 0; i < count; i++) {
-        numbers[i] = from + i;
-        batch.put(workload.keySpace().key(from + i), values.of(from + i));
+      long[] numbers = LongStream.range(from, from + count).toArray();
+      for (long number : numbers) {
+        batch.put(workload.keySpace().key(number), values.of(number));
       }
       sender.send(batch, numbers, Preload::refused);
       progress.accept(stored.addAndGet(count));

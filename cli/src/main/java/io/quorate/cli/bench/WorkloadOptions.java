@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What to ask of the store. */
+/** Options for the keys, values and operation mix of a load test. */
 final class WorkloadOptions {
   /** What a page of a scan holds at most. */
   private static final int MAX_SCAN_BYTES = 4 << 20;

@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /**
  * Sends a batch of puts until each is acknowledged or rejected.
  *
- * <p>Puts of fixed values may be sent again whatever became of them, so an unknown outcome is as
- * good as a busy server: a reason to wait and repeat, for as long as {@code retryFor}. Safe for
- * many threads.
+ * <p>Puts of fixed values are idempotent, so it also retries an unknown outcome, with exponential
+ * backoff, for as long as {@code retryFor}. Thread-safe.
  */
 public record BatchSender(Kv kv, Duration retryFor) {
   private static final long FIRST_DELAY_MS = 50;
@@ -66,16 +66,15 @@ public record BatchSender(Kv kv, Duration retryFor) {
 
   /** The indexes of the operations to send again. */
   private static int[] judge(List<BatchResult> results, long[] lines, Rejections rejections) {
-    int[] again = new int[results.size()];
-    int count = 0;
-    for (int i = 0; i < again.length; i++) {
+    IntStream.Builder again = IntStream.builder();
+    for (int i = 0; i < results.size(); i++) {
       BatchResult result = results.get(i);
       ErrorCode error = result.error();
       if (error == null) {
         continue;
       }
       if (repeatable(error)) {
-        again[count++] = i;
+        again.add(i);
       } else if (ExitCode.of(error) == ExitCode.NOT_ALLOWED) {
         // It will be the same for every other line.
         throw error.error(detail(error, result));
@@ -83,7 +82,7 @@ public record BatchSender(Kv kv, Duration retryFor) {
         rejections.reject(lines[i], error.code() + ": " + detail(error, result));
       }
     }
-    return Arrays.copyOf(again, count);
+    return again.build().toArray();
   }
 
   private static QuorateException unavailable(BatchResult result) {
@@ -93,8 +92,7 @@ public record BatchSender(Kv kv, Duration retryFor) {
   }
 
   private static String detail(ErrorCode error, BatchResult result) {
-    String detail = result.detail();
-    return detail == null ? error.title() : detail;
+    return Objects.requireNonNullElse(result.detail(), error.title());
   }
 
   private static boolean repeatable(ErrorCode code) {

@@ -61,10 +61,10 @@ public final class ConvertCommand extends ShellCommand implements Callable<Integ
     try (JsonParser json = ApiJson.MAPPER.createParser(file.toFile())) {
       boolean isConsul = json.nextToken() == JsonToken.START_ARRAY;
       while (!isConsul && json.nextToken() != null) {
-        if (json.currentToken() == JsonToken.FIELD_NAME && json.currentName().equals("kvs")) {
-          break;
-        }
         if (json.currentToken() == JsonToken.FIELD_NAME) {
+          if (json.currentName().equals("kvs")) {
+            break;
+          }
           json.nextToken();
           json.skipChildren();
         }

@@ -166,17 +166,13 @@ record EtcdSnapshot(FileChannel file, int pageBytes, long root) implements AutoC
         if (kind == BRANCH) {
           visit(page(page.getLong(element + 8)), visitor);
         } else {
-          int key = element + page.getInt(element + 4);
-          int keyBytes = page.getInt(element + 8);
-          int valueBytes = page.getInt(element + 12);
+          int key = page.arrayOffset() + element + page.getInt(element + 4);
+          int value = key + page.getInt(element + 8);
+          int end = value + page.getInt(element + 12);
           visitor.accept(
               page.getInt(element),
-              Arrays.copyOfRange(
-                  page.array(), page.arrayOffset() + key, page.arrayOffset() + key + keyBytes),
-              Arrays.copyOfRange(
-                  page.array(),
-                  page.arrayOffset() + key + keyBytes,
-                  page.arrayOffset() + key + keyBytes + valueBytes));
+              Arrays.copyOfRange(page.array(), key, value),
+              Arrays.copyOfRange(page.array(), value, end));
         }
       }
     } catch (IndexOutOfBoundsException | IllegalArgumentException e) {

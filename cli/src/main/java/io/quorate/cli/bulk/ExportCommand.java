@@ -9,7 +9,6 @@ import io.quorate.client.ScanRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -65,7 +64,7 @@ public final class ExportCommand extends GatewayCommand {
     if (file == null) {
       exporter.toStream(shell.out());
       if (exporter.skipped() > 0) {
-        shell.say(summary(exporter, ""));
+        shell.say(exporter.summary(""));
       }
       return ExitCode.OK;
     }
@@ -84,12 +83,7 @@ public final class ExportCommand extends GatewayCommand {
     } finally {
       Signals.release(onSignal);
     }
-    shell.say(summary(exporter, " into " + file));
+    shell.say(exporter.summary(" into " + file));
     return ExitCode.OK;
-  }
-
-  private static String summary(Exporter exporter, String destination) {
-    return String.format(Locale.ROOT, "exported %,d records%s", exporter.records(), destination)
-        + Exporter.skippedText(exporter.skipped());
   }
 }

@@ -47,8 +47,9 @@ final class Exporter {
     this.progress = progress;
   }
 
-  long records() {
-    return records;
+  String summary(String destination) {
+    return String.format(Locale.ROOT, "exported %,d records%s", records, destination)
+        + skippedText(skipped);
   }
 
   /** How many keys of leases were skipped. */

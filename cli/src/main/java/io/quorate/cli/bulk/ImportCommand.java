@@ -80,7 +80,7 @@ public final class ImportCommand extends ResultCommand {
   private record Report(
       long imported, long skipped, long rejected, long resumedAtLine, long elapsedMs) {}
 
-  /** The same of a dry run. */
+  /** The output of a dry run. */
   private record Checked(long records, long skipped, long rejected) {}
 
   @Override
@@ -170,26 +170,21 @@ public final class ImportCommand extends ResultCommand {
 
   /** Imports into nowhere. */
   private int check(InputStream in, Progress progress) throws IOException, InterruptedException {
-    Importer importer =
-        new Importer(
-            new LineReader(in),
-            (puts, lines, rejections) -> {},
-            new Resumption(null, progress),
-            progress,
-            true,
-            1);
-    Importer.Outcome outcome = importer.run();
+    Importer.Sender discard = (puts, lines, rejections) -> {};
+    Resumption unsaved = new Resumption(null, progress);
+    Importer.Outcome outcome =
+        new Importer(new LineReader(in), discard, unsaved, progress, true, 1).run();
     progress.clear();
+    String text =
+        String.format(
+            Locale.ROOT,
+            "%,d records would be imported, %,d lines rejected",
+            outcome.imported(),
+            outcome.rejected());
     output.print(
         shell,
         new Checked(outcome.imported(), outcome.skipped(), outcome.rejected()),
-        checked ->
-            String.format(
-                    Locale.ROOT,
-                    "%,d records would be imported, %,d lines rejected",
-                    checked.records(),
-                    checked.rejected())
-                + Exporter.skippedText(checked.skipped()));
+        checked -> text + Exporter.skippedText(checked.skipped()));
     return outcome.rejected() == 0 ? ExitCode.OK : ExitCode.ERROR;
   }
 }

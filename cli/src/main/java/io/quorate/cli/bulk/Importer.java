@@ -21,12 +21,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads lines, gathers them into batches and keeps several of those in flight.
+ * Reads lines, batches them, and keeps a bounded number of batches in flight (backpressure).
  *
- * <p>The tension: batches in parallel come back in any order, yet two lines of one key must take
- * effect in theirs. So a line whose key is in flight waits until it no longer is; files without
- * repeated keys, such as exports, never wait. One thread reads and calls {@link #run}, a few send;
- * {@link #stop} may come from anywhere.
+ * <p>Batches complete in any order, but two lines of one key must apply in file order. So a line
+ * waits while its key is in flight; files without repeated keys, such as exports, never wait. One
+ * thread reads and calls {@link #run}, a few send; any thread may call {@link #stop}.
  */
 final class Importer {
   /**

@@ -10,11 +10,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far an import is acknowledged without a gap, and the state file that keeps it.
+ * The checkpoint of an import: the position up to which all batches are acknowledged, and its state
+ * file.
  *
- * <p>Batches come back in any order. What was acknowledged beyond a gap is sent again by a later
- * run, which does no harm. Saving costs a sync, so it is done at most twice a second and once more
- * at the end. Guarded by its own monitor.
+ * <p>Batches complete in any order. A later run resends those beyond a gap, which is idempotent.
+ * Saving costs an fsync, so it happens at most twice a second and once at the end. Thread-safe.
  */
 final class Resumption {
   private static final long SAVE_EVERY_NANOS = 500_000_000;

@@ -68,8 +68,7 @@ final class Configs {
     config.set("nodes", YAML.valueToTree(addresses(topology.nodes())));
     if (topology.tls()) {
       tls(config.putObject("tls"), Topology.GATEWAY);
-      tls(config.putObject("upstream_tls"), Topology.GATEWAY)
-          .put("ca", relative(Topology.GATEWAY, layout.certificates().certificateFile()));
+      mutualTls(config.putObject("upstream_tls"), Topology.GATEWAY);
     }
     write(layout.config(Topology.GATEWAY), config);
   }
@@ -99,17 +98,16 @@ final class Configs {
 
   private ObjectNode node(Topology topology, Topology.Service node) throws IOException {
     ObjectNode config = cluster(node.id());
-    config
-        .putObject("node")
-        .put("id", node.id())
-        .put("data_dir", relative(node.id(), layout.data(node.id())))
-        .put("listen", node.address())
-        .put("metrics_listen", node.metrics())
-        .put("event_loops", eventLoops(topology));
+    ObjectNode section =
+        config
+            .putObject("node")
+            .put("id", node.id())
+            .put("data_dir", relative(node.id(), layout.data(node.id())));
+    listen(section, node);
+    section.put("event_loops", eventLoops(topology));
     backup(config, node.id());
     if (topology.tls()) {
-      tls(config.putObject("tls"), node.id())
-          .put("ca", relative(node.id(), layout.certificates().certificateFile()));
+      mutualTls(config.putObject("tls"), node.id());
     }
     return config;
   }
@@ -247,6 +245,10 @@ final class Configs {
   /** As a service's configuration names a file. */
   private String relative(String service, Path file) {
     return layout.home(service).relativize(file).toString();
+  }
+
+  private void mutualTls(ObjectNode section, String service) {
+    tls(section, service).put("ca", relative(service, layout.certificates().certificateFile()));
   }
 
   private ObjectNode tls(ObjectNode section, String service) {

@@ -5,7 +5,6 @@ import io.quorate.cli.ExitCode;
 import io.quorate.cli.PrivateFiles;
 import io.quorate.cli.Usage;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.TokenStore;
 import io.quorate.client.admin.MemberRequests.CreateJoinToken;
 import io.quorate.proto.config.HostPort;
 import java.io.IOException;
@@ -110,8 +109,7 @@ final class DevCluster {
     if (topology.tls()) {
       Secrets.certify(layout.certificates(), added.stream().map(Topology.Service::id).toList());
     }
-    QuorateClient.Builder client =
-        QuorateClient.builder(URI.create(topology.url())).tokens(TokenStore.inMemory());
+    QuorateClient.Builder client = QuorateClient.builder(URI.create(topology.url()));
     if (topology.tls()) {
       client.ca(layout.certificates().certificateFile());
     }
@@ -165,7 +163,7 @@ final class DevCluster {
     }
     try (DirectoryLock lock = DirectoryLock.acquire(layout.lockFile(), LOCK_PATIENCE)) {
       RunningCluster cluster = running();
-      boolean any = cluster.processes().values().stream().anyMatch(ProcessRecord::alive);
+      boolean any = cluster.anyAlive();
       Stopper.stop(cluster, STOP_PATIENCE);
       Files.deleteIfExists(layout.clusterFile());
       return any;
@@ -182,7 +180,7 @@ final class DevCluster {
   void watch(String restartHint) throws IOException, InterruptedException {
     Set<ProcessRecord> reported = new HashSet<>();
     RunningCluster now = running();
-    while (now.processes().values().stream().anyMatch(ProcessRecord::alive)) {
+    while (now.anyAlive()) {
       now.processes()
           .forEach(
               (service, process) -> {
@@ -228,7 +226,7 @@ final class DevCluster {
     Map<String, ProcessRecord> stopped = new LinkedHashMap<>(cluster.processes());
     stopped.keySet().retainAll(services);
     Stopper.stop(new RunningCluster(stopped, null), STOP_PATIENCE);
-    if (cluster.processes().values().stream().noneMatch(ProcessRecord::alive)) {
+    if (!cluster.anyAlive()) {
       Files.deleteIfExists(layout.clusterFile());
     }
   }
@@ -281,7 +279,7 @@ final class DevCluster {
   private Topology withFreePorts(Topology topology, @Nullable Integer port, RunningCluster running)
       throws IOException {
     Ports ports = new Ports();
-    boolean anyRuns = running.processes().values().stream().anyMatch(ProcessRecord::alive);
+    boolean anyRuns = running.anyAlive();
     Topology moved =
         running.alive(Topology.GATEWAY) ? topology : topology.withGatewayPort(port, ports);
     // With TLS the certificates of a copy are as good to the original's nodes as their own.

@@ -90,21 +90,14 @@ public final class DevCommand extends ShellCommand implements Callable<Integer> 
     DevCluster cluster = new DevCluster(layout, shell::say);
     Starter starter = new Starter(layout, property("quorate.launcher"), property("quorate.lib"));
     Thread onSignal = new Thread(cluster::stopOnSignal, "stop");
-    ProcessRecord self = null;
-    if (!detach) {
-      self = ProcessRecord.of(ProcessHandle.current());
-    }
+    ProcessRecord self = detach ? null : ProcessRecord.of(ProcessHandle.current());
     // From before the first process is started: Ctrl-C must leave none behind.
     Runtime.getRuntime().addShutdownHook(onSignal);
     long begun = System.nanoTime();
+    DevCluster.Wishes wishes = new DevCluster.Wishes(nodes, groups, port, tls);
     DevCluster.Started started;
     try {
-      started =
-          cluster.start(
-              new DevCluster.Wishes(nodes, groups, port, tls),
-              starter,
-              self,
-              Duration.ofSeconds(timeoutSeconds));
+      started = cluster.start(wishes, starter, self, Duration.ofSeconds(timeoutSeconds));
     } catch (RuntimeException | IOException e) {
       Signals.release(onSignal);
       throw e;

@@ -4,13 +4,11 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /** Held while a cluster's processes are started or stopped, so that two commands do not mix. */
 record DirectoryLock(FileChannel channel) implements AutoCloseable {
@@ -21,8 +19,7 @@ record DirectoryLock(FileChannel channel) implements AutoCloseable {
     FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     long deadline = System.nanoTime() + patience.toNanos();
-    @Nullable FileLock lock;
-    while ((lock = tryLock(channel)) == null) {
+    while (!tryLock(channel)) {
       if (System.nanoTime() > deadline) {
         channel.close();
         throw new CliException(
@@ -33,12 +30,12 @@ record DirectoryLock(FileChannel channel) implements AutoCloseable {
     return new DirectoryLock(channel);
   }
 
-  private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
+  private static boolean tryLock(FileChannel channel) throws IOException {
     try {
-      return channel.tryLock();
+      return channel.tryLock() != null;
     } catch (OverlappingFileLockException heldHere) {
       // By another thread of this process.
-      return null;
+      return false;
     }
   }
 

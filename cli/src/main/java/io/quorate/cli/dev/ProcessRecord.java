@@ -8,10 +8,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A process that was started here, in a form that outlives the one who started it.
- *
- * <p>Process ids are used again, so an id alone must never be signalled: the start time has to
- * agree.
+ * Identifies a process by its id and start time. Process ids are reused, so a process is only
+ * signalled when both match.
  */
 record ProcessRecord(long pid, Instant startedAt) {
   /** The clock that start times are computed from can be adjusted by so much. */

@@ -29,6 +29,10 @@ record RunningCluster(Map<String, ProcessRecord> processes, @Nullable ProcessRec
     return process != null && process.alive();
   }
 
+  boolean anyAlive() {
+    return processes.values().stream().anyMatch(ProcessRecord::alive);
+  }
+
   boolean supervised() {
     return supervisor != null && supervisor.alive();
   }

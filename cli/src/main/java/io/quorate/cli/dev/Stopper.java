@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Stops processes: asked first, waited for, and only then killed. */
+/** Stops processes: SIGTERM first, SIGKILL after a timeout. */
 final class Stopper {
   private static final long POLL_MS = 20;
 

@@ -7,7 +7,7 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is in the cluster and where each listens. Made once, then kept in the configuration files.
+ * The nodes and the gateway of a cluster, with their addresses; kept in the configuration files.
  *
  * @param groups of data, beside {@code meta}
  * @param tls whether the gateway speaks HTTPS, and all processes mutual TLS to each other

@@ -12,9 +12,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to each storage node, as if they were one: an operation goes to the node that led
- * its key's group last, and on to the one that a refusal names. Its latency has all of that. All on
- * one event loop.
+ * One connection per storage node, used as one link. An operation goes to the cached leader of its
+ * key's group and follows redirects; its latency includes them. Runs on one event loop.
  */
 final class DirectLink implements Link, Link.Owner {
   private static final int MAX_REDIRECTS = 4;

@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 
 /**
- * How much the server takes (RFC 9113, 5.2), and the requests that wait for it to take more. What
- * waits is bounded by the link's capacity. For one event loop.
+ * HTTP/2 flow control (RFC 9113, 5.2): the send windows, and the requests that backpressure holds
+ * back. The link's capacity bounds that queue. Runs on one event loop.
  */
 final class SendWindows {
   private static final int DEFAULT_WINDOW = 65_535;

@@ -3,7 +3,7 @@ package io.quorate.cli.bench.load;
 import io.quorate.cli.bench.workload.Operation;
 import org.jspecify.annotations.Nullable;
 
-/** A place for one operation under way on a link, used again and again. For one event loop. */
+/** A reusable slot for one operation in flight on a link. Used on one event loop. */
 public final class Call {
   private final Operation operation = new Operation();
   final Link link;

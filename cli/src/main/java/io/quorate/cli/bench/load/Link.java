@@ -4,8 +4,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A way to the server that carries so many operations at a time; a connection, mostly. It connects
- * by itself, and again when it was lost. All on one event loop.
+ * A connection, or a set of them, with a fixed number of operations in flight. It connects and
+ * reconnects by itself. Runs on one event loop.
  */
 public interface Link {
   /** How many operations can be under way at a time. */

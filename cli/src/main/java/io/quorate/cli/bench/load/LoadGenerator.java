@@ -9,6 +9,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Runs a load: opens all links, starts all loops at one time, and adds up what they count, a second
@@ -67,22 +70,11 @@ public record LoadGenerator(LoadPlan plan, Protocol protocol, Listener listener)
               share,
               plan.timeout().toNanos());
       loops.add(loop);
-      links.addAll(
-          EventLoops.on(
-                  thread,
-                  () -> {
-                    List<Link> opened = new ArrayList<>();
-                    for (int j = 0; j < share; j++) {
-                      opened.add(protocol.open(thread, loop));
-                    }
-                    return opened;
-                  })
-              .join());
+      Supplier<Link> open = () -> protocol.open(thread, loop);
+      links.addAll(EventLoops.on(thread, () -> Stream.generate(open).limit(share).toList()).join());
     }
     try {
-      CompletableFuture.allOf(
-              loops.stream().map(loop -> loop.connected).toArray(CompletableFuture<?>[]::new))
-          .get(CONNECT_SECONDS, TimeUnit.SECONDS);
+      allOf(loops, loop -> loop.connected).get(CONNECT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof IOException why ? why : new IOException(e.getCause());
     } catch (TimeoutException e) {
@@ -100,9 +92,7 @@ public record LoadGenerator(LoadPlan plan, Protocol protocol, Listener listener)
           new Schedule(start, window, plan.perSecond(), plan.operations(), i, loops.size());
       threads.get(i).execute(() -> loop.start(schedule));
     }
-    CompletableFuture<Void> finished =
-        CompletableFuture.allOf(
-            loops.stream().map(loop -> loop.finished).toArray(CompletableFuture<?>[]::new));
+    CompletableFuture<Void> finished = allOf(loops, loop -> loop.finished);
     LoadResult.Builder total = new LoadResult.Builder();
     long secondAt = start;
     long cpuAtSecond = threads.cpuNanos();
@@ -134,6 +124,11 @@ public record LoadGenerator(LoadPlan plan, Protocol protocol, Listener listener)
       end = loops.stream().mapToLong(loop -> loop.finished.join()).max().orElseThrow();
     }
     return total.build(end - from, cpuAtSecond - cpuAtWindow);
+  }
+
+  private static CompletableFuture<Void> allOf(
+      List<LoadLoop> loops, Function<LoadLoop, CompletableFuture<?>> event) {
+    return CompletableFuture.allOf(loops.stream().map(event).toArray(CompletableFuture<?>[]::new));
   }
 
   /** Waits for the end, or until that time. */

@@ -13,12 +13,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts operations on its links when they are due and there is room, and counts how they end.
+ * Starts operations on its links when they are due and a slot is free, and records their outcomes.
  *
- * <p>The tension: a generator that waits for a slow server asks it less while it is slow, and then
- * reports how fast it was otherwise. So in an open loop each operation has its time, and what could
- * not start then waits in the {@link Schedule}. All on one event loop, but for {@link #connected}
- * and {@link #finished}.
+ * <p>A generator that waits for a slow server under-reports latency (coordinated omission). So in
+ * an open loop each operation has a scheduled start, and the backlog stays in the {@link Schedule}.
+ * Runs on one event loop, except for {@link #connected} and {@link #finished}.
  */
 final class LoadLoop implements Link.Owner {
   /** How often it looks for operations without an answer. */

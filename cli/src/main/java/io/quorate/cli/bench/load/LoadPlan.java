@@ -4,7 +4,7 @@ import io.quorate.cli.bench.workload.Workload;
 import java.time.Duration;
 
 /**
- * How hard and how long to load.
+ * The concurrency, rate and duration of a load test.
  *
  * @param links connections, or what stands for one
  * @param threads event loops that share the links

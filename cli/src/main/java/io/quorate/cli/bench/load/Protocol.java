@@ -3,9 +3,8 @@ package io.quorate.cli.bench.load;
 import io.netty.channel.EventLoop;
 
 /**
- * How operations get to some kind of server and what its answers mean: what a new target of the
- * generator implements, mostly by handing requests and judgement to one of the two protocols that
- * are there.
+ * Opens links to one kind of server. A new target of the load generator usually plugs its request
+ * encoding into the HTTP/1.1 or the gRPC implementation.
  */
 public interface Protocol {
   /** Begins to open one link; called on the event loop, and all that follows is on it too. */

@@ -10,10 +10,7 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.SingleWriterRecorder;
 import org.jspecify.annotations.Nullable;
 
-/**
- * How the operations of one loop ended. The loop writes, another thread takes what came since it
- * last did.
- */
+/** Latency histograms and error counts of one load loop. The loop writes; another thread drains. */
 final class Tally {
   /** Longer ones count as this. */
   static final long MAX_LATENCY_NANOS = 600_000_000_000L;

@@ -6,13 +6,15 @@ import java.util.Map;
 /** A report for people. */
 public final class ReportText {
   private static final double BUSY = 0.9;
+  private static final String HEADER = "%-8s%10s %10s %10s %10s %10s %10s%n";
+  private static final String ROW = "%-8s%,10.0f %,10.2f %,10.2f %,10.2f %,10.2f %,10.2f%n";
 
   private ReportText() {}
 
   public static String of(BenchReport report) {
     StringBuilder text = new StringBuilder(head(report));
     if (report.latencyMs() != null) {
-      text.append(line("", "ops/s", "p50 ms", "p90 ms", "p99 ms", "p99.9 ms", "max ms"));
+      text.append(format(HEADER, "", "ops/s", "p50 ms", "p90 ms", "p99 ms", "p99.9 ms", "max ms"));
       for (BenchReport.ByOperation kind : report.byOperation()) {
         text.append(row(kind.operation(), kind.operationsPerSecond(), kind.latencyMs()));
       }
@@ -50,22 +52,15 @@ public final class ReportText {
   }
 
   private static String row(String name, double perSecond, Latency latency) {
-    return line(
+    return format(
+        ROW,
         name,
-        format("%,.0f", perSecond),
-        millis(latency.p50()),
-        millis(latency.p90()),
-        millis(latency.p99()),
-        millis(latency.p999()),
-        millis(latency.max()));
-  }
-
-  private static String millis(double value) {
-    return format("%,.2f", value);
-  }
-
-  private static String line(String name, Object... cells) {
-    return format("%-8s", name) + format("%10s %10s %10s %10s %10s %10s%n", cells);
+        perSecond,
+        latency.p50(),
+        latency.p90(),
+        latency.p99(),
+        latency.p999(),
+        latency.max());
   }
 
   private static void notes(BenchReport report, StringBuilder text) {

@@ -5,7 +5,6 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.net.URI;
-import java.util.Optional;
 import javax.net.ssl.SSLException;
 
 /**
@@ -35,10 +34,7 @@ public record Server(String host, int port, boolean tls, String authority, boole
   }
 
   /** With the certificates that the JVM trusts, as all other commands. */
-  Optional<SslContext> context() {
-    if (!tls) {
-      return Optional.empty();
-    }
+  SslContext sslContext() {
     SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
     if (http2) {
       builder.applicationProtocolConfig(
@@ -49,7 +45,7 @@ public record Server(String host, int port, boolean tls, String authority, boole
               "h2"));
     }
     try {
-      return Optional.of(builder.build());
+      return builder.build();
     } catch (SSLException e) {
       throw new IllegalStateException("the JVM has no TLS", e);
     }

@@ -18,14 +18,13 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.quorate.cli.bench.load.Link;
 import java.io.IOException;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that carries some protocol's operations. What is written between two flushes leaves
- * as one buffer; a lost connection ends its operations and is opened again, after a pause that
- * grows. All on one event loop.
+ * A TCP or TLS connection of the load generator. Writes between two flushes are coalesced into one
+ * buffer. A lost connection fails its operations and is retried with exponential backoff. Runs on
+ * one event loop.
  */
 public abstract class SocketLink implements Link {
   private static final int CONNECT_TIMEOUT_MS = 5_000;
@@ -36,7 +35,7 @@ public abstract class SocketLink implements Link {
   protected final Owner owner;
   private final EventLoop loop;
   protected final Server server;
-  private final Optional<SslContext> tls;
+  private final @Nullable SslContext tls;
   private @Nullable Channel channel;
   private @Nullable ByteBuf out;
   private boolean open;
@@ -47,7 +46,7 @@ public abstract class SocketLink implements Link {
     this.loop = loop;
     this.server = server;
     this.owner = owner;
-    this.tls = server.context();
+    this.tls = server.tls() ? server.sslContext() : null;
   }
 
   /** The connection is there, and nothing was sent on it yet; {@link #opened} follows. */
@@ -74,10 +73,10 @@ public abstract class SocketLink implements Link {
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel made) {
-                    tls.map(
-                            context ->
-                                context.newHandler(made.alloc(), server.host(), server.port()))
-                        .ifPresent(handler -> made.pipeline().addLast(handler));
+                    if (tls != null) {
+                      made.pipeline()
+                          .addLast(tls.newHandler(made.alloc(), server.host(), server.port()));
+                    }
                     addCodec(made.pipeline());
                     made.pipeline().addLast(new Inbound());
                   }
@@ -128,20 +127,17 @@ public abstract class SocketLink implements Link {
 
   /** What leaves with the next flush. */
   protected final ByteBuf out() {
-    ByteBuf buffer = out;
-    if (buffer == null) {
-      buffer = loopChannel().alloc().directBuffer(BUFFER_BYTES);
-      out = buffer;
+    if (out == null) {
+      out = loopChannel().alloc().directBuffer(BUFFER_BYTES);
     }
-    return buffer;
+    return out;
   }
 
   private Channel loopChannel() {
-    Channel current = channel;
-    if (current == null) {
+    if (channel == null) {
       throw new IllegalStateException("not connected");
     }
-    return current;
+    return channel;
   }
 
   @Override
@@ -188,7 +184,7 @@ public abstract class SocketLink implements Link {
   private final class Inbound extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext context) {
-      if (tls.isEmpty()) {
+      if (tls == null) {
         begin(context);
       }
     }

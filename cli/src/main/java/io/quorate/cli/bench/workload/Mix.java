@@ -2,7 +2,7 @@ package io.quorate.cli.bench.workload;
 
 import java.util.SplittableRandom;
 
-/** How many of a hundred operations are of which kind. */
+/** The operation mix of a workload, in percent. */
 public record Mix(int puts, int gets, int scans, int inserts) {
   public static final Mix PUTS = new Mix(100, 0, 0, 0);
   public static final Mix GETS = new Mix(0, 100, 0, 0);

@@ -1,7 +1,7 @@
 package io.quorate.cli.bench.workload;
 
 /**
- * What is asked of the store, whatever the way it is sent.
+ * The operations, keys and values of a load test, independent of the protocol.
  *
  * @param keys stored before the load begins
  * @param firstInsert the number of the first key that an insert writes
