@@ -37,9 +37,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Routes of the admin API, made from what requests declare: the caller's right is checked before
- * the request is read, an action outside the catalog has its lines in the audit log, and responses
- * are JSON that is not cached. One per event loop.
+ * Mounts admin API routes from the declarations of their request records. The caller is authorized
+ * before the request is parsed, actions outside the catalog are written to the audit log, and
+ * responses are uncached JSON. One per event loop.
  *
  * @param onChange called after each action that is no read
  */
@@ -99,7 +99,7 @@ public record ActionRoutes(Router router, Access access, AuditTrail trail, Runna
 
   private static void fail(RoutingContext context, Throwable failure) {
     if (context.response().headWritten()) {
-      log.warn("request {}: a download is cut off: {}", RequestId.of(context), failure.toString());
+      log.warn("download aborted request={} error={}", RequestId.of(context), failure.toString());
       Exchange.abort(context.response());
     } else {
       context.fail(failure);

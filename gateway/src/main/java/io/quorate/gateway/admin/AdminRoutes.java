@@ -32,8 +32,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The administration part of the API. Who may is decided before anything else, so that a stranger
- * can't even learn which groups exist. One per event loop.
+ * Mounts the admin API. Authorization comes first, so an unauthorized caller can't even learn which
+ * groups exist. One per event loop.
  *
  * @param probe shared by all event loops
  * @param history what this gateway remembers of its metrics
@@ -76,7 +76,7 @@ public record AdminRoutes(
         .handler(
             context -> {
               access.require(context.request(), Permission.CLUSTER_VIEW);
-              events.open(context);
+              events.open(context, null);
             });
     router
         .get("/admin/v1/jobs/:job/events")

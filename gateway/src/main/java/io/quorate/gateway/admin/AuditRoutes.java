@@ -5,6 +5,7 @@ import io.quorate.client.admin.AuditRequests.GetAuditHead;
 import io.quorate.client.admin.AuditRequests.GetAuditSettings;
 import io.quorate.client.admin.AuditRequests.UpdateAuditSettings;
 import io.quorate.client.admin.AuditSettings;
+import io.quorate.gateway.admin.ActionRoutes.Call;
 import io.quorate.gateway.audit.AuditExport;
 import io.quorate.gateway.audit.AuditFilter;
 import io.quorate.gateway.audit.AuditReader;
@@ -40,8 +41,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Audit logs: staff read the cluster's and any tenant's, a tenant's owner that of his tenant and
- * learns of no other. One per event loop.
+ * Audit log routes. Staff read the cluster's log and any tenant's; owners read only their own
+ * tenant's and can't discover others. One per event loop.
  */
 record AuditRoutes(
     Access access, CatalogSource catalogs, CatalogClient client, AuditReader reader) {
@@ -59,7 +60,7 @@ record AuditRoutes(
     routes.serve(UpdateAuditSettings.class, this::update);
   }
 
-  private Future<AuditSettings> update(ActionRoutes.Call<UpdateAuditSettings> call) {
+  private Future<AuditSettings> update(Call<UpdateAuditSettings> call) {
     UpdateAuditSettings request = call.request();
     UpdateAuditRequest.Builder update = UpdateAuditRequest.newBuilder();
     if (request.maxAge() != null) {

@@ -22,14 +22,15 @@ import io.quorate.client.admin.BackupScheduleInfo;
 import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.RestorePlan;
+import io.quorate.gateway.admin.ActionRoutes.Call;
 import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.gateway.json.Timestamps;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.CancelJobRequest;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.JobRecord;
-import io.quorate.internal.v1.ListCatalogResponse;
 import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.RestoreInPlaceRequest;
 import io.quorate.internal.v1.ScheduleBackupsRequest;
@@ -60,7 +61,6 @@ import org.jspecify.annotations.Nullable;
 record BackupActions(
     CatalogSource catalogs, CatalogClient client, Supplier<Future<ClusterView>> views) {
   private static final int DEFAULT_KEEP = 7;
-  private static final int MAX_JOBS = 1_000;
 
   /** What the benchmark of a restore has measured, while a client writes. */
   private static final long KEYS_PER_SECOND = 10_000;
@@ -74,15 +74,7 @@ record BackupActions(
   void mount(ActionRoutes routes) {
     routes.serve(CreateBackup.class, this::create);
     routes.serve(CreateGroupBackup.class, call -> createOfGroup(call, call.request().group()));
-    routes.serve(
-        ListBackups.class,
-        call ->
-            client
-                .backups(
-                    Methods.NODE_LIST_BACKUPS,
-                    "",
-                    call.caller().isStaff() ? "" : call.caller().tenant())
-                .map(all -> all.stream().filter(backup -> isOf(call.caller(), backup)).toList()));
+    routes.serve(ListBackups.class, call -> list(call.caller()));
     routes.serve(GetBackup.class, call -> backup(call, call.request().backup()));
     routes.serve(
         VerifyBackup.class,
@@ -90,17 +82,7 @@ record BackupActions(
             backup(call, call.request().backup())
                 .compose(found -> client.backups(Methods.NODE_VERIFY_BACKUP, found.backupId()))
                 .map(found -> found.get(0)));
-    routes.serve(
-        DeleteBackup.class,
-        call -> {
-          String backupId = call.request().backup();
-          // Whose a damaged one is, nobody knows: staff delete it too.
-          Future<?> mayDelete =
-              call.caller().isStaff() ? Future.succeededFuture() : backup(call, backupId);
-          return mayDelete
-              .compose(may -> client.backups(Methods.NODE_DELETE_BACKUP, backupId))
-              .map(found -> found.get(0));
-        });
+    routes.serve(DeleteBackup.class, this::delete);
     routes.serve(PlanRestore.class, this::plan);
     routes.serve(ListRestores.class, call -> restores(call.caller()));
     routes.serve(CancelRestore.class, this::cancelRestore);
@@ -109,57 +91,70 @@ record BackupActions(
     routes.serve(RestoreCluster.class, this::restoreCluster);
     routes.serve(
         TryBackup.class,
-        call ->
-            backup(call, call.request().backup())
-                .compose(
-                    backup -> {
-                      if (backup.shards() == 0) {
-                        throw QuorateException.invalid(
-                            "backup %s is not a tenant backup and can't be test-restored: verify it, or restore"
-                                    .formatted(backup.backupId())
-                                + " one of its tenants into a new one");
-                      }
-                      RestoreBackupRequest.Builder trial =
-                          RestoreBackupRequest.newBuilder()
-                              .setBackupId(backup.backupId())
-                              .setSource(backup.tenant())
-                              .setByOwner(!call.caller().isStaff())
-                              .setTrial(true);
-                      trial.getTenantBuilder().setShards(backup.shards());
-                      return begin(call, CatalogChange.newBuilder().setRestoreBackup(trial));
-                    }));
+        call -> backup(call, call.request().backup()).compose(backup -> trial(call, backup)));
     routes.serve(
-        ListBackupSchedules.class,
-        call ->
-            Future.succeededFuture(
-                catalogs.current().getTenantsList().stream()
-                    .filter(TenantRecord::hasBackupSchedule)
-                    .filter(
-                        tenant ->
-                            call.caller().isStaff()
-                                || tenant.getTenantId() == call.caller().tenantId())
-                    .map(BackupActions::schedule)
-                    .toList()));
-    routes.serve(
-        ScheduleBackups.class,
-        call -> {
-          BackupSchedule schedule = schedule(call.request());
-          int most =
-              Math.max(
-                  Math.max(schedule.getKeep(), schedule.getKeepDays()),
-                  Math.max(schedule.getKeepWeeks(), schedule.getKeepMonths()));
-          // There is no telling how many are made in a time.
-          if (!call.caller().isStaff()
-              && (most > MAX_OWNED || schedule.getKeepWithinMs() > 0)
-              && !isKept(call.request().tenant(), schedule)) {
-            throw QuorateException.invalid(
-                "owners can set each keep count to at most %s; only staff can set keep_within"
-                    .formatted(MAX_OWNED));
-          }
-          return schedule(call, call.request().tenant(), schedule);
-        });
+        ListBackupSchedules.class, call -> Future.succeededFuture(schedules(call.caller())));
+    routes.serve(ScheduleBackups.class, this::putSchedule);
     routes.serve(
         UnscheduleBackups.class, call -> schedule(call, call.request().tenant(), null).mapEmpty());
+  }
+
+  private Future<List<BackupInfo>> list(Principal caller) {
+    return client
+        .backups(Methods.NODE_LIST_BACKUPS, "", caller.isStaff() ? "" : caller.tenant())
+        .map(all -> all.stream().filter(backup -> isOf(caller, backup)).toList());
+  }
+
+  private Future<BackupInfo> delete(Call<DeleteBackup> call) {
+    String backupId = call.request().backup();
+    // The owner of a damaged backup is unknown, so staff skip the lookup.
+    Future<?> mayDelete =
+        call.caller().isStaff() ? Future.succeededFuture() : backup(call, backupId);
+    return mayDelete
+        .compose(may -> client.backups(Methods.NODE_DELETE_BACKUP, backupId))
+        .map(found -> found.get(0));
+  }
+
+  private Future<JobInfo> trial(Call<?> call, BackupInfo backup) {
+    if (backup.shards() == 0) {
+      throw QuorateException.invalid(
+          "backup %s is not a tenant backup and can't be test-restored: verify it, or restore"
+                  .formatted(backup.backupId())
+              + " one of its tenants into a new one");
+    }
+    RestoreBackupRequest.Builder trial =
+        RestoreBackupRequest.newBuilder()
+            .setBackupId(backup.backupId())
+            .setSource(backup.tenant())
+            .setByOwner(!call.caller().isStaff())
+            .setTrial(true);
+    trial.getTenantBuilder().setShards(backup.shards());
+    return begin(call, CatalogChange.newBuilder().setRestoreBackup(trial));
+  }
+
+  private List<BackupScheduleInfo> schedules(Principal caller) {
+    return catalogs.current().getTenantsList().stream()
+        .filter(TenantRecord::hasBackupSchedule)
+        .filter(tenant -> caller.isStaff() || tenant.getTenantId() == caller.tenantId())
+        .map(BackupActions::schedule)
+        .toList();
+  }
+
+  private Future<BackupScheduleInfo> putSchedule(Call<ScheduleBackups> call) {
+    BackupSchedule schedule = schedule(call.request());
+    int most =
+        Math.max(
+            Math.max(schedule.getKeep(), schedule.getKeepDays()),
+            Math.max(schedule.getKeepWeeks(), schedule.getKeepMonths()));
+    // keep_within puts no bound on the number of backups.
+    if (!call.caller().isStaff()
+        && (most > MAX_OWNED || schedule.getKeepWithinMs() > 0)
+        && !isKept(call.request().tenant(), schedule)) {
+      throw QuorateException.invalid(
+          "owners can set each keep count to at most %s; only staff can set keep_within"
+              .formatted(MAX_OWNED));
+    }
+    return schedule(call, call.request().tenant(), schedule);
   }
 
   /**
@@ -175,7 +170,7 @@ record BackupActions(
   }
 
   /** To owners, others' backups are as if they did not exist. */
-  private Future<BackupInfo> backup(ActionRoutes.Call<?> call, String backupId) {
+  private Future<BackupInfo> backup(Call<?> call, String backupId) {
     return client
         .backups(Methods.NODE_LIST_BACKUPS, backupId)
         .map(
@@ -203,7 +198,7 @@ record BackupActions(
   }
 
   private Future<BackupScheduleInfo> schedule(
-      ActionRoutes.Call<?> call, String tenant, @Nullable BackupSchedule schedule) {
+      Call<?> call, String tenant, @Nullable BackupSchedule schedule) {
     ScheduleBackupsRequest.Builder request =
         ScheduleBackupsRequest.newBuilder()
             .setTenant(catalogs.tenantOf(call.caller(), tenant).getName());
@@ -226,11 +221,11 @@ record BackupActions(
         schedule.getKeepWeeks(),
         schedule.getKeepMonths(),
         schedule.getTrial(),
-        Instant.ofEpochMilli(schedule.getNextAtMs()).toString(),
+        Timestamps.of(schedule.getNextAtMs()),
         schedule.getKeepWithinMs() == 0 ? null : TimeSpan.text(schedule.getKeepWithinMs()));
   }
 
-  private Future<JobInfo> create(ActionRoutes.Call<CreateBackup> call) {
+  private Future<JobInfo> create(Call<CreateBackup> call) {
     TenantRecord tenant = catalogs.tenantOf(call.caller(), call.request().tenant());
     String group = call.request().group();
     if (group != null) {
@@ -245,12 +240,12 @@ record BackupActions(
             hasRoom -> backUp(call, CreateBackupRequest.newBuilder().setTenant(tenant.getName())));
   }
 
-  private Future<JobInfo> backUp(ActionRoutes.Call<?> call, CreateBackupRequest.Builder create) {
+  private Future<JobInfo> backUp(Call<?> call, CreateBackupRequest.Builder create) {
     return begin(call, CatalogChange.newBuilder().setCreateBackup(create));
   }
 
   /** A node of an earlier version, which knows no group, finds no tenant. */
-  private Future<JobInfo> createOfGroup(ActionRoutes.Call<?> call, String group) {
+  private Future<JobInfo> createOfGroup(Call<?> call, String group) {
     return backUp(call, CreateBackupRequest.newBuilder().setGroup(group));
   }
 
@@ -259,14 +254,10 @@ record BackupActions(
     if (caller.isStaff()) {
       return Future.succeededFuture();
     }
-    return client
-        .backups(Methods.NODE_LIST_BACKUPS, "", caller.tenant())
+    return list(caller)
         .map(
             all -> {
-              long own =
-                  all.stream()
-                      .filter(backup -> isOf(caller, backup) && !backup.scheduled())
-                      .count();
+              long own = all.stream().filter(backup -> !backup.scheduled()).count();
               if (own >= MAX_OWNED) {
                 throw ErrorCode.CONFLICT.error(
                     "your tenant has %s backups that no schedule made: delete one first"
@@ -276,7 +267,7 @@ record BackupActions(
             });
   }
 
-  private Future<JobInfo> restoreInPlace(ActionRoutes.Call<RestoreInPlace> call) {
+  private Future<JobInfo> restoreInPlace(Call<RestoreInPlace> call) {
     RestoreInPlace request = call.request();
     RestoreInPlaceRequest.Builder restore =
         RestoreInPlaceRequest.newBuilder()
@@ -322,8 +313,7 @@ record BackupActions(
 
   /** Whether a backup is of the tenant that has this name at present. */
   private boolean hasPresent(String tenant, BackupInfo backup) {
-    return catalogs.current().getTenantsList().stream()
-        .filter(present -> present.getName().equals(tenant))
+    return named(tenant)
         .anyMatch(
             present ->
                 backup.tenants().stream()
@@ -333,7 +323,11 @@ record BackupActions(
                                 && before.shards() == present.getShards()));
   }
 
-  private Future<RestorePlan> plan(ActionRoutes.Call<PlanRestore> call) {
+  private Stream<TenantRecord> named(String tenant) {
+    return catalogs.current().getTenantsList().stream().filter(t -> t.getName().equals(tenant));
+  }
+
+  private Future<RestorePlan> plan(Call<PlanRestore> call) {
     PlanRestore request = call.request();
     return backup(call, request.backup())
         .compose(
@@ -379,8 +373,7 @@ record BackupActions(
   }
 
   private void requireNone(String tenant) {
-    if (catalogs.current().getTenantsList().stream()
-        .anyMatch(present -> present.getName().equals(tenant))) {
+    if (named(tenant).findAny().isPresent()) {
       throw ErrorCode.CONFLICT.error(
           "a tenant with the name " + tenant + " exists; choose another name");
     }
@@ -403,22 +396,22 @@ record BackupActions(
 
   /** Running and ended ones; to owners, those of their own tenant. */
   private Future<List<JobInfo>> restores(Principal caller) {
-    // In this order, since one may end meanwhile.
-    Future<ListCatalogResponse> running = client.list(CatalogKeys.RUNNING_JOBS, "", MAX_JOBS);
-    return running
-        .compose(listed -> client.list(CatalogKeys.ENDED_JOBS, "", MAX_JOBS))
+    // Running jobs first, since one may end between the two reads.
+    return restores(caller, CatalogKeys.RUNNING_JOBS)
+        .compose(
+            running ->
+                restores(caller, CatalogKeys.ENDED_JOBS)
+                    .map(ended -> JobAssessment.newestFirst(running, ended)));
+  }
+
+  private Future<List<JobInfo>> restores(Principal caller, String prefix) {
+    return client
+        .all(prefix, JobRecord.parser())
         .map(
-            ended ->
-                Stream.of(running.result(), ended)
-                    .flatMap(page -> page.getRowsList().stream())
-                    .map(row -> CatalogClient.parse(row, JobRecord.parser()))
+            jobs ->
+                jobs.stream()
                     .filter(job -> isRestore(job, caller))
                     .map(JobAssessment::info)
-                    // One that has ended between the two lists is in both.
-                    .collect(Collectors.toMap(JobInfo::jobId, job -> job, (before, now) -> now))
-                    .values()
-                    .stream()
-                    .sorted(JobInfo.NEWEST_FIRST)
                     .toList());
   }
 
@@ -427,7 +420,7 @@ record BackupActions(
         && TenantActions.maySee(caller, BackupWorks.last(job).getTenant());
   }
 
-  private Future<JobInfo> cancelRestore(ActionRoutes.Call<CancelRestore> call) {
+  private Future<JobInfo> cancelRestore(Call<CancelRestore> call) {
     return restores(call.caller())
         .compose(
             restores -> {
@@ -468,7 +461,7 @@ record BackupActions(
     return shards;
   }
 
-  private Future<JobInfo> restore(ActionRoutes.Call<RestoreBackup> call) {
+  private Future<JobInfo> restore(Call<RestoreBackup> call) {
     RestoreBackup request = call.request();
     RestoreBackupRequest.Builder restore =
         RestoreBackupRequest.newBuilder()
@@ -498,8 +491,7 @@ record BackupActions(
 
   /** Whether the tenant has these rules of retention already, which staff may have set. */
   private boolean isKept(String tenant, BackupSchedule schedule) {
-    return catalogs.current().getTenantsList().stream()
-        .filter(present -> present.getName().equals(tenant))
+    return named(tenant)
         .map(TenantRecord::getBackupSchedule)
         .anyMatch(
             present ->
@@ -511,7 +503,7 @@ record BackupActions(
   }
 
   /** All that the cluster's own bootstrap has made may be replaced, but no keys. */
-  private Future<JobInfo> restoreCluster(ActionRoutes.Call<RestoreCluster> call) {
+  private Future<JobInfo> restoreCluster(Call<RestoreCluster> call) {
     RestoreBackupRequest.Builder restore =
         RestoreBackupRequest.newBuilder().setUntilMs(moment(call.request().at()));
     return views
@@ -556,7 +548,7 @@ record BackupActions(
     }
   }
 
-  private Future<JobInfo> begin(ActionRoutes.Call<?> call, CatalogChange.Builder change) {
+  private Future<JobInfo> begin(Call<?> call, CatalogChange.Builder change) {
     return client.change(call.actor(), change).map(begun -> JobAssessment.info(begun.getJob()));
   }
 }

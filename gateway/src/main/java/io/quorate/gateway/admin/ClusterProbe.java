@@ -1,6 +1,6 @@
 package io.quorate.gateway.admin;
 
-import io.quorate.gateway.admin.Observation.NodeAnswer;
+import io.quorate.gateway.admin.ClusterObservation.NodeAnswer;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.CatalogView;
@@ -26,15 +26,16 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks all nodes how they are, in parallel, each under one short deadline: a dead node makes the
- * picture partial, never late. However many ask, on whatever event loop, they share one round, and
- * a round serves for half a second after it ended, or until the catalog changes, so the load on the
- * nodes does not grow with the number of people who look. Thread-safe; one per process.
+ * Polls the status of all nodes in parallel, under one short deadline: a dead node makes the view
+ * partial, never late. Concurrent callers on all event loops share one round, whose result is
+ * cached for half a second or until the catalog changes, so load on the nodes does not grow with
+ * the number of viewers. Thread-safe; one per process.
  */
 public final class ClusterProbe {
   static final long DEADLINE_MS = 700;
@@ -90,14 +91,22 @@ public final class ClusterProbe {
   /** Asks all nodes at once, and returns by node what arrives within the deadline. */
   static <Q, R> Future<SortedMap<String, R>> askAll(
       CatalogSource catalogs, NodeClient nodes, Method<Q, R> method, Q request) {
+    List<String> nodeIds =
+        catalogs.current().getNodesList().stream().map(NodeRecord::getNodeId).toList();
+    return askEach(nodeIds, nodes, method, nodeId -> request);
+  }
+
+  /** The same for the given nodes, each with its own request. */
+  static <Q, R> Future<SortedMap<String, R>> askEach(
+      List<String> nodeIds, NodeClient nodes, Method<Q, R> method, Function<String, Q> request) {
     SortedMap<String, R> replies = new TreeMap<>();
     List<Future<R>> pending = new ArrayList<>();
-    for (NodeRecord node : catalogs.current().getNodesList()) {
+    for (String nodeId : nodeIds) {
       pending.add(
           nodes
-              .call(node.getNodeId(), method, request, DEADLINE_MS)
+              .call(nodeId, method, request.apply(nodeId), DEADLINE_MS)
               .timeout(DEADLINE_MS, TimeUnit.MILLISECONDS)
-              .onSuccess(reply -> replies.put(node.getNodeId(), reply)));
+              .onSuccess(reply -> replies.put(nodeId, reply)));
     }
     return Future.join(pending).transform(ended -> Future.succeededFuture(replies));
   }
@@ -150,14 +159,15 @@ public final class ClusterProbe {
     return mine.result.future();
   }
 
-  private Future<Observation> ask(CatalogView catalog, NodeClient nodes) {
+  private Future<ClusterObservation> ask(CatalogView catalog, NodeClient nodes) {
     Map<String, NodeAnswer> answers = new HashMap<>();
     List<Future<NodeAnswer>> pending = new ArrayList<>();
     for (NodeRecord node : catalog.getNodesList()) {
       pending.add(
           ask(nodes, node.getNodeId()).onSuccess(answer -> answers.put(node.getNodeId(), answer)));
     }
-    return Future.all(pending).map(all -> new Observation(clock.instant(), catalog, answers));
+    return Future.all(pending)
+        .map(all -> new ClusterObservation(clock.instant(), catalog, answers));
   }
 
   private static Future<NodeAnswer> ask(NodeClient nodes, String nodeId) {

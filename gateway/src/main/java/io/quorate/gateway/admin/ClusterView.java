@@ -37,7 +37,7 @@ record ClusterView(
   /** Of the groups with the same trouble, as many are named. */
   private static final int MAX_NAMED = 6;
 
-  static ClusterView assess(Observation observation) {
+  static ClusterView assess(ClusterObservation observation) {
     CatalogView catalog = observation.catalog();
     List<NodeInfo> nodes =
         catalog.getNodesList().stream()
@@ -106,7 +106,7 @@ record ClusterView(
 
   private static List<Finding> findings(
       List<NodeInfo> nodes, List<GroupInfo> groups, TreeSet<String> versions) {
-    List<Finding> findings = new ArrayList<>();
+    Findings findings = new Findings();
     nodes.forEach(node -> findings.addAll(node.findings()));
     if (versions.size() > 1) {
       List<String> outdated =
@@ -115,17 +115,15 @@ record ClusterView(
               .filter(node -> !node.version().equals(versions.last()))
               .map(NodeInfo::nodeId)
               .toList();
-      findings.add(
-          Findings.warning(
-              "version_skew",
-              "cluster",
-              "nodes run different versions: " + String.join(", ", versions),
-              "Upgrade %s too: quorate cluster roll %s"
-                  .formatted(String.join(", ", outdated), String.join(" ", outdated))));
+      findings.warning(
+          "version_skew",
+          "cluster",
+          "nodes run different versions: " + String.join(", ", versions),
+          "Upgrade %s too: quorate cluster roll %s"
+              .formatted(String.join(", ", outdated), String.join(" ", outdated)));
     }
     findings.addAll(merged(groups));
-    findings.sort(Findings.WORST_FIRST);
-    return List.copyOf(findings);
+    return findings.worstFirst();
   }
 
   /** A finding with the group that has it. */

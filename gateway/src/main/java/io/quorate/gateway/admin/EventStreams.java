@@ -30,14 +30,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The UI's live view: server-sent events with the whole merged overview, once a second when it
- * changed, and a heartbeat whenever it did not, so that a page knows that it is not looking at the
- * past.
+ * Server-sent events that notify the UI: the whole cluster overview at most once a second when it
+ * changed, and otherwise a heartbeat, so that a page knows that it is current.
  *
- * <p>Nothing queues for a slow client. While its socket is full it is passed over, and the next
- * overview that fits is the newest; one that takes nothing for {@value #MAX_STALLED_TICKS} seconds
- * is cut off. Each tick checks the caller anew, so an expired or revoked session loses its stream
- * at once. One per event loop; it ticks only while somebody listens.
+ * <p>Backpressure: nothing is buffered for a slow client. It is skipped while its socket is full
+ * and then gets the newest overview; after {@value #MAX_STALLED_TICKS} seconds without progress it
+ * is disconnected. Each tick authorizes the caller again, so an expired or revoked session loses
+ * its stream at once. One per event loop; the timer runs only while there are clients.
  */
 final class EventStreams {
   static final int MAX_STREAMS = 256;
@@ -123,17 +122,8 @@ final class EventStreams {
   }
 
   /**
-   * Turns a request of an authorized caller into a stream.
-   *
-   * @throws QuorateException TOO_MANY_REQUESTS
-   */
-  void open(RoutingContext context) {
-    open(context, null);
-  }
-
-  /**
-   * The same of one job: {@code job} at once and when it changes, and the end of the stream after
-   * the job's.
+   * Turns a request of an authorized caller into a stream. A job's stream sends {@code job} at once
+   * and on each change, and ends with the job.
    *
    * <p>Tenants' owners follow their jobs too, and must leave room for the cluster's staff.
    *

@@ -18,6 +18,8 @@ import io.quorate.client.admin.Leadership;
 import io.quorate.client.admin.MemberInfo;
 import io.quorate.client.admin.SnapshotInfo;
 import io.quorate.client.admin.SnapshotList;
+import io.quorate.gateway.admin.ActionRoutes.Call;
+import io.quorate.gateway.json.Timestamps;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.CompactRequest;
 import io.quorate.internal.v1.CreateSnapshotRequest;
@@ -32,11 +34,9 @@ import io.quorate.proto.time.TimeSpan;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpServerRequest;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -56,11 +56,19 @@ record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
   /** More than a node ever has. */
   private static final int MAX_KEPT = 100;
 
+  private static final Comparator<SnapshotInfo> NEWEST_FIRST =
+      Comparator.comparing(GroupActions::createdAt)
+          .thenComparingLong(SnapshotInfo::index)
+          .reversed()
+          .thenComparing(SnapshotInfo::nodeId);
+
   void mount(ActionRoutes routes) {
     routes.serve(ListGroups.class, call -> views.get().map(ClusterView::groups));
     routes.serve(GetGroup.class, call -> group(call.request().group()));
     routes.serve(ListMembers.class, call -> group(call.request().group()).map(GroupInfo::members));
-    routes.serve(TransferLeader.class, call -> transferLeader(call.request()));
+    routes.serve(
+        TransferLeader.class,
+        call -> group(call.request().group()).compose(group -> transfer(group, call.request())));
     routes.serve(CreateSnapshot.class, call -> createSnapshot(call.request()));
     routes.serve(
         ListSnapshots.class, call -> group(call.request().group()).compose(this::snapshots));
@@ -76,13 +84,8 @@ record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
         .map(view -> view.group(groupId).orElseThrow(() -> MemberActions.noGroup(groupId)));
   }
 
-  private Future<Leadership> transferLeader(TransferLeader request) {
-    return group(request.group())
-        .compose(group -> transferLeader(group, request.target(), request.dryRun()));
-  }
-
-  private Future<Leadership> transferLeader(
-      GroupInfo group, @Nullable String target, boolean dryRun) {
+  private Future<Leadership> transfer(GroupInfo group, TransferLeader request) {
+    String target = request.target();
     String leader = leaderOf(group);
     if (target != null) {
       MemberInfo member = memberOf(group, target);
@@ -96,14 +99,14 @@ record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
                     target, group.groupId(), member.learner() ? "a learner" : member.state()));
       }
     }
-    if (dryRun) {
-      return Future.succeededFuture(
-          new Leadership(group.groupId(), target == null ? successorOf(group) : target));
+    String successor = target == null ? successorOf(group) : target;
+    if (request.dryRun()) {
+      return Future.succeededFuture(new Leadership(group.groupId(), successor));
     }
     TransferLeaderRequest transfer =
         TransferLeaderRequest.newBuilder()
             .setGroupId(group.groupId())
-            .setTargetNodeId(target == null ? successorOf(group) : target)
+            .setTargetNodeId(successor)
             .build();
     return nodes
         .call(leader, Methods.NODE_TRANSFER_LEADER, transfer, TRANSFER_TIMEOUT_MS)
@@ -150,8 +153,7 @@ record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
         .map(GroupActions::snapshot);
   }
 
-  private Future<byte[]> download(
-      ActionRoutes.Call<DownloadSnapshot> call, HttpServerRequest request) {
+  private Future<byte[]> download(Call<DownloadSnapshot> call, HttpServerRequest request) {
     DownloadSnapshot wanted = call.request();
     return group(wanted.group())
         .compose(this::snapshots)
@@ -174,7 +176,7 @@ record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
 
   private Future<SnapshotList> deleteSnapshots(DeleteSnapshots request) {
     if (request.keep() == null && request.olderThan() == null) {
-      throw invalid("say which to delete, by keep or older_than");
+      throw invalid("set keep or older_than to select the snapshots to delete");
     }
     int keep = Objects.requireNonNullElse(request.keep(), 1);
     if (request.olderThan() == null) {
@@ -188,14 +190,14 @@ record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
                     .compose(
                         found ->
                             deleteAllBut(
-                                group,
-                                node ->
-                                    found.unanswered().contains(node)
-                                        ? MAX_KEPT
-                                        : Math.max(keep, youngerThan(oldest, node, found)))));
+                                group, node -> Math.max(keep, youngerThan(oldest, node, found)))));
   }
 
+  /** How many of a node's snapshots are younger; all, if the node did not list them. */
   private static int youngerThan(Instant oldest, String node, SnapshotList snapshots) {
+    if (snapshots.unanswered().contains(node)) {
+      return MAX_KEPT;
+    }
     return (int)
         snapshots.items().stream()
             .filter(snapshot -> snapshot.nodeId().equals(node))
@@ -243,30 +245,17 @@ record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
 
   private <Q> Future<SnapshotList> atMembers(
       GroupInfo group, Method<Q, ListSnapshotsResponse> method, Function<String, Q> request) {
-    List<SnapshotInfo> found = new ArrayList<>();
-    List<String> unanswered = new ArrayList<>();
-    List<Future<ListSnapshotsResponse>> pending = new ArrayList<>();
-    for (MemberInfo member : group.members()) {
-      pending.add(
-          nodes
-              .call(
-                  member.nodeId(), method, request.apply(member.nodeId()), ClusterProbe.DEADLINE_MS)
-              .timeout(ClusterProbe.DEADLINE_MS, TimeUnit.MILLISECONDS)
-              .onSuccess(
-                  answer -> answer.getSnapshotsList().forEach(one -> found.add(snapshot(one))))
-              .onFailure(silent -> unanswered.add(member.nodeId())));
-    }
-    return Future.join(pending)
-        .transform(
-            ended -> {
-              found.sort(
-                  Comparator.comparing(GroupActions::createdAt)
-                      .thenComparingLong(SnapshotInfo::index)
-                      .reversed()
-                      .thenComparing(SnapshotInfo::nodeId));
-              unanswered.sort(Comparator.naturalOrder());
-              return Future.succeededFuture(new SnapshotList(found, unanswered));
-            });
+    List<String> members = group.members().stream().map(MemberInfo::nodeId).toList();
+    return ClusterProbe.askEach(members, nodes, method, request)
+        .map(
+            replies ->
+                new SnapshotList(
+                    replies.values().stream()
+                        .flatMap(reply -> reply.getSnapshotsList().stream())
+                        .map(GroupActions::snapshot)
+                        .sorted(NEWEST_FIRST)
+                        .toList(),
+                    members.stream().filter(node -> !replies.containsKey(node)).toList()));
   }
 
   private static SnapshotInfo snapshot(io.quorate.internal.v1.SnapshotInfo snapshot) {
@@ -280,7 +269,7 @@ record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
         snapshot.getKeys(),
         snapshot.getSizeBytes(),
         GroupMembers.checksum(snapshot.getChecksum()),
-        Instant.ofEpochMilli(snapshot.getCreatedAtMs()).toString());
+        Timestamps.of(snapshot.getCreatedAtMs()));
   }
 
   /** To be compared: texts of equal times differ in their length. */

@@ -17,10 +17,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
- * Judges one group by what its replicas say: can it commit, how many more losses will it survive,
- * do its replicas agree. Pure; the rules are the body of {@link #findings}.
+ * Health checks of one group, from the status of its replicas: quorum, failure tolerance, lag and
+ * consistency. Pure; {@link #check} lists the rules.
  */
 final class GroupAssessment {
   static final String PEER_UNREACHABLE = "peer_unreachable";
@@ -36,15 +37,16 @@ final class GroupAssessment {
           + " and start it";
 
   private final String groupId;
-  private final Observation observation;
+  private final ClusterObservation observation;
   private final GroupMembers merged;
   private final List<MemberInfo> members;
   private final List<MemberInfo> voters;
   private final int votersUp;
   private final int quorum;
   private final boolean isChanging;
+  private final Findings findings = new Findings();
 
-  private GroupAssessment(GroupRecord group, Observation observation) {
+  private GroupAssessment(GroupRecord group, ClusterObservation observation) {
     this.groupId = group.getGroupId();
     this.observation = observation;
     this.merged = new GroupMembers(group, observation);
@@ -67,16 +69,16 @@ final class GroupAssessment {
     return GroupMembers.isUp(member) && !merged.isUnheard(member.nodeId());
   }
 
-  static GroupInfo assess(GroupRecord group, Observation observation) {
+  static GroupInfo assess(GroupRecord group, ClusterObservation observation) {
     return new GroupAssessment(group, observation).view();
   }
 
   private GroupInfo view() {
-    List<Finding> findings = findings();
+    List<Finding> found = check();
     ReplicaStatus best = merged.best().orElse(ReplicaStatus.getDefaultInstance());
     return new GroupInfo(
         groupId,
-        state(findings).id(),
+        state(found).id(),
         merged.leader().orElse(null),
         best.getTerm(),
         best.getCommittedIndex(),
@@ -92,73 +94,62 @@ final class GroupAssessment {
         members.stream().mapToLong(MemberInfo::lagEntries).max().orElse(0),
         Math.max(0, votersUp - quorum),
         members,
-        findings);
+        found);
   }
 
-  private HealthState state(List<Finding> findings) {
+  private HealthState state(List<Finding> found) {
     if (merged.replicas().isEmpty()) {
       return HealthState.UNREACHABLE;
     }
     if (votersUp < quorum) {
       return HealthState.NO_QUORUM;
     }
-    return findings.isEmpty() ? HealthState.HEALTHY : HealthState.DEGRADED;
+    return found.isEmpty() ? HealthState.HEALTHY : HealthState.DEGRADED;
   }
 
-  private List<Finding> findings() {
-    List<Finding> findings = new ArrayList<>();
-    quorum(findings);
-    leader(findings);
-    for (MemberInfo member : members) {
-      member(member, findings);
-    }
-    checksums(findings);
-    zones(findings);
-    missingVoters(findings);
-    findings.sort(Findings.WORST_FIRST);
-    return List.copyOf(findings);
+  private List<Finding> check() {
+    quorum();
+    leader();
+    members.forEach(this::member);
+    checksums();
+    zones();
+    missingVoters();
+    return findings.worstFirst();
   }
 
-  private void quorum(List<Finding> findings) {
+  private void quorum() {
     String down =
-        String.join(
-            ", ",
-            voters.stream()
-                .filter(voter -> !isFollowing(voter))
-                .map(voter -> voter.nodeId() + " (" + stateOf(voter) + ")")
-                .toList());
+        voters.stream()
+            .filter(voter -> !isFollowing(voter))
+            .map(voter -> voter.nodeId() + " (" + stateOf(voter) + ")")
+            .collect(Collectors.joining(", "));
     if (votersUp < quorum) {
-      findings.add(
-          Findings.error(
-              "no_quorum",
-              groupId,
-              "No quorum in %s, so no %s: %s of %s voters up, %s needed. Down: %s"
-                  .formatted(
-                      groupId,
-                      isCatalog()
-                          ? "sign-ins and no changes of the cluster"
-                          : "reads and no writes",
-                      votersUp,
-                      voters.size(),
-                      quorum,
-                      down),
-              "Start any %s of them, with their data. Only if these are lost permanently: %s"
-                  .formatted(quorum - votersUp, recovery(groupId))));
+      findings.error(
+          "no_quorum",
+          groupId,
+          "No quorum in %s, so no %s: %s of %s voters up, %s needed. Down: %s"
+              .formatted(
+                  groupId,
+                  isCatalog() ? "sign-ins and no changes of the cluster" : "reads and no writes",
+                  votersUp,
+                  voters.size(),
+                  quorum,
+                  down),
+          "Start any %s of them, with their data. Only if these are lost permanently: %s"
+              .formatted(quorum - votersUp, recovery(groupId)));
     } else if (votersUp < voters.size() && votersUp == quorum) {
-      findings.add(
-          Findings.error(
-              "quorum_at_risk",
-              groupId,
-              "One more loss stops " + groupId + ". Down: " + down,
-              "Restart nothing else before that is mended. " + startOrReplace()));
+      findings.error(
+          "quorum_at_risk",
+          groupId,
+          "One more loss stops " + groupId + ". Down: " + down,
+          "Restart nothing else before that is mended. " + startOrReplace());
     } else if (votersUp < voters.size()) {
-      findings.add(
-          Findings.warning(
-              "voter_down",
-              groupId,
-              "A voter of %s is down; further failures tolerated: %s. Down: %s"
-                  .formatted(groupId, votersUp - quorum, down),
-              startOrReplace()));
+      findings.warning(
+          "voter_down",
+          groupId,
+          "A voter of %s is down; further failures tolerated: %s. Down: %s"
+              .formatted(groupId, votersUp - quorum, down),
+          startOrReplace());
     }
   }
 
@@ -184,30 +175,28 @@ final class GroupAssessment {
     return GroupMembers.isUp(voter) ? "no contact with the leader" : voter.state();
   }
 
-  private void leader(List<Finding> findings) {
+  private void leader() {
     if (votersUp < quorum) {
       return; // no_quorum says it all
     }
     if (merged.leader().isEmpty()) {
-      findings.add(
-          Findings.error(
-              "no_leader",
-              groupId,
-              "No leader in " + groupId + " although enough voters are up",
-              "An election takes about a second. If this stays, look at the network between the"
-                  + " nodes."));
+      findings.error(
+          "no_leader",
+          groupId,
+          "No leader in " + groupId + " although enough voters are up",
+          "An election takes about a second. If this stays, look at the network between the"
+              + " nodes.");
       return;
     }
     for (MemberInfo member : members) {
       if (GroupMembers.isUp(member) && !isFollowing(member)) {
-        findings.add(
-            Findings.warning(
-                PEER_UNREACHABLE,
-                groupId + "@" + member.nodeId(),
-                "the leader of %s does not hear from %s, which answers the gateway"
-                    .formatted(groupId, member.nodeId()),
-                "Unless %s has a finding of its own, look at the network between it and %s."
-                    .formatted(member.nodeId(), merged.leader().get())));
+        findings.warning(
+            PEER_UNREACHABLE,
+            groupId + "@" + member.nodeId(),
+            "the leader of %s does not hear from %s, which answers the gateway"
+                .formatted(groupId, member.nodeId()),
+            "Unless %s has a finding of its own, look at the network between it and %s."
+                .formatted(member.nodeId(), merged.leader().get()));
       }
     }
   }
@@ -227,65 +216,60 @@ final class GroupAssessment {
         .findFirst();
   }
 
-  private void member(MemberInfo member, List<Finding> findings) {
+  private void member(MemberInfo member) {
     String subject = groupId + "@" + member.nodeId();
     findings.addAll(member.findings());
     if (member.state().equals(NodeAssessment.FAILED)
         && member.findings().stream().noneMatch(f -> f.severity().equals(Findings.ERROR))) {
-      findings.add(
-          Findings.error(
-              "replica_failed",
-              subject,
-              "the replica of %s on %s stopped serving".formatted(groupId, member.nodeId()),
-              "Its node's log says why; restart the node. If it fails again: "
-                  + repair(member.nodeId())));
+      findings.error(
+          "replica_failed",
+          subject,
+          "the replica of %s on %s stopped serving".formatted(groupId, member.nodeId()),
+          "Its node's log says why; restart the node. If it fails again: "
+              + repair(member.nodeId()));
     }
     if (member.state().equals(GroupMembers.MISSING)) {
-      findings.add(
-          Findings.error(
-              "replica_missing",
-              subject,
-              member.nodeId() + " answers but has no replica of " + groupId,
-              replacedDirectory(member.nodeId())
-                  .orElse(
-                      "Its data directory may have been lost; bring it back if it is still there. If"
-                          + " not: "
-                          + repair(member.nodeId()))));
+      findings.error(
+          "replica_missing",
+          subject,
+          member.nodeId() + " answers but has no replica of " + groupId,
+          replacedDirectory(member.nodeId())
+              .orElse(
+                  "Its data directory may have been lost; bring it back if it is still there. If"
+                      + " not: "
+                      + repair(member.nodeId())));
     }
     if (member.state().equals(GroupMembers.STARTING)) {
-      findings.add(
-          Findings.warning(
-              "replica_starting",
-              subject,
-              "the replica of %s on %s is starting".formatted(groupId, member.nodeId()),
-              "Wait; it loads its snapshot and replays its log."));
+      findings.warning(
+          "replica_starting",
+          subject,
+          "the replica of %s on %s is starting".formatted(groupId, member.nodeId()),
+          "Wait; it loads its snapshot and replays its log.");
     }
     if (GroupMembers.isUp(member) && member.lagEntries() > LAG_WARNING_ENTRIES) {
-      findings.add(
-          Findings.warning(
-              "replica_lagging",
-              subject,
-              String.format(
-                  Locale.ROOT,
-                  "%s is %,d entries behind in %s",
-                  member.nodeId(),
-                  member.lagEntries(),
-                  groupId),
-              "It catches up by itself unless its disk or network is too slow."));
+      findings.warning(
+          "replica_lagging",
+          subject,
+          String.format(
+              Locale.ROOT,
+              "%s is %,d entries behind in %s",
+              member.nodeId(),
+              member.lagEntries(),
+              groupId),
+          "It catches up by itself unless its disk or network is too slow.");
     }
     if (GroupMembers.isUp(member)
         && member.committedIndex() - member.appliedIndex() > LAG_WARNING_ENTRIES) {
-      findings.add(
-          Findings.warning(
-              "apply_lagging",
-              subject,
-              String.format(
-                  Locale.ROOT,
-                  "%s has %,d committed entries of %s to apply",
-                  member.nodeId(),
-                  member.committedIndex() - member.appliedIndex(),
-                  groupId),
-              "Look at the node's CPU and disk."));
+      findings.warning(
+          "apply_lagging",
+          subject,
+          String.format(
+              Locale.ROOT,
+              "%s has %,d committed entries of %s to apply",
+              member.nodeId(),
+              member.committedIndex() - member.appliedIndex(),
+              groupId),
+          "Look at the node's CPU and disk.");
     }
   }
 
@@ -297,38 +281,30 @@ final class GroupAssessment {
   }
 
   /** The loss of a zone stops the group, and a node in another one could take a replica. */
-  private void zones(List<Finding> findings) {
+  private void zones() {
     Map<String, String> zones = new TreeMap<>();
     observation.catalog().getNodesList().stream()
         .filter(node -> !node.getZone().isEmpty())
         .forEach(node -> zones.put(node.getNodeId(), node.getZone()));
     Map<String, List<String>> byZone = new TreeMap<>();
-    voters.stream()
-        .map(MemberInfo::nodeId)
-        .filter(zones::containsKey)
-        .forEach(
-            node ->
-                byZone
-                    .computeIfAbsent(zones.getOrDefault(node, ""), z -> new ArrayList<>())
-                    .add(node));
+    for (MemberInfo voter : voters) {
+      String zone = zones.get(voter.nodeId());
+      if (zone != null) {
+        byZone.computeIfAbsent(zone, any -> new ArrayList<>()).add(voter.nodeId());
+      }
+    }
+    Optional<String> spare =
+        spare(node -> !node.getZone().isEmpty() && !byZone.containsKey(node.getZone()));
     byZone.forEach(
         (zone, nodes) -> {
-          if (nodes.size() > 1 && 2 * nodes.size() > voters.size()) {
-            spare(
-                    node ->
-                        !node.getMaintenance()
-                            && !node.getZone().isEmpty()
-                            && !byZone.containsKey(node.getZone()))
-                .ifPresent(
-                    spare ->
-                        findings.add(
-                            Findings.warning(
-                                "zone_shared",
-                                groupId,
-                                "%s of %s voters of %s are in zone %s: its loss stops the group"
-                                    .formatted(nodes.size(), voters.size(), groupId, zone),
-                                "Move one to another zone: quorate cluster replace %s %s --group %s"
-                                    .formatted(nodes.get(nodes.size() - 1), spare, groupId))));
+          if (nodes.size() > 1 && 2 * nodes.size() > voters.size() && spare.isPresent()) {
+            findings.warning(
+                "zone_shared",
+                groupId,
+                "%s of %s voters of %s are in zone %s: its loss stops the group"
+                    .formatted(nodes.size(), voters.size(), groupId, zone),
+                "Move one to another zone: quorate cluster replace %s %s --group %s"
+                    .formatted(nodes.get(nodes.size() - 1), spare.get(), groupId));
           }
         });
   }
@@ -336,7 +312,7 @@ final class GroupAssessment {
   /** A node that replies, and could take a replica. */
   private Optional<String> spare(Predicate<NodeRecord> fits) {
     return observation.catalog().getNodesList().stream()
-        .filter(fits)
+        .filter(node -> !node.getMaintenance() && fits.test(node))
         .map(NodeRecord::getNodeId)
         .filter(node -> observation.statusOf(node).isPresent())
         .filter(node -> members.stream().noneMatch(member -> member.nodeId().equals(node)))
@@ -347,28 +323,27 @@ final class GroupAssessment {
    * A recovery or a cancelled change can leave a group with fewer voters than others have. The
    * catalog has three wherever that is possible.
    */
-  private void missingVoters(List<Finding> findings) {
+  private void missingVoters() {
     int usual =
         observation.catalog().getGroupsList().stream()
             .mapToInt(group -> group.getReplicasCount() - group.getLearnersCount())
             .reduce(isCatalog() ? LEAST_VOTERS : 1, Math::max);
     int wanted = Math.min(usual, LEAST_VOTERS);
     if (voters.size() < wanted && !isChanging) {
-      spare(node -> !node.getMaintenance())
+      spare(node -> true)
           .ifPresent(
               spare ->
-                  findings.add(
-                      Findings.warning(
-                          "few_voters",
-                          groupId,
-                          "%s has %s of %s voters: the loss of one more node can stop it"
-                              .formatted(groupId, voters.size(), wanted),
-                          "Add one: quorate cluster add %s %s".formatted(groupId, spare))));
+                  findings.warning(
+                      "few_voters",
+                      groupId,
+                      "%s has %s of %s voters: the loss of one more node can stop it"
+                          .formatted(groupId, voters.size(), wanted),
+                      "Add one: quorate cluster add %s %s".formatted(groupId, spare)));
     }
   }
 
   /** Replicas that applied the same entries must have the same state; 0 is no checksum. */
-  private void checksums(List<Finding> findings) {
+  private void checksums() {
     Map<Long, Map<String, TreeSet<String>>> byIndex = new TreeMap<>();
     for (MemberInfo member : members) {
       if (GroupMembers.isUp(member) && GroupMembers.hasChecksum(member)) {
@@ -381,15 +356,14 @@ final class GroupAssessment {
     byIndex.forEach(
         (index, byChecksum) -> {
           if (byChecksum.size() > 1) {
-            findings.add(
-                Findings.error(
-                    "checksum_mismatch",
-                    groupId,
-                    "replicas of %s differ at index %s: %s"
-                        .formatted(groupId, index, byChecksum.values()),
-                    "Copy all data directories for an analysis; the replica that the others disagree"
-                        + " with is wrong. "
-                        + repair(outvoted(byChecksum.values()))));
+            findings.error(
+                "checksum_mismatch",
+                groupId,
+                "replicas of %s differ at index %s: %s"
+                    .formatted(groupId, index, byChecksum.values()),
+                "Copy all data directories for an analysis; the replica that the others disagree"
+                    + " with is wrong. "
+                    + repair(outvoted(byChecksum.values())));
           }
         });
   }

@@ -16,21 +16,21 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges what a group's replicas say into one list of its members. The leader's word on membership
- * and progress counts most, then that of the most advanced replica, then the catalog. Pure.
+ * Merges the status of a group's replicas into one member list. The leader's view of membership and
+ * progress takes precedence, then the most advanced replica's, then the catalog. Pure.
  */
 final class GroupMembers {
   static final String MISSING = "missing";
   static final String STARTING = "starting";
   private static final String NO_CHECKSUM = checksum(0);
 
-  private final Observation observation;
+  private final ClusterObservation observation;
   private final GroupRecord group;
   private final Map<String, ReplicaStatus> replicas;
   private final @Nullable String leader;
   private final @Nullable ReplicaStatus best;
 
-  GroupMembers(GroupRecord group, Observation observation) {
+  GroupMembers(GroupRecord group, ClusterObservation observation) {
     this.observation = observation;
     this.group = group;
     // Not only the catalog's replicas: membership may have changed since it was written.

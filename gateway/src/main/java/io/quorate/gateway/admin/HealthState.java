@@ -3,7 +3,7 @@ package io.quorate.gateway.admin;
 import io.quorate.client.admin.GroupInfo;
 import java.util.Locale;
 
-/** How a group, or the whole cluster, is. Later ones are worse. */
+/** Health of a group or of the cluster, from best to worst. */
 enum HealthState {
   HEALTHY,
   /** It serves, or will after an election, but something needs a person's attention. */

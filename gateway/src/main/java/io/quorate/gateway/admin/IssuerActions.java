@@ -4,13 +4,14 @@ import io.quorate.client.admin.IssuerInfo;
 import io.quorate.client.admin.IssuerRequests.DeleteIssuer;
 import io.quorate.client.admin.IssuerRequests.ListIssuers;
 import io.quorate.client.admin.IssuerRequests.PutIssuer;
+import io.quorate.gateway.admin.ActionRoutes.Call;
 import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.gateway.json.Timestamps;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.DeleteIssuerRequest;
 import io.quorate.internal.v1.IssuerRecord;
 import io.vertx.core.Future;
-import java.time.Instant;
 import java.util.Objects;
 
 /** Actions on other issuers, whose tokens are exchanged for access tokens. */
@@ -25,17 +26,15 @@ record IssuerActions(CatalogSource catalogs, CatalogClient client) {
     routes.serve(
         PutIssuer.class,
         call -> change(call, CatalogChange.newBuilder().setPutIssuer(issuer(call.request()))));
-    routes.serve(
-        DeleteIssuer.class,
-        call ->
-            change(
-                call,
-                CatalogChange.newBuilder()
-                    .setDeleteIssuer(
-                        DeleteIssuerRequest.newBuilder().setName(call.request().issuer()))));
+    routes.serve(DeleteIssuer.class, this::delete);
   }
 
-  private Future<IssuerInfo> change(ActionRoutes.Call<?> call, CatalogChange.Builder change) {
+  private Future<IssuerInfo> delete(Call<DeleteIssuer> call) {
+    var delete = DeleteIssuerRequest.newBuilder().setName(call.request().issuer());
+    return change(call, CatalogChange.newBuilder().setDeleteIssuer(delete));
+  }
+
+  private Future<IssuerInfo> change(Call<?> call, CatalogChange.Builder change) {
     return client.change(call.actor(), change).map(changed -> info(changed.getIssuer()));
   }
 
@@ -72,6 +71,6 @@ record IssuerActions(CatalogSource catalogs, CatalogClient client) {
                         grant.getTenant(),
                         grant.getRolesList()))
             .toList(),
-        Instant.ofEpochMilli(issuer.getCreatedAtMs()).toString());
+        Timestamps.of(issuer.getCreatedAtMs()));
   }
 }

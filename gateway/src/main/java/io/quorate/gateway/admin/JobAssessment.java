@@ -3,29 +3,39 @@ package io.quorate.gateway.admin;
 import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MemberInfo;
+import io.quorate.gateway.json.Timestamps;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.proto.catalog.BackupWorks;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Says what running jobs are waiting for. Pure. */
-record JobAssessment(Observation observation, List<GroupInfo> groups) {
+/** Converts job records for the API, and describes the progress of running jobs. Pure. */
+record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
   private static final long SMALL_LAG_ENTRIES = 1_000;
   private static final long MEGABYTE = 1_000_000;
 
   /** A job without its progress. */
   static JobInfo info(JobRecord job) {
     return info(job, null, null);
+  }
+
+  /** Merges two listings. A job that ended between them is in both, and is shown as ended. */
+  static List<JobInfo> newestFirst(List<JobInfo> running, List<JobInfo> ended) {
+    Set<JobInfo> jobs = new TreeSet<>(JobInfo.NEWEST_FIRST);
+    jobs.addAll(ended);
+    jobs.addAll(running);
+    return List.copyOf(jobs);
   }
 
   /** What a dry run says of a rolling restart. */
@@ -46,8 +56,8 @@ record JobAssessment(Observation observation, List<GroupInfo> groups) {
         job.getTarget(),
         state(job),
         job.getActor().getSubject(),
-        Instant.ofEpochMilli(job.getStartedAtMs()).toString(),
-        hasEnded ? Instant.ofEpochMilli(job.getEndedAtMs()).toString() : null,
+        Timestamps.of(job.getStartedAtMs()),
+        hasEnded ? Timestamps.of(job.getEndedAtMs()) : null,
         progress,
         restart,
         error.isEmpty() ? null : error,

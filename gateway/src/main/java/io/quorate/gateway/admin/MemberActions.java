@@ -1,6 +1,7 @@
 package io.quorate.gateway.admin;
 
 import io.quorate.client.admin.GroupChangeRequest;
+import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.GroupPlan;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.JoinTokenInfo;
@@ -21,7 +22,9 @@ import io.quorate.client.admin.MemberRequests.ReplaceMember;
 import io.quorate.client.admin.MemberRequests.RestartNodes;
 import io.quorate.client.admin.MemberRequests.UpdateNode;
 import io.quorate.client.admin.MembershipPlan;
+import io.quorate.gateway.admin.ActionRoutes.Call;
 import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.gateway.json.Timestamps;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CancelJobRequest;
@@ -42,7 +45,6 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.time.TimeSpan;
 import io.vertx.core.Future;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -66,7 +68,7 @@ record MemberActions(
     CatalogClient client,
     Supplier<Future<ClusterView>> views,
     Supplier<Future<ClusterView>> newestViews) {
-  private static final int MAX_JOBS = 1_000;
+
   private static final int PLAN_ID_BYTES = 16;
 
   void mount(ActionRoutes routes) {
@@ -109,7 +111,7 @@ record MemberActions(
                 plan -> planning.apply(call.request(), plan)));
   }
 
-  private Future<MembershipPlan> drain(ActionRoutes.Call<DrainNode> call) {
+  private Future<MembershipPlan> drain(Call<DrainNode> call) {
     DrainNode drain = call.request();
     return newestViews
         .get()
@@ -136,7 +138,7 @@ record MemberActions(
   }
 
   private Future<MembershipPlan> change(
-      ActionRoutes.Call<?> call,
+      Call<?> call,
       String kind,
       String target,
       List<String> groupIds,
@@ -152,13 +154,8 @@ record MemberActions(
                   ChangeMembersRequest.newBuilder().setKind(kind).setTarget(target);
               for (String groupId : groupIds) {
                 GroupRecord group = group(groupId);
-                MembershipPlanner.Change change =
-                    planning.apply(
-                        new MembershipPlanner(
-                            view,
-                            group,
-                            view.group(groupId).orElseThrow(() -> noGroup(groupId)),
-                            replicas));
+                GroupInfo state = view.group(groupId).orElseThrow(() -> noGroup(groupId));
+                var change = planning.apply(new MembershipPlanner(view, group, state, replicas));
                 plans.add(change.plan());
                 request.addAllSteps(change.steps()).addPlannedFor(group);
               }
@@ -189,18 +186,14 @@ record MemberActions(
   }
 
   /** The job that was begun; none for a dry run. */
-  private Future<Optional<JobInfo>> decided(
-      ActionRoutes.Call<?> call, CatalogChange.Builder change) {
+  private Future<Optional<JobInfo>> decided(Call<?> call, CatalogChange.Builder change) {
     return call.request().dryRun()
         ? client
             .dryRun(call.actor(), change)
             .<Optional<JobInfo>>map(Optional.empty())
             // Nodes of an older version know no dry run: the gateway's own checks have passed.
             .recover(
-                failure ->
-                    Problems.codeOf(failure) == ErrorCode.INVALID_ARGUMENT
-                        ? Future.succeededFuture(Optional.empty())
-                        : Future.failedFuture(failure))
+                Problems.on(ErrorCode.INVALID_ARGUMENT, Future.succeededFuture(Optional.empty())))
         : client
             .change(call.actor(), change)
             .map(begun -> Optional.of(JobAssessment.info(begun.getJob())));
@@ -227,7 +220,7 @@ record MemberActions(
         "there is no group %s: see quorate cluster groups".formatted(groupId));
   }
 
-  private Future<CatalogChanged> update(ActionRoutes.Call<UpdateNode> call) {
+  private Future<CatalogChanged> update(Call<UpdateNode> call) {
     UpdateNodeRequest update =
         UpdateNodeRequest.newBuilder()
             .setNodeId(call.request().node())
@@ -236,19 +229,19 @@ record MemberActions(
     return changed(call, CatalogChange.newBuilder().setUpdateNode(update));
   }
 
-  private Future<CatalogChanged> remove(ActionRoutes.Call<RemoveNode> call) {
+  private Future<CatalogChanged> remove(Call<RemoveNode> call) {
     RemoveNodeRequest remove =
         RemoveNodeRequest.newBuilder().setNodeId(call.request().node()).build();
     return changed(call, CatalogChange.newBuilder().setRemoveNode(remove));
   }
 
-  private Future<CatalogChanged> changed(ActionRoutes.Call<?> call, CatalogChange.Builder change) {
+  private Future<CatalogChanged> changed(Call<?> call, CatalogChange.Builder change) {
     return call.request().dryRun()
         ? client.dryRun(call.actor(), change)
         : client.change(call.actor(), change);
   }
 
-  private Future<MembershipPlan> createGroup(ActionRoutes.Call<CreateGroup> call) {
+  private Future<MembershipPlan> createGroup(Call<CreateGroup> call) {
     return newestViews
         .get()
         .compose(
@@ -267,7 +260,7 @@ record MemberActions(
             });
   }
 
-  private Future<JoinTokenInfo> createJoinToken(ActionRoutes.Call<CreateJoinToken> call) {
+  private Future<JoinTokenInfo> createJoinToken(Call<CreateJoinToken> call) {
     CreateJoinTokenRequest.Builder create = CreateJoinTokenRequest.newBuilder();
     String ttl = call.request().ttl();
     if (ttl != null) {
@@ -276,13 +269,10 @@ record MemberActions(
     return client
         .change(call.actor(), CatalogChange.newBuilder().setCreateJoinToken(create))
         .map(changed -> changed.getJoinToken())
-        .map(
-            made ->
-                new JoinTokenInfo(
-                    made.getToken(), Instant.ofEpochMilli(made.getExpiresAtMs()).toString()));
+        .map(made -> new JoinTokenInfo(made.getToken(), Timestamps.of(made.getExpiresAtMs())));
   }
 
-  private Future<JobInfo> restart(ActionRoutes.Call<RestartNodes> call) {
+  private Future<JobInfo> restart(Call<RestartNodes> call) {
     RestartNodesRequest restart =
         RestartNodesRequest.newBuilder().addAllNodeIds(call.request().nodes()).build();
     return changed(call, CatalogChange.newBuilder().setRestartNodes(restart))
@@ -296,22 +286,11 @@ record MemberActions(
         .compose(
             view ->
                 client
-                    .list(CatalogKeys.ENDED_JOBS, "", MAX_JOBS)
+                    .all(CatalogKeys.ENDED_JOBS, JobRecord.parser())
                     .map(
-                        page -> {
-                          List<JobInfo> jobs = new ArrayList<>();
-                          page.getRowsList()
-                              .forEach(
-                                  row ->
-                                      jobs.add(
-                                          JobAssessment.info(
-                                              CatalogClient.parse(row, JobRecord.parser()))));
-                          view.jobs().stream()
-                              .filter(running -> jobs.stream().noneMatch(running::isSame))
-                              .forEach(jobs::add);
-                          jobs.sort(JobInfo.NEWEST_FIRST);
-                          return jobs;
-                        }));
+                        ended ->
+                            JobAssessment.newestFirst(
+                                view.jobs(), ended.stream().map(JobAssessment::info).toList())));
   }
 
   /** A job moves from the running to the ended ones, never back. */
@@ -341,7 +320,7 @@ record MemberActions(
             });
   }
 
-  private Future<JobInfo> cancel(ActionRoutes.Call<CancelJob> call) {
+  private Future<JobInfo> cancel(Call<CancelJob> call) {
     CancelJobRequest cancel =
         CancelJobRequest.newBuilder().setJobId(number(call.request().job())).build();
     return changed(call, CatalogChange.newBuilder().setCancelJob(cancel))

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -71,10 +72,7 @@ record MembershipPlanner(
 
   Change add(String node, boolean learner) {
     requireNew(node);
-    List<String> voters = voters();
-    List<String> learners = learners();
-    (learner ? learners : voters).add(node);
-    return change(voters, learners);
+    return withRole(node, learner);
   }
 
   Change remove(String node) {
@@ -90,16 +88,16 @@ record MembershipPlanner(
           "%s is a %s of %s already"
               .formatted(node, learner ? "learner" : "voter", group.getGroupId()));
     }
-    long lag =
-        state.members().stream()
-            .filter(member -> member.nodeId().equals(node))
-            .mapToLong(MemberInfo::lagEntries)
-            .sum();
+    long lag = member(node).map(MemberInfo::lagEntries).orElse(0L);
     if (!learner && lag > GroupAssessment.LAG_WARNING_ENTRIES) {
       throw ErrorCode.LEARNER_LAGGING.error(
           "%s is %s entries behind in %s: promote it when it has caught up"
               .formatted(node, lag, group.getGroupId()));
     }
+    return withRole(node, learner);
+  }
+
+  private Change withRole(String node, boolean learner) {
     List<String> voters = without(voters(), node);
     List<String> learners = without(learners(), node);
     (learner ? learners : voters).add(node);
@@ -226,6 +224,10 @@ record MembershipPlanner(
     return cluster.node(nodeId).map(NodeInfo::zone).orElse("");
   }
 
+  private Optional<MemberInfo> member(String node) {
+    return state.members().stream().filter(member -> member.nodeId().equals(node)).findFirst();
+  }
+
   private List<String> members() {
     return group.getReplicasList();
   }
@@ -287,9 +289,7 @@ record MembershipPlanner(
 
   /** Whether it votes now, or could once it has copied the state. */
   private boolean canVote(String node) {
-    return state.members().stream()
-        .filter(member -> member.nodeId().equals(node))
-        .findFirst()
+    return member(node)
         .map(
             member ->
                 GroupMembers.isUp(member)

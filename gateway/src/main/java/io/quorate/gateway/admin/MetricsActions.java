@@ -2,6 +2,7 @@ package io.quorate.gateway.admin;
 
 import io.quorate.client.admin.ClusterRequests.GetMetrics;
 import io.quorate.client.admin.MetricsInfo;
+import io.quorate.gateway.json.Timestamps;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.MetricsReply;
@@ -14,7 +15,6 @@ import io.vertx.core.Future;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Clock;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -22,7 +22,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metrics that processes remember, on one time axis.
+ * Merges the in-memory metrics history of the nodes and this gateway onto one time axis.
  *
  * @param own of this gateway
  */
@@ -59,16 +59,14 @@ record MetricsActions(CatalogSource catalogs, NodeClient nodes, MetricsHistory o
               replies.forEach((id, reply) -> add(id, reply, fromMs, series));
               series.sort(Comparator.comparing(MetricsInfo.Series::source));
               return new MetricsInfo(
-                  Instant.ofEpochMilli(fromMs).toString(),
+                  Timestamps.of(fromMs),
                   stepMs,
                   series,
                   catalogs.current().getNodesList().stream()
                       .map(NodeRecord::getNodeId)
                       .filter(id -> !replies.containsKey(id))
                       .toList(),
-                  own.scrapedAtMs() == 0
-                      ? null
-                      : Instant.ofEpochMilli(own.scrapedAtMs()).toString());
+                  Timestamps.orNull(own.scrapedAtMs()));
             });
   }
 

@@ -2,19 +2,17 @@ package io.quorate.gateway.admin;
 
 import io.quorate.client.admin.Finding;
 import io.quorate.client.admin.NodeInfo;
+import io.quorate.gateway.json.Timestamps;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ReplicaStatus;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * Judges one node by what it says of itself, or shows what the catalog knows of a silent one. Pure.
- */
+/** Health checks of one node, from its status, or from the catalog if it is unreachable. Pure. */
 final class NodeAssessment {
   static final String UP = "up";
   static final String UNREACHABLE = "unreachable";
@@ -32,7 +30,7 @@ final class NodeAssessment {
     return REJECTED.contains(finding.code());
   }
 
-  static NodeInfo assess(NodeRecord record, Observation observation) {
+  static NodeInfo assess(NodeRecord record, ClusterObservation observation) {
     Optional<NodeStatus> status = observation.statusOf(record.getNodeId());
     return status.isPresent()
         ? answered(record, status.get(), observation.catalog().getCluster().getClusterId())
@@ -44,7 +42,8 @@ final class NodeAssessment {
     status.getFindingsList().forEach(f -> findings.add(Findings.of(f, record.getNodeId())));
     if (!status.getClusterId().equals(clusterId)) {
       findings.add(
-          Findings.error(
+          new Finding(
+              Findings.ERROR,
               "wrong_cluster",
               record.getNodeId(),
               record.getNodeId() + " belongs to another cluster",
@@ -73,9 +72,7 @@ final class NodeAssessment {
         record.getZone(),
         record.getMaintenance(),
         List.copyOf(findings),
-        status.getCertificateExpiresAtMs() == 0
-            ? null
-            : Instant.ofEpochMilli(status.getCertificateExpiresAtMs()).toString());
+        Timestamps.orNull(status.getCertificateExpiresAtMs()));
   }
 
   private static void disk(String nodeId, NodeStatus status, List<Finding> findings) {
@@ -101,10 +98,10 @@ final class NodeAssessment {
         .formatted(nodeId, nodeId);
   }
 
-  private static NodeInfo silent(NodeRecord record, Observation observation) {
+  private static NodeInfo silent(NodeRecord record, ClusterObservation observation) {
     String nodeId = record.getNodeId();
     String reason =
-        observation.nodes().get(nodeId) instanceof Observation.NodeAnswer.Silent silent
+        observation.nodes().get(nodeId) instanceof ClusterObservation.NodeAnswer.Silent silent
             ? silent.reason()
             : "it was not asked";
     int replicas =
@@ -113,7 +110,8 @@ final class NodeAssessment {
                 .filter(group -> group.getReplicasList().contains(nodeId))
                 .count();
     Finding finding =
-        Findings.error(
+        new Finding(
+            Findings.ERROR,
             "node_unreachable",
             nodeId,
             nodeId + " does not answer at " + record.getAddress() + ": " + reason,

@@ -3,7 +3,9 @@ package io.quorate.gateway.admin;
 import io.quorate.client.admin.SigningKeyInfo;
 import io.quorate.client.admin.SigningKeyRequests.ListSigningKeys;
 import io.quorate.client.admin.SigningKeyRequests.RotateSigningKey;
+import io.quorate.gateway.admin.ActionRoutes.Call;
 import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.gateway.json.Timestamps;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.RotateSigningKeyRequest;
@@ -13,7 +15,6 @@ import io.quorate.proto.secret.MasterKeys;
 import io.quorate.proto.time.TimeSpan;
 import io.vertx.core.Future;
 import java.time.Clock;
-import java.time.Instant;
 import java.util.Comparator;
 
 /** Actions on the keys that sign users' tokens. */
@@ -31,7 +32,7 @@ record SigningKeyActions(CatalogSource catalogs, CatalogClient client, Clock clo
     routes.serve(RotateSigningKey.class, this::rotate);
   }
 
-  private Future<SigningKeyInfo> rotate(ActionRoutes.Call<RotateSigningKey> call) {
+  private Future<SigningKeyInfo> rotate(Call<RotateSigningKey> call) {
     RotateSigningKeyRequest.Builder rotate =
         RotateSigningKeyRequest.newBuilder()
             .setRevokeOlder(Boolean.TRUE.equals(call.request().revokeOld()));
@@ -48,8 +49,8 @@ record SigningKeyActions(CatalogSource catalogs, CatalogClient client, Clock clo
     return new SigningKeyInfo(
         key.getKeyId(),
         state(key),
-        Instant.ofEpochMilli(key.getCreatedAtMs()).toString(),
-        Instant.ofEpochMilli(SigningTurns.beginMs(key)).toString(),
+        Timestamps.of(key.getCreatedAtMs()),
+        Timestamps.of(SigningTurns.beginMs(key)),
         MasterKeys.keyIdOf(key.getSealedPrivateKey().toByteArray()).orElse(null));
   }
 

@@ -16,8 +16,8 @@ import io.vertx.core.http.HttpServerResponse;
 import java.time.Instant;
 
 /**
- * A snapshot's file as the body of a response. Each piece is read from the node when the client has
- * taken the one before, so one piece is in memory. For one request, on its event loop.
+ * Streams a snapshot file as a response body, with backpressure: the next piece is read from the
+ * node only after the previous one is written. For one request, on its event loop.
  */
 final class SnapshotDownload {
   private static final long PIECE_TIMEOUT_MS = 10_000;

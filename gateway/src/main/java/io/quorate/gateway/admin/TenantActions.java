@@ -23,6 +23,7 @@ import io.quorate.client.admin.TenantUsage;
 import io.quorate.gateway.admin.ActionRoutes.Call;
 import io.quorate.gateway.auth.NewPassword;
 import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.gateway.json.Timestamps;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CreateTenantRequest;
@@ -40,7 +41,7 @@ import io.quorate.proto.auth.Principal;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.time.TimeSpan;
 import io.vertx.core.Future;
-import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -89,14 +90,7 @@ record TenantActions(
     routes.serve(CreateTenant.class, this::create);
     routes.serve(UpdateTenant.class, this::update);
     routes.serve(DeleteTenant.class, this::delete);
-    routes.serve(
-        UndeleteTenant.class,
-        call ->
-            change(
-                call,
-                CatalogChange.newBuilder()
-                    .setUndeleteTenant(
-                        UndeleteTenantRequest.newBuilder().setName(call.request().tenant()))));
+    routes.serve(UndeleteTenant.class, this::undelete);
     routes.serve(SuspendTenant.class, call -> suspend(call, call.request().tenant(), true));
     routes.serve(ResumeTenant.class, call -> suspend(call, call.request().tenant(), false));
   }
@@ -130,45 +124,30 @@ record TenantActions(
 
   private Future<List<TenantActivity>> activity() {
     Future<UsageTotals> usages = client.usage(0);
-    return client
-        .traffic(0)
-        .compose(
-            traffic ->
-                usages.map(
-                    totals -> {
-                      var usage =
-                          totals.getTenantsList().stream()
-                              .collect(toMap(one -> one.getTenantId(), one -> one));
-                      var rates =
-                          traffic.getTenantsList().stream()
-                              .collect(toMap(one -> one.getTenantId(), one -> one));
-                      return catalogs.current().getTenantsList().stream()
-                          .filter(tenant -> tenant.getShards() > 0)
-                          .map(
-                              tenant ->
-                                  activity(
-                                      tenant,
-                                      usage.getOrDefault(tenant.getTenantId(), NO_USAGE),
-                                      rates.getOrDefault(tenant.getTenantId(), NO_TRAFFIC),
-                                      totals.getSettled()))
-                          .sorted(BUSIEST_FIRST)
-                          .toList();
-                    }));
+    return client.traffic(0).compose(traffic -> usages.map(totals -> activity(totals, traffic)));
   }
 
-  private static TenantActivity activity(
-      TenantRecord tenant,
-      io.quorate.internal.v1.TenantUsage usage,
-      io.quorate.internal.v1.TenantTraffic traffic,
-      boolean isSettled) {
-    return new TenantActivity(
-        tenant.getName(),
-        usage.getKeys(),
-        usage.getBytes(),
-        quotaState(tenant, usage),
-        traffic.getRequestsPerSecond(),
-        traffic.getBytesPerSecond(),
-        isSettled);
+  private List<TenantActivity> activity(UsageTotals totals, TrafficReply reply) {
+    var usages = totals.getTenantsList().stream().collect(toMap(t -> t.getTenantId(), t -> t));
+    var rates = reply.getTenantsList().stream().collect(toMap(t -> t.getTenantId(), t -> t));
+    List<TenantActivity> all = new ArrayList<>();
+    for (TenantRecord tenant : catalogs.current().getTenantsList()) {
+      if (tenant.getShards() > 0) {
+        var usage = usages.getOrDefault(tenant.getTenantId(), NO_USAGE);
+        var traffic = rates.getOrDefault(tenant.getTenantId(), NO_TRAFFIC);
+        all.add(
+            new TenantActivity(
+                tenant.getName(),
+                usage.getKeys(),
+                usage.getBytes(),
+                quotaState(tenant, usage),
+                traffic.getRequestsPerSecond(),
+                traffic.getBytesPerSecond(),
+                totals.getSettled()));
+      }
+    }
+    all.sort(BUSIEST_FIRST);
+    return all;
   }
 
   private Future<TenantInfo> create(Call<CreateTenant> call) {
@@ -179,34 +158,25 @@ record TenantActions(
             .setShards(Objects.requireNonNullElse(request.shards(), 0))
             .addAllAllowedGroups(request.allowedGroups())
             .setSettings(settings(request.historyWindow(), request.quota(), request.rates()));
-    return owner(create, request.owner())
-        .compose(whole -> change(call, CatalogChange.newBuilder().setCreateTenant(whole)));
-  }
-
-  private Future<CreateTenantRequest.Builder> owner(
-      CreateTenantRequest.Builder create, NewTenant.@Nullable Owner owner) {
+    NewTenant.Owner owner = request.owner();
     if (owner == null) {
-      return Future.succeededFuture(create);
+      return change(call, CatalogChange.newBuilder().setCreateTenant(create));
     }
     NewPassword.require(owner.password(), owner.username());
     return passwordHash
         .apply(owner.password())
-        .map(
-            hash ->
-                create.setOwner(
-                    CreateTenantRequest.Owner.newBuilder()
-                        .setUsername(owner.username())
-                        .setPasswordHash(hash)));
+        .compose(
+            hash -> {
+              create.getOwnerBuilder().setUsername(owner.username()).setPasswordHash(hash);
+              return change(call, CatalogChange.newBuilder().setCreateTenant(create));
+            });
   }
 
   private Future<TenantInfo> update(Call<UpdateTenant> call) {
     UpdateTenant request = call.request();
+    var update = settings(request.historyWindow(), request.quota(), request.rates());
     return change(
-        call,
-        CatalogChange.newBuilder()
-            .setUpdateTenant(
-                settings(request.historyWindow(), request.quota(), request.rates())
-                    .setName(request.tenant())));
+        call, CatalogChange.newBuilder().setUpdateTenant(update.setName(request.tenant())));
   }
 
   /** What is null stays as it is. */
@@ -248,21 +218,19 @@ record TenantActions(
               + request.tenant());
     }
     String grace = Objects.requireNonNullElse(request.grace(), DEFAULT_GRACE);
-    return change(
-        call,
-        CatalogChange.newBuilder()
-            .setDeleteTenant(
-                DeleteTenantRequest.newBuilder()
-                    .setName(request.tenant())
-                    .setGraceMs(TimeSpan.parseMs(grace).orElseThrow())));
+    long graceMs = TimeSpan.parseMs(grace).orElseThrow();
+    var delete = DeleteTenantRequest.newBuilder().setName(request.tenant()).setGraceMs(graceMs);
+    return change(call, CatalogChange.newBuilder().setDeleteTenant(delete));
+  }
+
+  private Future<TenantInfo> undelete(Call<UndeleteTenant> call) {
+    var undelete = UndeleteTenantRequest.newBuilder().setName(call.request().tenant());
+    return change(call, CatalogChange.newBuilder().setUndeleteTenant(undelete));
   }
 
   private Future<TenantInfo> suspend(Call<?> call, String tenant, boolean suspended) {
-    return change(
-        call,
-        CatalogChange.newBuilder()
-            .setSuspendTenant(
-                SuspendTenantRequest.newBuilder().setName(tenant).setSuspended(suspended)));
+    var suspend = SuspendTenantRequest.newBuilder().setName(tenant).setSuspended(suspended);
+    return change(call, CatalogChange.newBuilder().setSuspendTenant(suspend));
   }
 
   private Future<TenantInfo> change(Call<?> call, CatalogChange.Builder change) {
@@ -291,15 +259,13 @@ record TenantActions(
         tenant.getTenantId(),
         removeAtMs > 0 ? "deleted" : tenant.getSuspended() ? "suspended" : "active",
         tenant.getShards(),
-        Instant.ofEpochMilli(tenant.getCreatedAtMs()).toString(),
+        Timestamps.of(tenant.getCreatedAtMs()),
         windowMs == 0 ? null : TimeSpan.text(windowMs),
         quota(tenant),
         rates(tenant),
         tenant.getAllowedGroupsList(),
-        removeAtMs == 0 ? null : Instant.ofEpochMilli(removeAtMs).toString(),
-        tenant.getExpiresAtMs() == 0
-            ? null
-            : Instant.ofEpochMilli(tenant.getExpiresAtMs()).toString(),
+        Timestamps.orNull(removeAtMs),
+        Timestamps.orNull(tenant.getExpiresAtMs()),
         List.copyOf(groups.getOrDefault(tenant.getTenantId(), Set.of())));
   }
 

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Which lines of an audit log are wanted, by what they say. Pure.
+ * Filters audit log lines by their members. Pure.
  *
  * @param wanted values by the name of a member; one that ends with an asterisk is a beginning
  */

@@ -14,9 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads audit logs from the leader of the catalog, in pieces. Lines are given on as they are
- * stored. Their sequence has no gaps and their times never fall, so a time is found by halving. One
- * per event loop.
+ * Reads audit logs from the catalog leader in chunks, and returns lines as stored. Sequence numbers
+ * have no gaps and times never decrease, so a time is found by binary search. One per event loop.
  */
 public record AuditReader(CatalogClient catalog) {
   static final int PIECE = 256;

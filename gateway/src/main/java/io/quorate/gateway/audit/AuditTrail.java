@@ -15,10 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What staff do outside the catalog, such as moving a leader, has two lines in the audit log: that
- * it begins, and how it ended. The first is written before anything is done, and when it can't be,
- * nothing is done; so whatever happens to this process, nothing was done that is not in the log.
- * One per event loop.
+ * Audits actions outside the catalog, such as a leader transfer, with two lines: the start and the
+ * result. The action runs only after the first line is written, so no action is missing from the
+ * log even if this process crashes. Writing the second line is retried. One per event loop.
  */
 public record AuditTrail(Vertx vertx, CatalogClient catalog) {
   private static final Logger log = LoggerFactory.getLogger(AuditTrail.class);
@@ -67,7 +66,7 @@ public record AuditTrail(Vertx vertx, CatalogClient catalog) {
             unwritten -> {
               if (attempt == ATTEMPTS) {
                 log.warn(
-                    "request {}: the audit log says that {} of {} began, and not that it ended: {}",
+                    "result not written to the audit log request={} action={} target={} result={}",
                     event.getActor().getRequestId(),
                     event.getAction(),
                     event.getTarget(),

@@ -1,5 +1,6 @@
 package io.quorate.gateway.audit;
 
+import io.quorate.proto.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -7,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Counts refused sign-ins until they are written down: a line for each of the most frequent kinds,
- * and one for all others, however many there were. For one thread.
+ * Aggregates failed sign-ins until they are written to the audit log: one line for each of the most
+ * frequent kinds, and one for all others. For one thread.
  */
 final class RefusedSignIns {
   static final int MAX_KINDS = 1_000;
@@ -28,17 +29,6 @@ final class RefusedSignIns {
   /** Attempts of a kind. */
   record Summary(Attempt attempt, long attempts) {}
 
-  /**
-   * What was counted.
-   *
-   * @param others further attempts, of too many kinds
-   */
-  record Taken(List<Summary> frequent, long others) {
-    boolean isEmpty() {
-      return frequent.isEmpty() && others == 0;
-    }
-  }
-
   void add(Attempt attempt) {
     if (counts.size() < MAX_KINDS || counts.containsKey(attempt)) {
       counts.merge(attempt, 1L, Long::sum);
@@ -47,8 +37,8 @@ final class RefusedSignIns {
     }
   }
 
-  /** What was counted since the last time, the most frequent first. */
-  Taken take() {
+  /** Takes and resets the counts: the most frequent kinds first, then all others as one. */
+  List<Summary> take() {
     List<Summary> all = new ArrayList<>();
     counts.forEach((attempt, times) -> all.add(new Summary(attempt, times)));
     all.sort(Comparator.comparingLong(Summary::attempts).reversed());
@@ -56,6 +46,10 @@ final class RefusedSignIns {
     long rest = others + all.stream().skip(shown).mapToLong(Summary::attempts).sum();
     counts.clear();
     others = 0;
-    return new Taken(List.copyOf(all.subList(0, shown)), rest);
+    List<Summary> lines = new ArrayList<>(all.subList(0, shown));
+    if (rest > 0) {
+      lines.add(new Summary(new Attempt("", "", "", ErrorCode.UNAUTHENTICATED.code()), rest));
+    }
+    return lines;
   }
 }

@@ -4,7 +4,6 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.quorate.gateway.audit.RefusedSignIns.Attempt;
 import io.quorate.gateway.audit.RefusedSignIns.Summary;
-import io.quorate.gateway.audit.RefusedSignIns.Taken;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.routing.CatalogSource;
@@ -15,20 +14,18 @@ import io.quorate.proto.error.ErrorCode;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sign-ins in the audit log, as far as they are no change of the catalog. Who does not get in is
- * only counted while he waits for his answer, and written down later: at first within seconds, and
- * ever more rarely while refusals go on, so that strangers can neither fill the log nor slow the
- * catalog.
+ * Audits sign-ins that don't change the catalog. Failures are counted and written later, with
+ * exponential backoff while they continue, so attackers can neither fill the log nor slow the
+ * catalog. Successes are deduplicated by a cache that evicts entries after ten minutes.
  *
- * <p>A name that no user or tenant has is not written down: it is often a password in the wrong
- * field. That is looked up when the line is written, so answers tell nothing of it. One per event
- * loop.
+ * <p>Unknown user and tenant names are not recorded: they are often a password in the wrong field.
+ * Names are looked up when the line is written, so responses reveal nothing about them. One per
+ * event loop.
  */
 public final class SignInJournal {
   private static final Logger log = LoggerFactory.getLogger(SignInJournal.class);
@@ -97,26 +94,19 @@ public final class SignInJournal {
   }
 
   private void write() {
-    Taken taken = refused.take();
+    List<Summary> taken = refused.take();
     if (taken.isEmpty()) {
       pauseMs = FIRST_PAUSE_MS;
       isWaiting = false;
       return;
     }
     pauseMs = Math.min(2 * pauseMs, LONGEST_PAUSE_MS);
-    Future.join(taken.frequent().stream().map(this::line).toList())
-        .compose(
-            lines -> {
-              List<AuditEvent> events = new ArrayList<>(lines.list());
-              if (taken.others() > 0) {
-                Attempt unnamed = new Attempt("", "", "", ErrorCode.UNAUTHENTICATED.code());
-                events.add(refusals(new Summary(unnamed, taken.others()), ""));
-              }
-              return catalog.record(events);
-            })
+    Future.join(taken.stream().map(this::line).toList())
+        .compose(lines -> catalog.record(lines.<AuditEvent>list()))
         .onFailure(
             failure ->
-                log.warn("the audit log lacks some refused sign-ins: {}", failure.toString()))
+                log.warn(
+                    "failed sign-ins not written to the audit log error={}", failure.toString()))
         .onComplete(ended -> writeLater());
   }
 

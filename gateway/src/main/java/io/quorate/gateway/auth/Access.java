@@ -9,8 +9,8 @@ import io.vertx.core.http.HttpServerRequest;
 import java.util.Optional;
 
 /**
- * Who makes a request, by bearer token or, for the UI, by session cookie; and whether they may. One
- * per event loop.
+ * Authenticates a request by bearer token or the UI's session cookie, and authorizes it. One per
+ * event loop.
  */
 public record Access(Authenticator authenticator) {
   /**

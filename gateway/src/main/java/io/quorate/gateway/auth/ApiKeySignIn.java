@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives access tokens for API keys. There is no session to renew: a program that has the key asks
- * by it again. So a sign-in is two reads, and a write only when the key's last use is to be noted,
- * every ten minutes at most. One per event loop.
+ * Exchanges API keys for access tokens. There is no session to renew: the client presents the key
+ * again. A sign-in costs two reads, and at most every ten minutes a write of the key's last use.
+ * One per event loop.
  */
 record ApiKeySignIn(
     CatalogClient catalog,
@@ -75,16 +75,15 @@ record ApiKeySignIn(
                     .orElseThrow(ApiKeySignIn::refusal))
         .compose(
             record ->
-                catalog
-                    .user(tenant, record.getUsername())
-                    .map(
-                        user ->
-                            session(
-                                tenant,
-                                record,
-                                user.filter(known -> !known.getDisabled())
-                                    .orElseThrow(ApiKeySignIn::refusal)))
+                enabledUser(tenant, record.getUsername())
+                    .map(user -> session(tenant, record, user))
                     .onSuccess(session -> note(tenant, record, origin)));
+  }
+
+  private Future<UserRecord> enabledUser(String tenant, String username) {
+    return catalog
+        .user(tenant, username)
+        .map(user -> user.filter(known -> !known.getDisabled()).orElseThrow(ApiKeySignIn::refusal));
   }
 
   private boolean hasExpired(ApiKeyRecord record) {
@@ -127,7 +126,7 @@ record ApiKeySignIn(
         .onFailure(
             failure ->
                 log.warn(
-                    "the use of API key {} was not noted: {}",
+                    "last use of API key not recorded key={} error={}",
                     key.getKeyId(),
                     failure.getMessage()));
   }

@@ -20,7 +20,6 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.auth.TokenVerifier;
-import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
@@ -35,8 +34,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signing in and out, for programs by tokens in bodies, and telling who is signed in. Nothing here
- * may be cached, except the public keys. One per event loop.
+ * Routes for login, token refresh, logout and whoami. Only the public keys may be cached. One per
+ * event loop.
  */
 public final class AuthRoutes implements RouteModule {
   /** RFC 8693. */
@@ -163,25 +162,23 @@ public final class AuthRoutes implements RouteModule {
   }
 
   private void answer(RoutingContext context, Future<Session> signedIn) {
-    signedIn
-        .map(
-            session -> {
-              Issued refreshToken = tokens.refresh(session);
-              return response(tokens.access(session))
-                  .put("refresh_token", refreshToken.token())
-                  .put("refresh_expires_in", refreshToken.expiresInSeconds());
-            })
-        .onComplete(ended -> send(context, ended));
+    send(context, signedIn.map(this::withRefreshToken));
   }
 
-  /** Without a refresh token: what was shown is shown again for the next. */
+  private JsonObject withRefreshToken(Session session) {
+    Issued refreshToken = tokens.refresh(session);
+    return withAccessToken(session)
+        .put("refresh_token", refreshToken.token())
+        .put("refresh_expires_in", refreshToken.expiresInSeconds());
+  }
+
+  /** No refresh token: the client presents its API key or external token again. */
   private void answerOnce(RoutingContext context, Future<Session> signedIn) {
-    signedIn
-        .map(session -> response(tokens.access(session)))
-        .onComplete(ended -> send(context, ended));
+    send(context, signedIn.map(this::withAccessToken));
   }
 
-  private static JsonObject response(Issued accessToken) {
+  private JsonObject withAccessToken(Session session) {
+    Issued accessToken = tokens.access(session);
     return new JsonObject()
         .put("access_token", accessToken.token())
         .put("token_type", "Bearer")
@@ -216,14 +213,16 @@ public final class AuthRoutes implements RouteModule {
         .end(Jwks.of(catalogs.current()).toBuffer());
   }
 
-  static void send(RoutingContext context, AsyncResult<JsonObject> ended) {
-    if (ended.failed()) {
-      if (ended.cause() instanceof ThrottledException throttled) {
-        context.response().putHeader(HttpHeaders.RETRY_AFTER, Long.toString(throttled.seconds()));
-      }
-      context.fail(ended.cause());
-    } else {
-      JsonAnswer.send(context, 200, ended.result().toBuffer());
-    }
+  static void send(RoutingContext context, Future<JsonObject> response) {
+    response.onComplete(
+        json -> JsonAnswer.send(context, 200, json.toBuffer()),
+        failure -> {
+          if (failure instanceof ThrottledException throttled) {
+            context
+                .response()
+                .putHeader(HttpHeaders.RETRY_AFTER, Long.toString(throttled.seconds()));
+          }
+          context.fail(failure);
+        });
   }
 }

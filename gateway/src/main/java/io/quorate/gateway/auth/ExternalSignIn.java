@@ -12,8 +12,8 @@ import java.time.Clock;
 import java.util.Optional;
 
 /**
- * Gives access tokens for those of another issuer. There is no session here, as there is no user: a
- * client that still has a good token of the issuer asks by it again. One per event loop.
+ * Exchanges tokens of an external issuer for access tokens. There is no user and no session: the
+ * client presents the issuer's token again. One per event loop.
  */
 record ExternalSignIn(TokenExchange exchange, SignInJournal journal, Clock clock) {
   private static final int ID_BYTES = 8;

@@ -8,6 +8,7 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.math.BigInteger;
 import java.security.interfaces.RSAPublicKey;
+import java.util.Arrays;
 import java.util.Base64;
 
 /** The verifying keys as a JSON Web Key Set (RFC 7517, 7518). Pure. */
@@ -35,8 +36,7 @@ final class Jwks {
   private static String unsigned(BigInteger number) {
     byte[] bytes = number.toByteArray();
     int start = bytes.length > 1 && bytes[0] == 0 ? 1 : 0;
-    byte[] magnitude = new byte[bytes.length - start];
-    System.arraycopy(bytes, start, magnitude, 0, magnitude.length);
+    byte[] magnitude = Arrays.copyOfRange(bytes, start, bytes.length);
     return Base64.getUrlEncoder().withoutPadding().encodeToString(magnitude);
   }
 }

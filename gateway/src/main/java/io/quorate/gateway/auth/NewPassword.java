@@ -6,8 +6,8 @@ import java.security.SecureRandom;
 import java.util.Locale;
 
 /**
- * What a password must be: long, as NIST SP 800-63B has it, rather than full of odd characters. And
- * what one-time passwords are made of.
+ * Password policy, which favors length over special characters (NIST SP 800-63B), and generation of
+ * one-time passwords.
  */
 public final class NewPassword {
   private static final int MIN_LENGTH = 10;

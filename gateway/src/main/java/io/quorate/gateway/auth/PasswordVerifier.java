@@ -18,12 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks passwords with Argon2id, which is slow and hungry on purpose, on a few threads of its own:
- * a flood of logins may neither stop the event loops nor take memory without bound. What the
- * threads and a short queue can't hold is refused with 429 before it costs anything.
+ * Verifies passwords with Argon2id on a small thread pool, so that a flood of logins neither blocks
+ * the event loops nor takes unbounded memory. Backpressure: when the threads and a short queue are
+ * full, logins are rejected with 429 before any work is done.
  *
- * <p>A sign-in as nobody costs the same hash as one as somebody, under the parameters of the last
- * real hash, so that time tells nothing of who exists. Thread-safe; one per process.
+ * <p>An unknown user costs the same hash as a known one, with the parameters of the last real hash,
+ * so timing does not reveal which users exist. Thread-safe; one per process.
  */
 public final class PasswordVerifier implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(PasswordVerifier.class);

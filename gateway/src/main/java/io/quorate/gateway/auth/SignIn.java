@@ -11,6 +11,7 @@ import io.quorate.gateway.catalog.Origin;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.LoginOutcome;
 import io.quorate.gateway.problem.Problems;
+import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.EndSessionsRequest;
 import io.quorate.internal.v1.IdentityChange;
 import io.quorate.internal.v1.RenewSessionRequest;
@@ -28,9 +29,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Starts sessions by password and renews them by token. Every refusal is the same one: no such
- * tenant, no such user, a wrong password and a disabled user can't be told apart, neither by words
- * nor by the work done. One per event loop.
+ * Starts sessions by password and renews them by token. An unknown tenant, an unknown user, a wrong
+ * password and a disabled user get the same error after the same work. One per event loop.
  */
 record SignIn(
     CatalogClient catalog,
@@ -51,6 +51,10 @@ record SignIn(
       @Schema(maxLength = MAX_PASSWORD_LENGTH) String password) {
     static final int MAX_TENANT_LENGTH = 64;
     static final int MAX_PASSWORD_LENGTH = 1_024;
+
+    Actor actor(Origin origin) {
+      return origin.actor(tenant, username);
+    }
 
     @Override
     public String toString() {
@@ -74,9 +78,7 @@ record SignIn(
   private Future<Session> byPassword(
       Credentials claimed, Origin origin, Function<UserRecord, Future<Session>> next) {
     return counted(LoginOutcome.ACCEPTED, () -> verified(claimed, origin, next))
-        .onFailure(
-            refusal ->
-                journal.refused(origin.actor(claimed.tenant(), claimed.username()), refusal));
+        .onFailure(refusal -> journal.refused(claimed.actor(origin), refusal));
   }
 
   Future<Session> byRefreshToken(String token, Origin origin) {
@@ -127,35 +129,31 @@ record SignIn(
             .setSessionId(ApiKey.hex(RANDOM, SESSION_ID_BYTES))
             .build();
     return catalog
-        .signIn(
-            origin.actor(claimed.tenant(), claimed.username()),
-            IdentityChange.newBuilder()
-                .setTenant(claimed.tenant())
-                .setStartSession(request)
-                .build())
+        .signIn(claimed.actor(origin), in(claimed.tenant()).setStartSession(request).build())
         .map(started -> Session.of(claimed.tenant(), started.getSession()));
   }
 
   private Future<Session> change(
       Credentials claimed, UserRecord user, String chosen, Origin origin) {
+    SetPasswordRequest.Builder request =
+        SetPasswordRequest.newBuilder()
+            .setUsername(claimed.username())
+            .setVerifiedHash(user.getPasswordHash());
     return passwords
         .hash(chosen)
         .compose(
-            hash ->
-                catalog
-                    .change(
-                        origin.actor(claimed.tenant(), claimed.username()),
-                        IdentityChange.newBuilder()
-                            .setTenant(claimed.tenant())
-                            .setSetPassword(
-                                SetPasswordRequest.newBuilder()
-                                    .setUsername(claimed.username())
-                                    .setPasswordHash(hash)
-                                    .setVerifiedHash(user.getPasswordHash()))
-                            .build())
-                    .compose(
-                        changed ->
-                            start(claimed, hash, origin).recover(SignIn::passwordChangedOnly)));
+            hash -> {
+              IdentityChange change =
+                  in(claimed.tenant()).setSetPassword(request.setPasswordHash(hash)).build();
+              return catalog
+                  .change(claimed.actor(origin), change)
+                  .compose(
+                      changed -> start(claimed, hash, origin).recover(SignIn::passwordChangedOnly));
+            });
+  }
+
+  private static IdentityChange.Builder in(String tenant) {
+    return IdentityChange.newBuilder().setTenant(tenant);
   }
 
   /** Of no code that has clients retry with the old password. */
@@ -176,10 +174,7 @@ record SignIn(
     return catalog
         .signIn(
             origin.actor(renewal.tenant(), renewal.username()),
-            IdentityChange.newBuilder()
-                .setTenant(renewal.tenant())
-                .setRenewSession(request)
-                .build())
+            in(renewal.tenant()).setRenewSession(request).build())
         .map(
             renewed -> {
               if (!renewed.hasSession()) {
@@ -207,18 +202,10 @@ record SignIn(
     return catalog
         .change(
             origin.actor(caller),
-            IdentityChange.newBuilder()
-                .setTenant(caller.tenant())
-                .setTenantId(caller.tenantId())
-                .setEndSessions(request)
-                .build())
+            in(caller.tenant()).setTenantId(caller.tenantId()).setEndSessions(request).build())
         .<Void>mapEmpty()
-        // Somebody else was quicker.
-        .recover(
-            failure ->
-                Problems.codeOf(failure) == ErrorCode.NOT_FOUND
-                    ? Future.succeededFuture()
-                    : Future.failedFuture(failure));
+        // Another request has already ended the session.
+        .recover(Problems.on(ErrorCode.NOT_FOUND, Future.succeededFuture()));
   }
 
   private static QuorateException refusal() {

@@ -8,14 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Rate limits wrong passwords: slows down who guesses, without letting him lock anybody out. Only
- * wrong passwords count, and they count three times: for the user at that address, for the address,
- * whomever it tries, and for the user from all addresses together. That last one would be a way to
- * keep a user out; so it is not for addresses from which the user has signed in before, which the
- * catalog remembers. Users who do not exist are counted like others.
+ * Rate limits wrong passwords without letting an attacker lock a user out. A failure counts against
+ * three limits: the user at that address, the address, and the user at all addresses. The last one
+ * exempts addresses from which the user has signed in before, which the catalog records. Unknown
+ * users are counted like known ones.
  *
- * <p>Each gateway counts for itself: with N of them a guesser has N times the tries. Behind a proxy
- * all clients have one address, and its allowance. Thread-safe; one per process.
+ * <p>Each gateway counts on its own, so N gateways allow N times the attempts. Behind a proxy, all
+ * clients share one address and its limit. Thread-safe; one per process.
  */
 public final class SignInThrottle {
   private static final long PAUSE_MS = 30_000;

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Signs tokens with the key whose turn it is. A new key is in the catalog for a while before that,
- * so that everybody can verify what it signs. A key that this gateway can't decrypt is passed over
- * for the one before it: its tokens are as good.
+ * Signs tokens with the current signing key. After a rotation, the new key is published for a while
+ * before it signs, so all verifiers know it. If this gateway can't decrypt a key, it falls back to
+ * the previous one, whose tokens are equally valid.
  *
  * <p>Each signer has one private key, since Vert.x would choose among several at random. Not
  * thread-safe: one per event loop.
@@ -75,7 +75,9 @@ final class TokenSigner {
       } catch (SealedException e) {
         if (!key.getKeyId().equals(reported)) {
           reported = key.getKeyId();
-          log.error("an older key signs: {}", e.getMessage());
+          log.error(
+              "signing key can't be decrypted, falling back to an older one error={}",
+              e.getMessage());
         }
       }
     }

@@ -15,9 +15,8 @@ import java.time.Clock;
 import java.util.List;
 
 /**
- * Makes access and refresh tokens, and reads what renews a session. Tokens name the session and its
- * generation; whether it still is, and that generation has not been renewed before, the catalog
- * knows. One per event loop.
+ * Issues access and refresh tokens, and parses the tokens that renew a session. A token names its
+ * session and generation; the catalog decides whether they are still current. One per event loop.
  */
 record Tokens(TokenVerifier verifier, TokenSigner signer, Clock clock) {
   private static final String REFRESH_AUDIENCE = "quorate-refresh";

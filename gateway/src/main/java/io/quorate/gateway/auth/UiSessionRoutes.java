@@ -46,9 +46,7 @@ record UiSessionRoutes(SignIn signIn, Tokens tokens, Access access) {
   }
 
   private void answer(RoutingContext context, Future<Session> signedIn) {
-    signedIn
-        .map(session -> cookieResponse(context.request(), session))
-        .onComplete(ended -> AuthRoutes.send(context, ended));
+    AuthRoutes.send(context, signedIn.map(session -> cookieResponse(context.request(), session)));
   }
 
   private JsonObject cookieResponse(HttpServerRequest request, Session session) {
@@ -86,7 +84,9 @@ record UiSessionRoutes(SignIn signIn, Tokens tokens, Access access) {
         .onComplete(
             ended -> {
               if (ended.failed()) {
-                log.warn("a session ends by itself only: {}", ended.cause().getMessage());
+                log.warn(
+                    "session not revoked at logout, it stays valid until it expires error={}",
+                    ended.cause().getMessage());
               }
               context.response().setStatusCode(204).end();
             });

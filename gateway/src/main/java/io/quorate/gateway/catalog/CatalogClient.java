@@ -44,9 +44,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Asks and changes the catalog at whatever node leads it: one that is down, stalled or no longer in
- * charge costs a try at the next. Nothing is cached, so a user who was disabled is out at the next
- * look. A change is sent again only when it was certainly not made. One per event loop.
+ * Reads and changes the catalog at its leader, with a retry at the next replica when a node is
+ * down, stalled or not the leader. A change is retried only if it was certainly not applied.
+ * Nothing is cached, so the next lookup sees a disabled user. One per event loop.
  */
 public final class CatalogClient {
   private static final long READ_TIMEOUT_MS = 1_000;
@@ -92,11 +92,7 @@ public final class CatalogClient {
         LookupUserRequest.newBuilder().setTenant(tenant).setUsername(username).build();
     return ask(new Asked<>(Methods.CATALOG_LOOKUP_USER, request, READ_TIMEOUT_MS, true))
         .map(Optional::of)
-        .recover(
-            failure ->
-                Problems.codeOf(failure) == ErrorCode.NOT_FOUND
-                    ? Future.succeededFuture(Optional.empty())
-                    : Future.failedFuture(failure));
+        .recover(Problems.on(ErrorCode.NOT_FOUND, Future.succeededFuture(Optional.empty())));
   }
 
   /** Records by the beginning of their names, see {@link CatalogKeys}. */
@@ -104,6 +100,12 @@ public final class CatalogClient {
     return read(
         Methods.CATALOG_LIST,
         ListCatalogRequest.newBuilder().setPrefix(prefix).setAfter(after).setLimit(limit).build());
+  }
+
+  /** The records whose names have this prefix, 1,000 at most. */
+  public <T> Future<List<T>> all(String prefix, Parser<T> parser) {
+    return list(prefix, "", MAX_LISTED)
+        .map(page -> page.getRowsList().stream().map(row -> parse(row, parser)).toList());
   }
 
   /** One record by its whole name. */
@@ -242,11 +244,8 @@ public final class CatalogClient {
               long revision = Math.max(found.<Long>resultAt(0), found.<Long>resultAt(1));
               return untilShown(view -> view.getRevision() >= revision);
             })
-        .transform(
-            ended ->
-                ended.succeeded() || Problems.codeOf(ended.cause()) == ErrorCode.UNAVAILABLE
-                    ? Future.succeededFuture()
-                    : Future.failedFuture(ended.cause()));
+        .<Void>mapEmpty()
+        .recover(Problems.on(ErrorCode.UNAVAILABLE, Future.succeededFuture()));
   }
 
   /** The revision of the newest record whose name begins so. */

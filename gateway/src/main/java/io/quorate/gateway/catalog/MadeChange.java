@@ -4,7 +4,7 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.CatalogView;
 
-/** A change of the catalog that was made. Pure. */
+/** An applied catalog change with its result. Pure. */
 record MadeChange(CatalogChange request, CatalogChanged changed) {
 
   /**

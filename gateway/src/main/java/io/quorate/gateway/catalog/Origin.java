@@ -7,7 +7,7 @@ import io.vertx.core.net.SocketAddress;
 import io.vertx.ext.web.RoutingContext;
 
 /**
- * Where a request comes from, whoever makes it: who signs in is nobody yet.
+ * Client address and request id of a request, authenticated or not, for the audit log.
  *
  * @param address the client's, without its port; that of a proxy, if there is one
  */

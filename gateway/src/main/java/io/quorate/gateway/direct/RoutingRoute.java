@@ -12,10 +12,10 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 
 /**
- * {@code GET /v1/routing}: the caller's own part of the routing table, where the operator allows
- * clients to go to storage nodes themselves; elsewhere it says that they may not, which is no
- * error: such a client stays with gateways. So does one whose roles grant some keys only: leases
- * are his at gateways alone. One per event loop.
+ * {@code GET /v1/routing}: the caller's part of the routing table, for direct access to storage
+ * nodes. If direct access is disabled, the response says so without an error and the client keeps
+ * using gateways. The same holds for callers whose roles grant only some keys, since only gateways
+ * check their leases. One per event loop.
  *
  * @param isTls whether storage nodes want TLS
  */

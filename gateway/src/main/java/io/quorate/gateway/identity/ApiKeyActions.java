@@ -10,6 +10,7 @@ import io.quorate.client.admin.UserRequests.Page;
 import io.quorate.gateway.admin.ActionRoutes;
 import io.quorate.gateway.admin.ActionRoutes.Call;
 import io.quorate.gateway.auth.ApiKey;
+import io.quorate.gateway.json.Timestamps;
 import io.quorate.internal.v1.ApiKeyRecord;
 import io.quorate.internal.v1.CreateApiKeyRequest;
 import io.quorate.internal.v1.DeleteApiKeyRequest;
@@ -34,17 +35,15 @@ record ApiKeyActions(TenantRecords records) {
   void mount(ActionRoutes routes) {
     routes.serve(ListApiKeys.class, this::list);
     routes.serve(CreateApiKey.class, this::create);
-    routes.serve(
-        DeleteApiKey.class,
-        call ->
-            records
-                .change(
-                    call,
-                    records.tenantOf(call, call.request().tenant()),
-                    IdentityChange.newBuilder()
-                        .setDeleteApiKey(
-                            DeleteApiKeyRequest.newBuilder().setKeyId(call.request().key())))
-                .mapEmpty());
+    routes.serve(DeleteApiKey.class, this::delete);
+  }
+
+  private Future<Void> delete(Call<DeleteApiKey> call) {
+    TenantRecord tenant = records.tenantOf(call, call.request().tenant());
+    var delete = DeleteApiKeyRequest.newBuilder().setKeyId(call.request().key());
+    return records
+        .change(call, tenant, IdentityChange.newBuilder().setDeleteApiKey(delete))
+        .mapEmpty();
   }
 
   private Future<Page<ApiKeyInfo>> list(Call<ListApiKeys> call) {
@@ -95,9 +94,9 @@ record ApiKeyActions(TenantRecords records) {
         key.getUsername(),
         key.getRolesList(),
         key.getCreatedBy(),
-        TenantRecords.time(key.getCreatedAtMs()),
-        TenantRecords.time(key.getExpiresAtMs()),
-        TenantRecords.time(key.getLastUsedAtMs()),
+        Timestamps.orNull(key.getCreatedAtMs()),
+        Timestamps.orNull(key.getExpiresAtMs()),
+        Timestamps.orNull(key.getLastUsedAtMs()),
         key.getLastAddress().isEmpty() ? null : key.getLastAddress(),
         text);
   }

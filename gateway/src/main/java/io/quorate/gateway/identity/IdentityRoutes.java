@@ -12,6 +12,7 @@ import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.error.ErrorCode;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import java.util.function.BiFunction;
@@ -39,18 +40,14 @@ public record IdentityRoutes(
     new ApiKeyActions(records).mount(routes);
     new SessionActions(records).mount(routes);
     new RoleActions(records).mount(routes);
-    routes.serve(
-        ReadTenant.class,
-        call ->
-            client
-                .tenant(call.request().tenant())
-                .map(
-                    tenant ->
-                        readTokens.apply(
-                            tenant
-                                .filter(any -> any.getShards() > 0 && any.getRemoveAtMs() == 0)
-                                .orElseThrow(
-                                    () -> ErrorCode.NOT_FOUND.error("there is no such tenant")),
-                            call.caller())));
+    routes.serve(ReadTenant.class, this::readToken);
+  }
+
+  private Future<AccessToken> readToken(ActionRoutes.Call<ReadTenant> call) {
+    return client
+        .tenant(call.request().tenant())
+        .map(found -> found.filter(tenant -> tenant.getShards() > 0 && tenant.getRemoveAtMs() == 0))
+        .map(found -> found.orElseThrow(() -> ErrorCode.NOT_FOUND.error("there is no such tenant")))
+        .map(tenant -> readTokens.apply(tenant, call.caller()));
   }
 }

@@ -9,9 +9,9 @@ import io.quorate.client.admin.RoleRequests.GetRole;
 import io.quorate.client.admin.RoleRequests.ListRoles;
 import io.quorate.client.admin.RoleRequests.ReplaceRole;
 import io.quorate.client.admin.RoleRequests.RoleDefinition;
-import io.quorate.client.admin.UserRequests.Page;
 import io.quorate.gateway.admin.ActionRoutes;
 import io.quorate.gateway.admin.ActionRoutes.Call;
+import io.quorate.gateway.json.Timestamps;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.DeleteRoleRequest;
 import io.quorate.internal.v1.PutRoleRequest;
@@ -20,18 +20,14 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.vertx.core.Future;
-import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Actions on the roles that a tenant makes. They are read where they are written, so what was just
- * created is there.
+ * Actions on a tenant's custom roles. Reads go to the catalog leader, so they see a role that was
+ * just created.
  */
 record RoleActions(TenantRecords records) {
-  /** More than fit into the room that a tenant's roles have. */
-  private static final int ALL = 1_000;
-
   void mount(ActionRoutes routes) {
     routes.serve(ListRoles.class, call -> list(call, call.request().tenant()));
     routes.serve(GetRole.class, this::get);
@@ -52,9 +48,11 @@ record RoleActions(TenantRecords records) {
 
   private Future<List<RoleDefinition>> list(Call<?> call, @Nullable String tenant) {
     String prefix = CatalogKeys.roles(records.tenantOf(call, tenant).getTenantId());
+    // The catalog's limit on a tenant's roles keeps them within one listing.
     return records
-        .page(prefix, RoleRecord.parser(), ALL, null, roles -> roles.map(RoleActions::definition))
-        .map(Page::items);
+        .client()
+        .all(prefix, RoleRecord.parser())
+        .map(roles -> roles.stream().map(RoleActions::definition).toList());
   }
 
   private Future<RoleDefinition> get(Call<GetRole> call) {
@@ -116,6 +114,6 @@ record RoleActions(TenantRecords records) {
                             grant.getStart().toByteArray(),
                             grant.getEnd().toByteArray())))
             .toList(),
-        Instant.ofEpochMilli(role.getCreatedAtMs()).toString());
+        Timestamps.of(role.getCreatedAtMs()));
   }
 }

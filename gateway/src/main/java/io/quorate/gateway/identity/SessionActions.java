@@ -7,6 +7,7 @@ import io.quorate.client.admin.UserRequests.ListSessions;
 import io.quorate.client.admin.UserRequests.Page;
 import io.quorate.gateway.admin.ActionRoutes;
 import io.quorate.gateway.admin.ActionRoutes.Call;
+import io.quorate.gateway.json.Timestamps;
 import io.quorate.internal.v1.EndSessionsRequest;
 import io.quorate.internal.v1.IdentityChange;
 import io.quorate.internal.v1.SessionRecord;
@@ -60,9 +61,9 @@ record SessionActions(TenantRecords records) {
         session.getSessionId(),
         session.getUsername(),
         session.getAddress(),
-        TenantRecords.time(session.getCreatedAtMs()),
-        TenantRecords.time(session.getRenewedAtMs()),
-        TenantRecords.time(session.getEndsAtMs()),
+        Timestamps.orNull(session.getCreatedAtMs()),
+        Timestamps.orNull(session.getRenewedAtMs()),
+        Timestamps.orNull(session.getEndsAtMs()),
         session.getSessionId().equals(ownId));
   }
 }

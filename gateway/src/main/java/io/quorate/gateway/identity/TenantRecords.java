@@ -10,7 +10,6 @@ import io.quorate.internal.v1.IdentityChange;
 import io.quorate.internal.v1.ListCatalogResponse;
 import io.quorate.internal.v1.TenantRecord;
 import io.vertx.core.Future;
-import java.time.Instant;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -59,10 +58,5 @@ record TenantRecords(CatalogSource catalogs, CatalogClient client) {
 
   private static String lastName(ListCatalogResponse page) {
     return page.getRows(page.getRowsCount() - 1).getName();
-  }
-
-  /** RFC 3339; null for what never was. */
-  static @Nullable String time(long ms) {
-    return ms == 0 ? null : Instant.ofEpochMilli(ms).toString();
   }
 }

@@ -14,6 +14,7 @@ import io.quorate.gateway.admin.ActionRoutes;
 import io.quorate.gateway.admin.ActionRoutes.Call;
 import io.quorate.gateway.auth.NewPassword;
 import io.quorate.gateway.auth.PasswordVerifier;
+import io.quorate.gateway.json.Timestamps;
 import io.quorate.internal.v1.CreateUserRequest;
 import io.quorate.internal.v1.DeleteUserRequest;
 import io.quorate.internal.v1.IdentityChange;
@@ -28,7 +29,7 @@ import java.security.SecureRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Actions on users. Who manages them never learns their passwords, but gets one-time ones to pass
+ * Actions on users. Administrators never see a user's password; they get one-time passwords to pass
  * on. One per event loop.
  */
 record UserActions(TenantRecords records, PasswordVerifier passwords) {
@@ -40,17 +41,15 @@ record UserActions(TenantRecords records, PasswordVerifier passwords) {
     routes.serve(CreateUser.class, this::create);
     routes.serve(UpdateUser.class, this::update);
     routes.serve(ResetPassword.class, this::resetPassword);
-    routes.serve(
-        DeleteUser.class,
-        call ->
-            records
-                .change(
-                    call,
-                    records.tenantOf(call, call.request().tenant()),
-                    IdentityChange.newBuilder()
-                        .setDeleteUser(
-                            DeleteUserRequest.newBuilder().setUsername(call.request().user())))
-                .mapEmpty());
+    routes.serve(DeleteUser.class, this::delete);
+  }
+
+  private Future<Void> delete(Call<DeleteUser> call) {
+    TenantRecord tenant = records.tenantOf(call, call.request().tenant());
+    var delete = DeleteUserRequest.newBuilder().setUsername(call.request().user());
+    return records
+        .change(call, tenant, IdentityChange.newBuilder().setDeleteUser(delete))
+        .mapEmpty();
   }
 
   private Future<Page<UserInfo>> list(Call<ListUsers> call) {
@@ -69,12 +68,8 @@ record UserActions(TenantRecords records, PasswordVerifier passwords) {
     return records
         .client()
         .user(tenant.getName(), call.request().user())
-        .map(
-            user ->
-                info(
-                    tenant,
-                    user.orElseThrow(() -> ErrorCode.NOT_FOUND.error("there is no such user")),
-                    null));
+        .map(user -> user.orElseThrow(() -> ErrorCode.NOT_FOUND.error("there is no such user")))
+        .map(user -> info(tenant, user, null));
   }
 
   private Future<UserInfo> create(Call<CreateUser> call) {
@@ -125,12 +120,8 @@ record UserActions(TenantRecords records, PasswordVerifier passwords) {
         SetPasswordRequest.newBuilder().setUsername(call.request().user()).setOneTime(true);
     return passwords
         .admittedHash(password)
-        .compose(
-            hash ->
-                records.change(
-                    call,
-                    tenant,
-                    IdentityChange.newBuilder().setSetPassword(set.setPasswordHash(hash))))
+        .map(hash -> IdentityChange.newBuilder().setSetPassword(set.setPasswordHash(hash)))
+        .compose(change -> records.change(call, tenant, change))
         .map(changed -> info(tenant, changed.getUser(), password));
   }
 
@@ -142,9 +133,9 @@ record UserActions(TenantRecords records, PasswordVerifier passwords) {
         user.getRolesList(),
         user.getDisabled(),
         user.getPasswordHash().isEmpty(),
-        TenantRecords.time(user.getCreatedAtMs()),
-        TenantRecords.time(user.getPasswordSetAtMs()),
-        TenantRecords.time(user.getOneTimeUntilMs()),
+        Timestamps.orNull(user.getCreatedAtMs()),
+        Timestamps.orNull(user.getPasswordSetAtMs()),
+        Timestamps.orNull(user.getOneTimeUntilMs()),
         oneTime);
   }
 }

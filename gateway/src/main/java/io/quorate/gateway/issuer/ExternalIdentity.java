@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Somebody whom another issuer knows, as he may sign in here.
+ * A user authenticated by an external issuer, with the tenant and roles granted here.
  *
  * @param username the issuer's name and the one that it has for him, so that it is nobody of ours
  * @param expiresAtSeconds of the token that says so: what is issued for it must not live longer

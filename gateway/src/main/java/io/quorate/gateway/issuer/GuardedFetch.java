@@ -19,9 +19,9 @@ import java.net.URI;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Gets small JSON documents from hosts that the operator allows, and can't be made to call others:
- * https only, no redirects, and each name is resolved once, so that what was looked at is what is
- * connected to. Bounded in time and bytes. One per event loop.
+ * Fetches small JSON documents from allowed hosts, with SSRF protection: HTTPS only, no redirects,
+ * and each name is resolved once, so the checked address is the one connected to. Bounded in time
+ * and bytes. One per event loop.
  */
 final class GuardedFetch {
   static final int MAX_BYTES = 256 << 10;
@@ -55,11 +55,11 @@ final class GuardedFetch {
     try {
       url = URI.create(text);
     } catch (IllegalArgumentException none) {
-      return Future.failedFuture(new IOException(text + " is no URL", none));
+      return Future.failedFuture(new IOException(text + " is not a URL", none));
     }
     String host = url.getHost();
     if (!"https".equals(url.getScheme()) || host == null || url.getRawUserInfo() != null) {
-      return Future.failedFuture(new IOException(text + " is no https URL"));
+      return Future.failedFuture(new IOException(text + " is not an https URL"));
     }
     String allowed = url.getPort() < 0 ? host : host + ":" + url.getPort();
     if (!access.hosts().contains(allowed)) {
@@ -77,7 +77,7 @@ final class GuardedFetch {
     InetAddress[] addresses = InetAddress.getAllByName(host);
     for (InetAddress address : addresses) {
       if (!access.privateAddresses() && !PublicAddress.is(address)) {
-        throw new IOException(host + " leads into a private network");
+        throw new IOException(host + " resolves to a private address");
       }
     }
     return addresses[0];

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Where this gateway may go for the keys of other issuers. It is told by whoever runs the gateway,
- * not by the catalog: who may name issuers must not be able to make gateways call what he likes.
+ * Allowlist of hosts from which this gateway fetches issuers' keys. It comes from the gateway's
+ * configuration, not the catalog, so that managing issuers does not allow calling arbitrary hosts.
  *
  * @param hosts such as {@code login.example.com}, or with a port; empty: nowhere
  * @param privateAddresses whether they may be in networks that only we can reach

@@ -106,7 +106,8 @@ final class IssuerKeys {
         .onComplete(ended -> underWay = null)
         .recover(
             failure -> {
-              log.warn("the keys of issuer {} can't be had: {}", issuer, failure.toString());
+              log.warn(
+                  "fetching issuer keys failed issuer={} error={}", issuer, failure.toString());
               return Future.failedFuture(unavailable());
             });
   }

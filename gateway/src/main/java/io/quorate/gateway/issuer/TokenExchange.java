@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Says who somebody is by a token of another issuer that the catalog knows. All other requests know
- * one kind of token only, ours. One per event loop.
+ * Token exchange (RFC 8693): identifies a user by a token of a configured external issuer. All
+ * other requests accept only Quorate's own tokens. One per event loop.
  */
 public final class TokenExchange {
   private static final int MAX_LENGTH = 8_000;

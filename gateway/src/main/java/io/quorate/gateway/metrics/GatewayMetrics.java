@@ -38,9 +38,9 @@ public final class GatewayMetrics {
 
   private static final double[] BATCH_BUCKETS = {1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1_024};
 
-  /** By the first digit of the status; without one the caller went away before an answer. */
   private static final int INSUFFICIENT_STORAGE = 507;
 
+  /** Indexed by the status's first digit; 0: the client disconnected before the response. */
   private static final List<String> STATUS_CLASSES =
       List.of("aborted", "1xx", "2xx", "3xx", "4xx", "5xx");
 

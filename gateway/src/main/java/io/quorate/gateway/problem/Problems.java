@@ -2,8 +2,10 @@ package io.quorate.gateway.problem;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.vertx.core.Future;
+import java.util.function.Function;
 
-/** Which error a failure is for a caller. */
+/** Maps failures to the errors that callers see. */
 public final class Problems {
   private Problems() {}
 
@@ -16,5 +18,10 @@ public final class Problems {
 
   public static ErrorCode codeOf(Throwable failure) {
     return errorOf(failure).code();
+  }
+
+  /** For {@link Future#recover}: replaces a failure with this code, and passes on all others. */
+  public static <T> Function<Throwable, Future<T>> on(ErrorCode code, Future<T> instead) {
+    return failure -> codeOf(failure) == code ? instead : Future.failedFuture(failure);
   }
 }

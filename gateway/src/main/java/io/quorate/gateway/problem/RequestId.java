@@ -7,11 +7,11 @@ import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The name of one request, in its answer's header and in problem+json, so that a person's report
- * finds the log line. Never taken from the caller: it would be a way to write into our logs.
+ * The id of a request, returned in a response header and in problem+json to correlate reports with
+ * log lines. It is never taken from the caller, which would allow log injection.
  *
- * <p>24 hex digits, of which 16 are this process's and 8 count; nothing relies on it being
- * unguessable. Thread-safe.
+ * <p>24 hex digits: 16 for the process and 8 for a counter. It need not be unguessable.
+ * Thread-safe.
  */
 public final class RequestId {
   public static final String HEADER = "Quorate-Request-Id";

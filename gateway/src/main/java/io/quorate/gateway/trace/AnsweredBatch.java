@@ -6,7 +6,7 @@ import io.quorate.proto.frame.NodeTimes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of a batch to a storage node and back, by the monotonic clock.
+ * Timing of a batch's round trip to a storage node, by the monotonic clock.
  *
  * @param sinceNanos when its first operation came
  * @param queuedNanos when its first operation began to wait for this batch, and no other

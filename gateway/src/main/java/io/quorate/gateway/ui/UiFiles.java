@@ -17,11 +17,11 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The UI's few files, read once from the class path and kept in memory, plain and compressed. A
@@ -74,7 +74,7 @@ final class UiFiles {
           return new UiFiles(read(files.getPath(ROOT)));
         }
       }
-      return new UiFiles(read(parentOf(Path.of(root.toURI()))));
+      return new UiFiles(read(Objects.requireNonNull(Path.of(root.toURI()).getParent())));
     } catch (IOException failure) {
       throw new UncheckedIOException("the admin UI can't be read", failure);
     } catch (URISyntaxException impossible) {
@@ -103,14 +103,6 @@ final class UiFiles {
       }
     }
     return contents;
-  }
-
-  private static Path parentOf(Path file) {
-    @Nullable Path parent = file.getParent();
-    if (parent == null) {
-      throw new IllegalStateException(file + " is in no directory");
-    }
-    return parent;
   }
 
   private static Optional<String> typeOf(String name) {

@@ -457,7 +457,8 @@ final class AdminRoutesTest {
     assertThat(json(plan("{\"target\":\"default\"}")).getInteger("replaced_keys")).isEqualTo(3);
     assertThat(plan("{\"into\":\"default\"}").body())
         .contains("a tenant with the name default exists");
-    assertThat(plan("{\"target\":\"acme\"}").body()).contains("was not taken from the existing tenant or group acme");
+    assertThat(plan("{\"target\":\"acme\"}").body())
+        .contains("was not taken from the existing tenant or group acme");
 
     nodes.backups.set(
         0,
@@ -507,7 +508,8 @@ final class AdminRoutesTest {
     addBackup("system", 0);
     HttpResponse<String> rejected = post("/admin/v1/backups/b:try", "admin", "");
     assertThat(rejected.statusCode()).isEqualTo(400);
-    assertThat(rejected.body()).contains("backup b is not a tenant backup and can't be test-restored");
+    assertThat(rejected.body())
+        .contains("backup b is not a tenant backup and can't be test-restored");
     nodes.backups.clear();
     addBackup("default", 16);
     assertThat(post("/admin/v1/backups/b:try", "admin", "").statusCode()).isEqualTo(201);

@@ -1,6 +1,6 @@
 package io.quorate.gateway.admin;
 
-import io.quorate.gateway.admin.Observation.NodeAnswer;
+import io.quorate.gateway.admin.ClusterObservation.NodeAnswer;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.GroupRecord;
@@ -127,7 +127,7 @@ final class TestCluster {
     return catalog.build();
   }
 
-  Observation observe() {
+  ClusterObservation observe() {
     Map<String, NodeAnswer> answers = new LinkedHashMap<>();
     nodes.forEach(
         (id, status) ->
@@ -136,7 +136,7 @@ final class TestCluster {
                 status == null
                     ? new NodeAnswer.Silent("no answer within 700 ms")
                     : new NodeAnswer.Answered(status.build())));
-    return new Observation(Instant.EPOCH, catalog(), answers);
+    return new ClusterObservation(Instant.EPOCH, catalog(), answers);
   }
 
   ClusterView view() {

@@ -12,18 +12,18 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What the gateway saw of the cluster at one moment: who should be there, and what each said.
+ * The catalog and each node's status, as the gateway saw them in one probe round.
  *
  * @param nodes one answer for every node of the catalog, by node id
  * @param replicas what they said of each group, by group and node
  */
-record Observation(
+record ClusterObservation(
     Instant at,
     CatalogView catalog,
     Map<String, NodeAnswer> nodes,
     Map<String, SortedMap<String, ReplicaStatus>> replicas) {
 
-  Observation(Instant at, CatalogView catalog, Map<String, NodeAnswer> nodes) {
+  ClusterObservation(Instant at, CatalogView catalog, Map<String, NodeAnswer> nodes) {
     this(at, catalog, Map.copyOf(nodes), new HashMap<>());
     for (String nodeId : nodes.keySet()) {
       statusOf(nodeId).stream()
