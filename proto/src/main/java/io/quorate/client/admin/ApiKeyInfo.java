@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 public record ApiKeyInfo(
     String id,
     String name,
-    @Schema("Whose rights it has") String username,
-    @Schema("Only these of the user's; empty: all") List<String> roles,
-    @Schema("tenant/user") @Nullable String createdBy,
+    @Schema("The user whose permissions the key has") String username,
+    @Schema("A subset of the user's roles; empty: all of them") List<String> roles,
+    @Schema("The creator, as `tenant/user`") @Nullable String createdBy,
     @Schema(format = "date-time") @Nullable String createdAt,
     @Schema(value = "null: never", format = "date-time") @Nullable String expiresAt,
-    @Schema(value = "To ten minutes", format = "date-time") @Nullable String lastUsedAt,
+    @Schema(value = "Accurate to ten minutes", format = "date-time") @Nullable String lastUsedAt,
     @Nullable String lastAddress,
     @Schema("The key itself; shown once, when it is created")
         @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -8,8 +8,8 @@ public interface AuditRequests {
   @RequiredPermission(Permission.AUDIT_READ)
   @AdminRoute(
       value = "GET /admin/v1/audit/head",
-      summary = "Show where an audit log begins and ends",
-      description = "Noted elsewhere, it shows later that the log was not written anew.")
+      summary = "Show the first and last position of an audit log",
+      description = "Store it elsewhere to verify later that the log was not rewritten.")
   record GetAuditHead(@Schema(Schema.TENANT) @Nullable String tenant)
       implements AdminRequest<AuditHead> {}
 
@@ -21,7 +21,8 @@ public interface AuditRequests {
       value = "PATCH /admin/v1/audit/settings",
       summary = "Change how long audit logs are kept",
       description =
-          "What is left out stays. The oldest lines go as new ones come, a few at a time.")
+          "Omitted settings are unchanged. The oldest lines are pruned, a few at a time, as"
+              + " new ones are written.")
   record UpdateAuditSettings(
       @Schema(
               value = "1 to 3,650 days",
@@ -29,7 +30,8 @@ public interface AuditRequests {
               format = Schema.TIME_SPAN,
               example = "365d")
           @Nullable String maxAge,
-      @Schema("Of the cluster's log, 1,000 to 10,000,000") @Nullable Long maxLines,
-      @Schema("Of each tenant's log, 1,000 to 10,000,000") @Nullable Long maxTenantLines)
+      @Schema("Maximum lines in the cluster's log, 1,000 to 10,000,000") @Nullable Long maxLines,
+      @Schema("Maximum lines in each tenant's log, 1,000 to 10,000,000")
+          @Nullable Long maxTenantLines)
       implements AdminRequest<AuditSettings> {}
 }

@@ -8,18 +8,20 @@ import org.jspecify.annotations.Nullable;
  * this record as JSON.
  */
 public record BackupInfo(
-    @Schema("Of the files") int format,
+    @Schema("Format version of the files") int format,
     String backupId,
-    @Schema("Where it was made") String clusterId,
+    @Schema("The cluster that created the backup") String clusterId,
     @Schema("`system`: the whole cluster") String tenant,
-    @Schema("How many the tenant had; 0 for a cluster") int shards,
+    @Schema("The tenant's shard count; 0 for a cluster backup") int shards,
     @Schema(format = "date-time") String createdAt,
     long keys,
     long sizeBytes,
-    @Schema("Whether a schedule made it, which deletes it later") boolean scheduled,
+    @Schema("Whether a schedule created it; the schedule also deletes it") boolean scheduled,
     List<Part> parts,
-    @Schema("Whose keys it has") List<Tenant> tenants,
-    @Schema("It has the keys of all tenants in this group, and of no other")
+    @Schema("The tenants in the backup") List<Tenant> tenants,
+    @Schema(
+            "The group of a group backup, which has the keys of all tenants in that group"
+                + " only")
         @Nullable String group) {
   /**
    * The format that this version writes. Keys in the files of format 1 began with the shard, not
@@ -51,15 +53,18 @@ public record BackupInfo(
   }
 
   /** A tenant when it was backed up. */
-  public record Tenant(String name, @Schema("Its keys begin with it") int tenantId, int shards) {}
+  public record Tenant(
+      String name,
+      @Schema("The tenant's id, which prefixes its stored keys") int tenantId,
+      int shards) {}
 
   /** The keys that one group had, as of one of its revisions; of `meta` the catalog. */
   public record Part(
       String file,
       String groupId,
-      @Schema("It has keys of no other shards than these") int firstShard,
+      @Schema("All keys in the file are in shards `first_shard` to `last_shard`") int firstShard,
       int lastShard,
-      @Schema("The group's, as of which the keys are") long revision,
+      @Schema("The group revision at which the keys were read") long revision,
       long keys,
       long sizeBytes) {}
 }

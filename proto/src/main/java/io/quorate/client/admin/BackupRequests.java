@@ -10,7 +10,7 @@ public interface BackupRequests {
   @RequiredPermission(Permission.BACKUP_CREATE)
   @AdminRoute(
       value = "POST /admin/v1/backups",
-      summary = "Begin a backup of a tenant, or of the cluster",
+      summary = "Start a backup of a tenant or of the cluster",
       description =
           "The tenant is served meanwhile. Each Raft group writes its keys as of one revision, so no"
               + " transaction is backed up in part. The job's `target` names the backup, which is"
@@ -31,10 +31,10 @@ public interface BackupRequests {
   @RequiredPermission(Permission.SNAPSHOT_CREATE)
   @AdminRoute(
       value = "POST /admin/v1/groups/{group}/backups",
-      summary = "Begin a backup of a group",
+      summary = "Start a backup of a group",
       description =
-          "It has the keys that all tenants have in this Raft group, and can only be restored in"
-              + " place.",
+          "The backup has the keys of all tenants in this Raft group, and can only be"
+              + " restored in place.",
       status = 201)
   record CreateGroupBackup(@Schema(example = "g1") String group) implements AdminRequest<JobInfo> {}
 
@@ -72,27 +72,29 @@ public interface BackupRequests {
   @RequiredPermission(Permission.BACKUP_MANAGE)
   @AdminRoute(
       value = "PUT /admin/v1/backup-schedules/{tenant}",
-      summary = "Back up a tenant regularly",
+      summary = "Set a tenant's backup schedule",
       description =
-          "Backups run one at a time. One that was missed, since the cluster was down, is made once"
-              + " it is up. Backups that a schedule has made are deleted when there are newer ones.")
+          "Backups run one at a time. A backup missed while the cluster was down runs once"
+              + " it is up. Scheduled backups are deleted by the retention rules.")
   record ScheduleBackups(
       @Schema(example = "default") String tenant,
       @Schema(value = "Minute, hour, day of month, month and day of week", example = "0 3 * * *")
           String cron,
       @Schema(value = "Such as `Europe/Berlin`; absent: UTC") @Nullable String timeZone,
-      @Schema(value = "How many to keep; absent: 7", minimum = 1, maximum = 1_000)
+      @Schema(value = "Number of latest backups to keep; absent: 7", minimum = 1, maximum = 1_000)
           @Nullable Integer keep,
       @Schema(
-              value = "Besides these, the last one of so many days; likewise of weeks and months",
+              value =
+                  "Also keep the last backup of each of this many days; `keep_weeks` and"
+                      + " `keep_months` work alike",
               minimum = 0,
               maximum = 1_000)
           @Nullable Integer keepDays,
       @Schema(minimum = 0, maximum = 1_000) @Nullable Integer keepWeeks,
       @Schema(minimum = 0, maximum = 1_000) @Nullable Integer keepMonths,
-      @Schema("Restore each backup into a tenant that is compared and deleted") boolean trial,
+      @Schema("Test-restore each backup into a temporary tenant and compare it") boolean trial,
       @Schema(
-              value = "Besides these, all that are younger, such as `30d`; for staff",
+              value = "Also keep all backups younger than this, such as `30d`; staff only",
               format = Schema.TIME_SPAN)
           @Nullable String keepWithin)
       implements AdminRequest<BackupScheduleInfo> {
@@ -119,8 +121,8 @@ public interface BackupRequests {
   @RequiredPermission(Permission.BACKUP_MANAGE)
   @AdminRoute(
       value = "DELETE /admin/v1/backup-schedules/{tenant}",
-      summary = "End a tenant's backup schedule",
-      description = "Its backups stay.",
+      summary = "Delete a tenant's backup schedule",
+      description = "Existing backups are kept.",
       status = 204)
   record UnscheduleBackups(@Schema(example = "default") String tenant)
       implements AdminRequest<Void> {}
@@ -130,13 +132,14 @@ public interface BackupRequests {
       value = "POST /admin/v1/backups/{backup}:plan-restore",
       summary = "Show what a restore would do",
       description =
-          "Changes nothing. Without `target`, a tenant's backup is for a new tenant, a group's for"
-              + " that group, and a cluster's without `source` for a new cluster.")
+          "Changes nothing. Without `target`, a tenant backup is restored into a new"
+              + " tenant, a group backup into that group, and a cluster backup without `source`"
+              + " into a new cluster.")
   record PlanRestore(
       @Schema(example = "default-20261231-0-1") String backup,
       @Schema("The new tenant") @Nullable String into,
-      @Schema("Of a cluster's backup: the tenant whose keys are restored") @Nullable String source,
-      @Schema("The tenant or group whose present keys would be replaced") @Nullable String target)
+      @Schema("For a cluster backup: the tenant to restore") @Nullable String source,
+      @Schema("The tenant or group whose current keys would be replaced") @Nullable String target)
       implements AdminRequest<RestorePlan> {}
 
   @RequiredPermission(Permission.BACKUP_VIEW)
@@ -148,20 +151,20 @@ public interface BackupRequests {
       value = "POST /admin/v1/restores/{job}:cancel",
       summary = "Cancel a restore",
       description =
-          "Its new tenant is deleted. Keys that a restore in place has written stay. One that has"
-              + " ended stays as it is.")
+          "Deletes the new tenant. Keys that an in-place restore has written are kept. A"
+              + " finished restore is not changed.")
   record CancelRestore(@Schema(example = "1") String job) implements AdminRequest<JobInfo> {}
 
   @RequiredPermission(Permission.BACKUP_RESTORE)
   @AdminRoute(
       value = "POST /admin/v1/restores",
-      summary = "Begin to restore a backup into a new tenant",
+      summary = "Start restoring a backup into a new tenant",
       description =
-          "All files are verified first. The new tenant is suspended until it has all keys; if the"
-              + " restore fails or is cancelled, the tenant is deleted. Leases are not restored, nor"
-              + " are keys that were attached to one or have expired. For an owner, the new tenant gets"
-              + " a name, which the job has as `tenant`, and an owner with the same name and password,"
-              + " and it is deleted after a week.",
+          "All files are verified first. The new tenant is suspended until it has all keys,"
+              + " and is deleted if the restore fails or is cancelled. Leases, keys attached to a"
+              + " lease and expired keys are not restored. When an owner restores, the cluster"
+              + " names the new tenant (the job's `tenant`), gives it an owner with the same name"
+              + " and password, and deletes it after a week.",
       status = 201)
   record RestoreBackup(
       @Schema(example = "default-20261231-0-1") String backup,
@@ -172,14 +175,14 @@ public interface BackupRequests {
           @Nullable String into,
       @Schema(value = "A power of two; absent: as many as the backup has", minimum = 1)
           @Nullable Integer shards,
-      @Schema("Of a cluster's backup: the tenant whose keys are restored") @Nullable String source,
+      @Schema("For a cluster backup: the tenant to restore") @Nullable String source,
       @Schema(
               value =
-                  "A moment after the backup, to the second, or `latest`: changes until then come from"
-                      + " the archive; absent: as the backup has the keys",
+                  "Point in time after the backup, to the second, or `latest`: archived changes are"
+                      + " replayed up to then; absent: the time of the backup",
               example = "latest")
           @Nullable String at,
-      @Schema("Restore only keys that begin so") @Nullable String prefix)
+      @Schema("Restore only keys with this prefix") @Nullable String prefix)
       implements AdminRequest<JobInfo> {
     /** As the backup has the keys, and all of them. */
     public RestoreBackup(String backup, @Nullable String into, @Nullable Integer shards) {
@@ -190,29 +193,30 @@ public interface BackupRequests {
   @RequiredPermission(Permission.BACKUP_RESTORE)
   @AdminRoute(
       value = "POST /admin/v1/backups/{backup}:restore-in-place",
-      summary = "Begin to restore a backup over the present keys",
+      summary = "Start restoring a backup over the current keys",
       description =
-          "The present keys are backed up first, as the job's `saved_as`. Then keys that differ are"
-              + " written, and those that the backup lacks are deleted, one by one while the tenant is"
-              + " served. Keys with a lease stay as they are. Only where the backup was made.",
+          "The current keys are backed up first, as the job's `saved_as`. Then keys that"
+              + " differ are written and keys not in the backup are deleted, one by one while the"
+              + " tenant is served. Keys with a lease are not changed. Works only in the cluster"
+              + " that created the backup.",
       status = 201)
   record RestoreInPlace(
       @Schema(example = "default-20261231-0-1") String backup,
       @Schema(
-              value = "The tenant whose keys are replaced; of a group's backup, the group",
+              value = "The tenant whose keys are replaced; for a group backup, the group",
               example = "default")
           String target,
-      @Schema("As for a new tenant") @Nullable String at,
-      @Schema("Replace only keys that begin so") @Nullable String prefix)
+      @Schema("Point in time, as in `POST /admin/v1/restores`") @Nullable String at,
+      @Schema("Replace only keys with this prefix") @Nullable String prefix)
       implements AdminRequest<JobInfo> {}
 
   @RequiredPermission(Permission.BACKUP_CREATE)
   @AdminRoute(
       value = "POST /admin/v1/backups/{backup}:try",
-      summary = "Begin to restore a tenant's backup for a trial",
+      summary = "Start a test restore of a tenant backup",
       description =
-          "Into a tenant that nobody can use. What it has is compared with the backup, and then it is"
-              + " deleted.",
+          "Restores into a temporary tenant that nobody can use, compares it with the"
+              + " backup, and deletes it.",
       status = 201)
   record TryBackup(@Schema(example = "default-20261231-0-1") String backup)
       implements AdminRequest<JobInfo> {}
@@ -220,13 +224,13 @@ public interface BackupRequests {
   @RequiredPermission(Permission.TENANT_MANAGE)
   @AdminRoute(
       value = "POST /admin/v1/backups/{backup}:restore-cluster",
-      summary = "Begin to restore a cluster's backup into this new cluster",
+      summary = "Start restoring a cluster backup into this new cluster",
       description =
           "For a cluster that has no tenants but `default`, which has no keys. Tenants, users, roles"
               + " and API keys are as they were; sessions are not restored.",
       status = 201)
   record RestoreCluster(
       @Schema(example = "system-20261231-0-1") String backup,
-      @Schema("As for one tenant") @Nullable String at)
+      @Schema("Point in time, as in `POST /admin/v1/restores`") @Nullable String at)
       implements AdminRequest<JobInfo> {}
 }

@@ -13,7 +13,7 @@ public record BackupScheduleInfo(
     int keepMonths,
     boolean trial,
     @Schema(format = "date-time") String nextAt,
-    @Schema("All that are younger are kept too") @Nullable String keepWithin) {
+    @Schema("Backups younger than this are also kept") @Nullable String keepWithin) {
   /** Whatever their age. */
   public BackupScheduleInfo(
       String tenant,

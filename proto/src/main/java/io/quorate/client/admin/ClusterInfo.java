@@ -7,17 +7,17 @@ public record ClusterInfo(
     String clusterId,
     String name,
     @Schema(
-            value = "`degraded` serves, and something needs attention",
+            value = "`degraded`: still serving, but needs attention",
             values = {"healthy", "degraded", "no_quorum", "unreachable"})
         String state,
-    @Schema("The newest of the nodes'") String version,
-    @Schema("The routing table's") long epoch,
+    @Schema("The newest version that a node runs") String version,
+    @Schema("The routing epoch") long epoch,
     int nodes,
     int nodesUp,
     int groups,
-    @Schema("Those whose replicas are all there and without findings") int groupsHealthy,
-    @Schema("Those with a leader and a quorum; null: not known") @Nullable Integer groupsServing,
-    @Schema("How many more nodes may fail before something stops") int failuresTolerated) {
+    @Schema("Groups with all replicas up and no findings") int groupsHealthy,
+    @Schema("Groups with a leader and a quorum; null: unknown") @Nullable Integer groupsServing,
+    @Schema("How many more nodes can fail before a group loses its quorum") int failuresTolerated) {
 
   /** Without how many groups serve. */
   public ClusterInfo(

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** What the cluster is made of and how it is. */
 public interface ClusterRequests {
 
-  @AdminRoute(value = "GET /admin/v1/cluster", summary = "Show the cluster in short")
+  @AdminRoute(value = "GET /admin/v1/cluster", summary = "Show a summary of the cluster")
   record GetCluster() implements AdminRequest<ClusterInfo> {}
 
   @AdminRoute(
@@ -21,11 +21,11 @@ public interface ClusterRequests {
       value = "GET /admin/v1/metrics",
       summary = "Show the metrics of the last two hours",
       description =
-          "As the nodes and this gateway remember them. For longer, and for alerts, Prometheus reads"
-              + " `/metrics` of each process.")
+          "From the in-memory history of the nodes and this gateway. For longer retention"
+              + " and alerts, scrape `/metrics` of each process with Prometheus.")
   record GetMetrics(
       @Schema(
-              value = "How long before now they begin; absent: 15m",
+              value = "How far back the series start; absent: 15m",
               maxLength = 16,
               format = Schema.TIME_SPAN)
           @Nullable String range)
@@ -33,9 +33,8 @@ public interface ClusterRequests {
 
   @AdminRoute(
       value = "GET /admin/v1/configuration",
-      summary = "Show the configuration in force",
-      description =
-          "Of the gateway that answers and of the nodes that respond. Secrets are masked.")
+      summary = "Show the effective configuration",
+      description = "Covers this gateway and the nodes that respond. Secrets are masked.")
   record GetConfiguration() implements AdminRequest<List<ProcessConfiguration>> {}
 
   @AdminRoute(value = "GET /admin/v1/nodes/{node}", summary = "Show a storage node")

@@ -4,4 +4,4 @@ package io.quorate.client.admin;
 public record Compaction(
     String groupId,
     @Schema("The oldest revision that can be read") long compactRevision,
-    @Schema("The present one") long revision) {}
+    @Schema("The current revision") long revision) {}

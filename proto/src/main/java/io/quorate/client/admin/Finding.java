@@ -3,7 +3,7 @@ package io.quorate.client.admin;
 /** One thing that is wrong, and what to do about it. */
 public record Finding(
     @Schema(values = {"error", "warning"}) String severity,
-    @Schema("What is wrong, for programs: stable, snake_case") String code,
+    @Schema("Stable machine-readable code, in snake_case") String code,
     @Schema("A node, a group, or a replica as group@node") String subject,
     String message,
     @Schema("What to do about it") String remedy) {}

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 public record GroupInfo(
     String groupId,
     @Schema(
-            value = "`degraded` serves, and something needs attention",
+            value = "`degraded`: still serving, but needs attention",
             values = {"healthy", "degraded", "no_quorum", "unreachable"})
         String state,
-    @Schema("A node; null while there is none") @Nullable String leader,
+    @Schema("The leader's node id; null while there is no leader") @Nullable String leader,
     long term,
     long committedIndex,
     long appliedIndex,
@@ -25,8 +25,8 @@ public record GroupInfo(
     long logLastIndex,
     long logBytes,
     long snapshotIndex,
-    @Schema("Of all members, silent ones included") long maxLagEntries,
-    @Schema("How many more voters may be lost before nothing can be committed")
+    @Schema("The largest lag of any member, including unreachable ones") long maxLagEntries,
+    @Schema("How many more voters can fail before the group loses its quorum")
         int failuresTolerated,
     List<MemberInfo> members,
     List<Finding> findings) {

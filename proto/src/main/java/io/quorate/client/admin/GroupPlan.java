@@ -7,9 +7,9 @@ public record GroupPlan(
     String groupId,
     @Schema("After the change") List<String> voters,
     @Schema("After the change") List<String> learners,
-    @Schema("Voters that may be lost before the change") int failuresToleratedBefore,
-    @Schema("Voters that may be lost after it") int failuresTolerated,
-    @Schema("To new members") long copyBytes,
+    @Schema("Voter failures tolerated before the change") int failuresToleratedBefore,
+    @Schema("Voter failures tolerated after the change") int failuresTolerated,
+    @Schema("Bytes to copy to new members") long copyBytes,
     List<String> warnings,
     @Schema("Before the change") List<String> votersBefore) {
   public GroupPlan {

@@ -24,9 +24,8 @@ public interface GroupRequests {
       audit = "group.transfer_leader")
   record TransferLeader(
       @Schema(example = "g1") String group,
-      @Schema("The node that is to lead; absent: the most caught-up follower's")
-          @Nullable String target,
-      @Schema("Only answer with who would lead") boolean dryRun)
+      @Schema("The new leader; absent: the most caught-up follower") @Nullable String target,
+      @Schema("Only return the node that would become leader") boolean dryRun)
       implements AdminRequest<Leadership> {
 
     /** Does it. */
@@ -38,12 +37,12 @@ public interface GroupRequests {
   @RequiredPermission(Permission.SNAPSHOT_CREATE)
   @AdminRoute(
       value = "POST /admin/v1/groups/{group}/snapshots",
-      summary = "Make a snapshot of a group",
+      summary = "Create a snapshot of a group",
       audit = "snapshot.create",
       status = 201)
   record CreateSnapshot(
       @Schema(example = "g1") String group,
-      @Schema("The node whose replica makes it; absent: the leader's") @Nullable String node)
+      @Schema("The node that creates it; absent: the leader") @Nullable String node)
       implements AdminRequest<SnapshotInfo> {}
 
   @AdminRoute(
@@ -68,8 +67,8 @@ public interface GroupRequests {
       value = "GET /admin/v1/groups/{group}/snapshots/{snapshot}/file",
       summary = "Download a snapshot",
       description =
-          "Its file, which is not encrypted and has the keys of all tenants in that group; of `meta`"
-              + " the catalog.",
+          "The file is not encrypted. It has the keys of all tenants in the group, or for"
+              + " `meta` the catalog.",
       audit = "snapshot.download")
   record DownloadSnapshot(
       @Schema(example = "g1") String group,
@@ -82,18 +81,19 @@ public interface GroupRequests {
       value = "DELETE /admin/v1/groups/{group}/snapshots",
       summary = "Delete a group's old snapshots, on all its nodes",
       description =
-          "Needs `keep` or `older_than`; with both, deletes what neither keeps. Returns those that"
-              + " are left. What replicas need to start is not deleted.",
+          "Needs `keep` or `older_than`; with both, deletes the snapshots that neither"
+              + " keeps. Returns the remaining snapshots. A snapshot that a replica needs to start"
+              + " is never deleted.",
       audit = "snapshot.delete")
   record DeleteSnapshots(
       @Schema(example = "g1") String group,
       @Schema(
-              value = "How many each node keeps at least; absent: 1",
+              value = "Minimum number of snapshots that each node keeps; absent: 1",
               minimum = 1,
               maximum = 100,
               example = "3")
           @Nullable Integer keep,
-      @Schema(value = "Keep all that are younger, such as `7d`", format = Schema.TIME_SPAN)
+      @Schema(value = "Keep snapshots younger than this, such as `7d`", format = Schema.TIME_SPAN)
           @Nullable String olderThan)
       implements AdminRequest<SnapshotList> {
     /** Whatever their age. */
@@ -107,13 +107,13 @@ public interface GroupRequests {
       value = "POST /admin/v1/groups/{group}/compact",
       summary = "Compact a group's history",
       description =
-          "Of all tenants. Reads below that revision are 410 from then on, and so are further pages"
-              + " of scans that began below it. A revision below the present `compact_revision`"
-              + " changes nothing.",
+          "Applies to all tenants. Reads below the revision then return 410, as do further"
+              + " pages of scans that started below it. A revision below the current"
+              + " `compact_revision` changes nothing.",
       audit = "group.compact")
   record CompactGroup(
       @Schema(example = "g1") String group,
-      @Schema(value = "The lowest to keep; absent: the present one", minimum = 1)
+      @Schema(value = "The lowest revision to keep; absent: the current revision", minimum = 1)
           @Nullable Long revision)
       implements AdminRequest<Compaction> {}
 }

@@ -5,7 +5,7 @@ import java.util.List;
 /** What is wrong with the cluster, the worst first. */
 public record Health(
     @Schema(
-            value = "`degraded` serves, and something needs attention",
+            value = "`degraded`: still serving, but needs attention",
             values = {"healthy", "degraded", "no_quorum", "unreachable"})
         String state,
     @Schema(format = "date-time") String checkedAt,

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 /** Another issuer, whose tokens are exchanged for access tokens. */
 public record IssuerInfo(
     String name,
-    @Schema("Exactly what its tokens have as `iss`") String url,
-    @Schema("What their `aud` must have") String audience,
+    @Schema("Must equal the `iss` claim of the issuer's tokens") String url,
+    @Schema("The value that the `aud` claim must contain") String audience,
     @Schema("The claim with the username") String usernameClaim,
     List<Grant> grants,
     @Schema(format = "date-time") @Nullable String createdAt) {

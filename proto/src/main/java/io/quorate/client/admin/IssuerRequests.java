@@ -15,17 +15,20 @@ public interface IssuerRequests {
       value = "PUT /admin/v1/issuers/{issuer}",
       summary = "Create or replace an issuer",
       description =
-          "A token of the issuer that has the audience gives the roles of all grants whose claim has"
-              + " the value, or has it among others. A gateway fetches its keys only if"
-              + " `auth.issuer_hosts` in its configuration has the host.")
+          "A token with this issuer and audience gets the roles of all grants whose claim"
+              + " equals or contains the value. A gateway fetches the issuer's keys only if its"
+              + " `auth.issuer_hosts` lists the host.")
   record PutIssuer(
       @Schema(example = "corp") String issuer,
       @Schema(
-              value = "Exactly what its tokens have as `iss`",
+              value = "Must equal the `iss` claim of the issuer's tokens",
               maxLength = 256,
               example = "https://login.example.com/realms/corp")
           String url,
-      @Schema(value = "What their `aud` must have", maxLength = 256, example = "quorate")
+      @Schema(
+              value = "The value that the `aud` claim must contain",
+              maxLength = 256,
+              example = "quorate")
           String audience,
       @Schema(value = "The claim with the username; absent: `sub`", maxLength = 256)
           @Nullable String usernameClaim,

@@ -16,10 +16,11 @@ public record JobInfo(
     @Schema(format = "date-time") String startedAt,
     @Schema(format = "date-time") @Nullable String endedAt,
     @Schema("What it is waiting for") @Nullable String progress,
-    @Schema("The node that is to be restarted now") @Nullable String restart,
+    @Schema("The node to restart now") @Nullable String restart,
     @Schema("Why it failed") @Nullable String error,
     @Schema("The tenant that it restores") @Nullable String tenant,
-    @Schema("The backup of the keys that a restore in place replaces") @Nullable String savedAs) {
+    @Schema("The safety backup of the keys that an in-place restore replaces")
+        @Nullable String savedAs) {
   /** By their numbers. */
   public static final Comparator<JobInfo> NEWEST_FIRST =
       Comparator.comparingLong((JobInfo job) -> Long.parseUnsignedLong(job.jobId())).reversed();

@@ -1,4 +1,4 @@
 package io.quorate.client.admin;
 
 /** A group's leader after a transfer. */
-public record Leadership(String groupId, @Schema("A node") String leader) {}
+public record Leadership(String groupId, @Schema("The leader's node id") String leader) {}

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 public record MemberInfo(
     String nodeId,
     @Schema(
-            value = "`unknown` while its node is silent or has no such replica",
+            value = "`unknown` while the node is unreachable or has no such replica",
             values = {
               "leader",
               "follower",
@@ -20,24 +20,25 @@ public record MemberInfo(
         String role,
     boolean learner,
     @Schema(values = {"up", "starting", "failed", "missing", "unreachable"}) String state,
-    @Schema("The last entry that the leader knows to be in its log") long matchIndex,
+    @Schema("The highest log index that the leader knows to be replicated on it") long matchIndex,
     long nextIndex,
     long committedIndex,
     long appliedIndex,
     @Schema("How far the leader's log is ahead of `match_index`") long lagEntries,
-    @Schema("Of its state at the applied index, 16 hex digits; all 0: unknown") String checksum,
+    @Schema("Checksum of the state at the applied index, 16 hex digits; all 0: unknown")
+        String checksum,
     @Schema(
-            "The newest at which its state was compared with the leader's and agreed since it was"
-                + " opened")
+            "The newest revision at which its state was verified against the leader's, since"
+                + " the replica was opened")
         long verifiedRevision,
     long snapshotIndex,
     List<Finding> findings,
-    @Schema("About what it lacks: the end of the log, or the whole state") long lagBytes,
-    @Schema("By how much its last entry is older than the leader's; null: unknown")
+    @Schema("Estimated bytes behind: the missing log entries, or the whole state") long lagBytes,
+    @Schema("How much older its last entry is than the leader's; null: unknown")
         @Nullable Long lagMs,
-    @Schema("Since its last reply to the leader; null: none since the leader was elected")
+    @Schema("Time since its last reply to the leader; null: no reply since the election")
         @Nullable Long lastContactMs,
-    @Schema("What it has of the group's state, while that is copied to it; else null")
+    @Schema("Bytes received so far while the group's state is copied to it; otherwise null")
         @Nullable Long copiedBytes) {
   public MemberInfo {
     findings = Lists.copyOrEmpty(findings);

@@ -10,14 +10,13 @@ import org.jspecify.annotations.Nullable;
  */
 public interface MemberRequests {
   /** The description of {@code dry_run}. */
-  String DRY_RUN = "Only answer with the plan";
+  String DRY_RUN = "Only return the plan";
 
   /** The same of a change whose plan has nothing to say but whether it is possible. */
   String DRY_CHECK = "Only check whether it is possible";
 
   /** The description of {@code plan_id}. */
-  String PLAN_ID =
-      "That of a dry run: 409 if the plan is no longer the same, since members have changed";
+  String PLAN_ID = "The `plan_id` of a dry run; 409 if the plan has changed since";
 
   /** The description of {@code with}. */
   String WITH =
@@ -32,7 +31,7 @@ public interface MemberRequests {
   record AddMember(
       @Schema(example = "g1") String group,
       @Schema(value = "A node without a replica of the group", example = "n1") String node,
-      @Schema("It gets all writes and has no vote") boolean learner,
+      @Schema("Add it as a learner, which replicates the log but does not vote") boolean learner,
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
       @Schema(PLAN_ID) @Nullable String planId)
       implements GroupChangeRequest {
@@ -131,8 +130,8 @@ public interface MemberRequests {
       value = "POST /admin/v1/groups/{group}:recover",
       summary = "Recover a group that has lost its quorum permanently",
       description =
-          "The group continues from the most up-to-date replica. Writes that only the lost replicas"
-              + " had is lost. A group that has a quorum is not changed.")
+          "The group continues from the most up-to-date replica. Writes that only the lost"
+              + " replicas had are lost. A group that has a quorum is not changed.")
   record RecoverGroup(
       @Schema(example = "g1") String group,
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
@@ -149,11 +148,11 @@ public interface MemberRequests {
       value = "POST /admin/v1/groups",
       summary = "Create a group",
       description =
-          "For the shards of tenants that are created later: those of present tenants stay where they"
-              + " are. The new group can be used within seconds.",
+          "The group takes shards of tenants created later; existing shards do not move. It"
+              + " can be used within seconds.",
       status = 201)
   record CreateGroup(
-      @Schema("Its voters; none: three, in different zones if possible, with few replicas")
+      @Schema("The voters; empty: three nodes with few replicas, in different zones if possible")
           List<String> nodes,
       @Schema(value = DRY_RUN, example = "true") boolean dryRun)
       implements AdminRequest<MembershipPlan> {
@@ -170,7 +169,7 @@ public interface MemberRequests {
   record DrainNode(
       @Schema(example = "n1") String node,
       @Schema(WITH) @Nullable String with,
-      @Schema("Only those of these groups") List<String> groups,
+      @Schema("Move only the replicas of these groups") List<String> groups,
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
       @Schema(PLAN_ID) @Nullable String planId)
       implements AdminRequest<MembershipPlan> {
@@ -188,7 +187,9 @@ public interface MemberRequests {
   @AdminRoute(value = "PATCH /admin/v1/nodes/{node}", summary = "Begin or end a node's maintenance")
   record UpdateNode(
       @Schema(example = "n1") String node,
-      @Schema(value = "It leads no groups as long as other nodes can", example = "false")
+      @Schema(
+              value = "In maintenance, the node leads no group that another node can lead",
+              example = "false")
           boolean maintenance,
       @Schema(DRY_CHECK) boolean dryRun)
       implements AdminRequest<Void> {
@@ -202,14 +203,15 @@ public interface MemberRequests {
   @RequiredPermission(Permission.CLUSTER_OPERATE)
   @AdminRoute(
       value = "POST /admin/v1/rolling-restarts",
-      summary = "Begin a rolling restart",
+      summary = "Start a rolling restart",
       description =
-          "One node after the other leads no groups until somebody has restarted it: `restart` of the"
-              + " job names it. The next one follows when all replicas have caught up.",
+          "Moves leadership away from one node at a time, and waits for the operator to"
+              + " restart it: the job's `restart` names the node. The next node follows when all"
+              + " replicas have caught up.",
       status = 201)
   record RestartNodes(
-      @Schema("In this order; none: all") List<String> nodes,
-      @Schema("Only answer with the job as it would be, in the state `planned`") boolean dryRun)
+      @Schema("The nodes to restart, in order; empty: all") List<String> nodes,
+      @Schema("Only return the job, in state `planned`") boolean dryRun)
       implements AdminRequest<JobInfo> {
     public RestartNodes {
       nodes = Lists.copyOrEmpty(nodes);
@@ -224,7 +226,7 @@ public interface MemberRequests {
   @RequiredPermission(Permission.CLUSTER_OPERATE)
   @AdminRoute(
       value = "POST /admin/v1/join-tokens",
-      summary = "Create a token with which new nodes join",
+      summary = "Create a join token for new nodes",
       status = 201)
   record CreateJoinToken(
       @Schema(value = "Default: 1h", format = Schema.TIME_SPAN) @Nullable String ttl)
@@ -256,12 +258,12 @@ public interface MemberRequests {
       value = "POST /admin/v1/jobs/{job}:cancel",
       summary = "Cancel a job",
       description =
-          "What it has done so far is undone. A job that has ended stays as it is. Where a former"
-              + " member of a group is down, a second request, ten seconds later or more, completes"
-              + " the group's change instead.")
+          "Rolls back what the job has done. A finished job is not changed. If a former"
+              + " member of a group is down, a second request, at least ten seconds later,"
+              + " completes the group's change instead.")
   record CancelJob(
       @Schema(example = "1") String job,
-      @Schema("Only answer with the job as it would be") boolean dryRun)
+      @Schema("Only return the job as it would be") boolean dryRun)
       implements AdminRequest<JobInfo> {
 
     /** Does it. */

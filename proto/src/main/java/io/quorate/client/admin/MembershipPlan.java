@@ -7,7 +7,9 @@ import org.jspecify.annotations.Nullable;
 public record MembershipPlan(
     List<GroupPlan> groups,
     @Schema("Null for a dry run, and where nothing is left to do") @Nullable JobInfo job,
-    @Schema("With it, a request makes just this change, or none; null: it can't be named")
+    @Schema(
+            "Pass it as `plan_id` to apply exactly this plan or nothing; null: the plan has"
+                + " no id")
         @Nullable String planId) {
   public MembershipPlan {
     groups = Lists.copyOrEmpty(groups);

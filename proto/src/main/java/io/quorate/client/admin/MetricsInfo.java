@@ -5,11 +5,11 @@ import org.jspecify.annotations.Nullable;
 
 /** What nodes and the gateway that answers remember of their metrics. */
 public record MetricsInfo(
-    @Schema(value = "When the first values begin", format = "date-time") String from,
-    @Schema("Of which each value is") long stepMs,
+    @Schema(value = "Start of the first interval", format = "date-time") String from,
+    @Schema("Length of the interval that each value covers") long stepMs,
     List<Series> series,
     @Schema("Nodes that did not respond in time") List<String> unanswered,
-    @Schema(value = "When `/metrics` of this gateway was read last", format = "date-time")
+    @Schema(value = "When this gateway's `/metrics` was last scraped", format = "date-time")
         @Nullable String scrapedAt) {
   public MetricsInfo {
     series = Lists.copyOrEmpty(series);
@@ -24,6 +24,6 @@ public record MetricsInfo(
   /** One metric of one process. */
   public record Series(
       @Schema("A node's id, or `gateway`") String source,
-      @Schema("Such as `writes`, a second, or `sync_p99_ms`") String name,
-      @Schema("null: it was not measured") List<@Nullable Double> values) {}
+      @Schema("Such as `writes` (per second) or `sync_p99_ms`") String name,
+      @Schema("One value per interval; null: no data") List<@Nullable Double> values) {}
 }

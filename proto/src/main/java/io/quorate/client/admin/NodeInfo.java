@@ -18,10 +18,11 @@ public record NodeInfo(
     long diskFreeBytes,
     @Schema("0 while it is unreachable") long diskTotalBytes,
     String metricsAddress,
-    @Schema("What fails together, as `node.zone` says; may be empty") String zone,
-    @Schema("It leads no groups as long as other nodes can") boolean maintenance,
+    @Schema("The failure domain, from `node.zone`; may be empty") String zone,
+    @Schema("In maintenance, the node leads no group that another node can lead")
+        boolean maintenance,
     List<Finding> findings,
-    @Schema(value = "null: it has none, or is unreachable", format = "date-time")
+    @Schema(value = "null: the node has no certificate, or is unreachable", format = "date-time")
         @Nullable String certificateExpiresAt) {
   public NodeInfo {
     findings = Lists.copyOrEmpty(findings);

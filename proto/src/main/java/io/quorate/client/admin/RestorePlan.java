@@ -7,9 +7,13 @@ public record RestorePlan(
     String backupId,
     @Schema(values = {"new_tenant", "in_place", "new_cluster"}) String kind,
     @Schema("The tenant whose keys are restored; null: all") @Nullable String source,
-    @Schema("The tenant or group that gets them, if it is named") @Nullable String target,
-    @Schema(value = "The keys are as of then, without `at`", format = "date-time") String createdAt,
-    @Schema("Of the whole backup: one tenant of several, or a prefix, has fewer") long keys,
+    @Schema("The tenant or group to restore into, if the request names one")
+        @Nullable String target,
+    @Schema(
+            value = "The time of the backup, which is restored unless `at` is given",
+            format = "date-time")
+        String createdAt,
+    @Schema("Keys in the whole backup; restoring one tenant or a prefix writes fewer") long keys,
     long sizeBytes,
-    @Schema("Present keys that are replaced or deleted where they differ") long replacedKeys,
-    @Schema("Roughly, on a busy cluster") long estimatedSeconds) {}
+    @Schema("Current keys, which are replaced or deleted where they differ") long replacedKeys,
+    @Schema("A rough estimate for a busy cluster") long estimatedSeconds) {}

@@ -19,7 +19,7 @@ public interface RoleRequests {
     }
   }
 
-  @AdminRoute(value = "GET /admin/v1/roles", summary = "List the roles that a tenant has made")
+  @AdminRoute(value = "GET /admin/v1/roles", summary = "List a tenant's custom roles")
   record ListRoles(@Schema(value = Schema.TENANT, example = "default") @Nullable String tenant)
       implements AdminRequest<List<RoleDefinition>> {}
 

@@ -18,7 +18,7 @@ public @interface Schema {
   String TIME_SPAN = "time-span";
 
   /** The description of a query parameter {@code tenant}. */
-  String TENANT = "For staff: whose; absent: the caller's own";
+  String TENANT = "The tenant, for staff; absent: the caller's own";
 
   /** The description. */
   String value() default "";

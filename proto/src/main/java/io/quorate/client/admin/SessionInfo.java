@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 public record SessionInfo(
     String id,
     String username,
-    @Schema("Of the client that renewed it last") @Nullable String address,
+    @Schema("Address of the client that last renewed the session") @Nullable String address,
     @Schema(format = "date-time") @Nullable String createdAt,
     @Schema(format = "date-time") @Nullable String renewedAt,
     @Schema(format = "date-time") @Nullable String endsAt,

@@ -10,5 +10,5 @@ public record SnapshotInfo(
     long revision,
     long keys,
     long sizeBytes,
-    @Schema("Over its content, 16 hex digits") String checksum,
+    @Schema("Checksum of the content, 16 hex digits") String checksum,
     @Schema(format = "date-time") String createdAt) {}

@@ -7,7 +7,7 @@ public record StorageQuota(
     @Schema(value = "null: no limit", minimum = 1) @Nullable Long maxBytes,
     @Schema(value = "null: no limit", minimum = 1) @Nullable Long maxKeys,
     @Schema(
-            value = "The part of either limit from which little is left; null: 80",
+            value = "Usage in percent of either limit at which a warning is raised; null: 80",
             minimum = 1,
             maximum = 100)
         @Nullable Integer warnPercent) {}

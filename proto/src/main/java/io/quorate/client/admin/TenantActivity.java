@@ -4,11 +4,11 @@ package io.quorate.client.admin;
 public record TenantActivity(
     String name,
     long keys,
-    @Schema("Of keys and their present values") long bytes,
+    @Schema("Bytes of keys and their current values") long bytes,
     @Schema(
-            value = "As `GET /admin/v1/tenants/{tenant}/usage` has it",
+            value = "As in `GET /admin/v1/tenants/{tenant}/usage`",
             values = {"ok", "warning", "exceeded"})
         String quotaState,
-    @Schema("At all gateways, rejected ones too") long requestsPerSecond,
+    @Schema("Summed over all gateways, including rejected requests") long requestsPerSecond,
     long bytesPerSecond,
-    @Schema("False while some group has not told its usage") boolean settled) {}
+    @Schema("False until all groups have reported their usage") boolean settled) {}

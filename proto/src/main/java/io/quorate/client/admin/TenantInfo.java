@@ -8,16 +8,18 @@ public record TenantInfo(
     String name,
     int tenantId,
     @Schema(values = {"active", "suspended", "deleted"}) String state,
-    @Schema("0 for staff's, which holds no data") int shards,
+    @Schema("0 for the tenant `system`, which holds no data") int shards,
     @Schema(format = "date-time") String createdAt,
     @Schema("How far back its users can read; null: as far as the cluster keeps history")
         @Nullable String historyWindow,
     @Schema("null: no limits") @Nullable StorageQuota quota,
     @Nullable TenantRates rates,
-    @Schema("The groups that are its own; empty: none is") List<String> allowedGroups,
+    @Schema("Groups dedicated to the tenant; empty: none") List<String> allowedGroups,
     @Schema(value = "When its data is purged; null: it is not deleted", format = "date-time")
         @Nullable String removedAt,
-    @Schema(value = "When it is deleted, since an owner has restored it", format = "date-time")
+    @Schema(
+            value = "When a tenant that an owner restored is deleted automatically",
+            format = "date-time")
         @Nullable String expiresAt,
     @Schema("The groups that have its keys") List<String> groups) {
   public TenantInfo {

@@ -12,7 +12,7 @@ public record TenantRates(
         @JsonInclude(JsonInclude.Include.NON_NULL)
         @Nullable Long requestsPerSecond,
     @Schema(
-            value = "Of bodies, in both directions",
+            value = "Request and response bodies together",
             minimum = 1,
             maximum = 1L << 50,
             clearable = true)
@@ -22,6 +22,6 @@ public record TenantRates(
         @Nullable Integer connections,
     @Schema(minimum = 1, clearable = true) @JsonInclude(JsonInclude.Include.NON_NULL)
         @Nullable Integer watches,
-    @Schema(value = "In one group; null: 100,000", minimum = 1, clearable = true)
+    @Schema(value = "Leases per group; null: 100,000", minimum = 1, clearable = true)
         @JsonInclude(JsonInclude.Include.NON_NULL)
         @Nullable Integer leases) {}

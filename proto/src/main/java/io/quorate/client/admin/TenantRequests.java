@@ -10,7 +10,7 @@ public interface TenantRequests {
   @AdminRoute(
       value = "GET /admin/v1/tenants",
       summary = "List the tenants",
-      description = "An owner sees the own one, and those that were restored from its backups.")
+      description = "Owners see their own tenant, and the tenants restored from its backups.")
   record ListTenants() implements AdminRequest<List<TenantInfo>> {}
 
   @AdminRoute(value = "GET /admin/v1/tenants/{tenant}", summary = "Show a tenant")
@@ -18,21 +18,21 @@ public interface TenantRequests {
 
   @AdminRoute(
       value = "GET /admin/v1/tenants/{tenant}/usage",
-      summary = "Show what a tenant stores",
+      summary = "Show a tenant's storage usage",
       description = "As of about a second ago. Older versions of keys are not counted.")
   record GetTenantUsage(@Schema(example = "acme") String tenant)
       implements AdminRequest<TenantUsage> {}
 
   @AdminRoute(
       value = "GET /admin/v1/tenants/{tenant}/traffic",
-      summary = "Show what a tenant does at all gateways",
+      summary = "Show a tenant's traffic at all gateways",
       description = "As the gateways reported within the last seconds. None of it is stored.")
   record GetTenantTraffic(@Schema(example = "acme") String tenant)
       implements AdminRequest<TenantTraffic> {}
 
   @AdminRoute(
       value = "GET /admin/v1/tenant-activity",
-      summary = "Show what all tenants store and do",
+      summary = "Show the storage usage and traffic of all tenants",
       description = "As of a few seconds ago, the busiest first.")
   record ListTenantActivity() implements AdminRequest<List<TenantActivity>> {}
 
@@ -40,7 +40,7 @@ public interface TenantRequests {
   @AdminRoute(
       value = "POST /admin/v1/tenants/{tenant}:read",
       summary = "Get an access token that can read a tenant's keys",
-      description = "The audit logs of the cluster and of the tenant have a line of it.",
+      description = "Recorded in the audit logs of the cluster and of the tenant.",
       audit = "tenant.read")
   record ReadTenant(@Schema(example = "acme") String tenant) implements AdminRequest<AccessToken> {}
 
@@ -49,21 +49,21 @@ public interface TenantRequests {
       value = "POST /admin/v1/tenants",
       summary = "Create a tenant",
       description =
-          "Its shards go to the groups that have the fewest, of those that it may use. It can be"
-              + " used within about a second.",
+          "Its shards are placed in the allowed groups that have the fewest shards. It can"
+              + " be used within about a second.",
       status = 201)
   record CreateTenant(
       @Schema(value = "1 to 63 of a-z, 0-9 and -", maxLength = 63, example = "acme") String name,
       @Schema(
               value =
-                  "A power of two, 16 unless given; stays as it is. With 1, transactions can have"
-                      + " all of its keys.",
+                  "A power of two, 16 by default; can't be changed. With 1, a transaction can span"
+                      + " all of the tenant's keys.",
               minimum = 1)
           @Nullable Integer shards,
       @Schema(
               value =
-                  "Where its shards may be. Tenants that are created later stay out of these groups"
-                      + " unless they name them too.",
+                  "Groups dedicated to the tenant's shards. Tenants created later are not placed"
+                      + " there unless they name these groups too.",
               maxLength = 63)
           List<String> allowedGroups,
       @Schema(value = HISTORY_WINDOW, maxLength = 16, minimum = 1, format = Schema.TIME_SPAN)
@@ -79,14 +79,14 @@ public interface TenantRequests {
 
   /** The description of a tenant's history window. */
   String HISTORY_WINDOW =
-      "10 seconds at least; null: as far as the cluster keeps history. More than the cluster's own"
-          + " is 422.";
+      "How far back reads can go, at least 10 seconds; null: the cluster's window. A"
+          + " longer window than the cluster's returns 422.";
 
   @RequiredPermission(Permission.TENANT_MANAGE)
   @AdminRoute(
       value = "PATCH /admin/v1/tenants/{tenant}",
-      summary = "Change what a tenant may store, read and do",
-      description = "What is left out stays. Applies on all nodes within about a second.")
+      summary = "Change a tenant's quota, rate limits or history window",
+      description = "Omitted settings are unchanged. Applies on all nodes within about a second.")
   record UpdateTenant(
       @Schema(example = "acme") String tenant,
       @Schema(
@@ -98,7 +98,7 @@ public interface TenantRequests {
           @Nullable String historyWindow,
       @Schema(value = "Replaces the whole quota; null: no limits", clearable = true)
           @Nullable StorageQuota quota,
-      @Schema(value = "null takes all limits away", clearable = true) @Nullable TenantRates rates)
+      @Schema(value = "null removes all rate limits", clearable = true) @Nullable TenantRates rates)
       implements AdminRequest<TenantInfo> {}
 
   @RequiredPermission(Permission.TENANT_MANAGE)
@@ -123,14 +123,14 @@ public interface TenantRequests {
   @AdminRoute(
       value = "POST /admin/v1/tenants/{tenant}:undelete",
       summary = "Restore a deleted tenant",
-      description = "As long as its grace period is not over.")
+      description = "Possible until the grace period is over.")
   record UndeleteTenant(@Schema(example = "acme") String tenant)
       implements AdminRequest<TenantInfo> {}
 
   @RequiredPermission(Permission.TENANT_MANAGE)
   @AdminRoute(
       value = "POST /admin/v1/tenants/{tenant}:suspend",
-      summary = "Stop serving a tenant",
+      summary = "Suspend a tenant",
       description =
           "Its data stays, and requests for it are 403 `tenant_suspended` everywhere within 5"
               + " seconds. Its leases and keys with a time to live go on expiring.")
@@ -140,7 +140,7 @@ public interface TenantRequests {
   @RequiredPermission(Permission.TENANT_MANAGE)
   @AdminRoute(
       value = "POST /admin/v1/tenants/{tenant}:resume",
-      summary = "Serve a suspended tenant again",
+      summary = "Resume a suspended tenant",
       description = "Changes nothing for one that is not suspended.")
   record ResumeTenant(@Schema(example = "acme") String tenant)
       implements AdminRequest<TenantInfo> {}

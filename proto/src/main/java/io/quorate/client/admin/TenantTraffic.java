@@ -3,8 +3,8 @@ package io.quorate.client.admin;
 /** What a tenant does at all gateways. */
 public record TenantTraffic(
     String name,
-    @Schema("Those that have seen the tenant") int gateways,
-    @Schema("Rejected ones too, and each operation of batches and transactions")
+    @Schema("Gateways that have seen the tenant") int gateways,
+    @Schema("Includes rejected requests, and counts each operation of a batch or transaction")
         long requestsPerSecond,
     long bytesPerSecond,
     int connections,
@@ -16,11 +16,11 @@ public record TenantTraffic(
   public record Totals(
       long reads,
       long writes,
-      @Schema("Transactions too") long batches,
+      @Schema("Includes transactions") long batches,
       long scans,
       long watches,
-      @Schema("Locks and elections too") long leases,
-      @Schema("Counted nowhere else") long rejected,
+      @Schema("Includes locks and elections") long leases,
+      @Schema("Rejected requests, which the other totals exclude") long rejected,
       long bytesIn,
       long bytesOut) {}
 }

@@ -6,10 +6,10 @@ import org.jspecify.annotations.Nullable;
 public record TenantUsage(
     String name,
     long keys,
-    @Schema("Of keys and their present values") long bytes,
-    @Schema("Whether all groups have reported; else it may be more") boolean complete,
+    @Schema("Bytes of keys and their current values") long bytes,
+    @Schema("Whether all groups have reported; if not, usage may be higher") boolean complete,
     @Schema("null: no limits") @Nullable StorageQuota quota,
     @Schema(
-            value = "`warning` from `warn_percent` of either limit on",
+            value = "`warning` once usage reaches `warn_percent` of either limit",
             values = {"ok", "warning", "exceeded"})
         String quotaState) {}

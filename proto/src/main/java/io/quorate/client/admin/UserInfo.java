@@ -13,7 +13,9 @@ public record UserInfo(
     @Schema("It has no password and signs in by API keys") boolean serviceAccount,
     @Schema(format = "date-time") @Nullable String createdAt,
     @Schema(format = "date-time") @Nullable String passwordSetAt,
-    @Schema(value = "Not null: the password must be changed before then", format = "date-time")
+    @Schema(
+            value = "If set, the one-time password must be changed before this time",
+            format = "date-time")
         @Nullable String oneTimePasswordUntil,
     @Schema(
             "To be passed on to the user, who must choose another one by `POST /v1/auth/password`;"

@@ -29,10 +29,12 @@ public interface UserRequests {
   @AdminRoute(value = "POST /admin/v1/users", summary = "Create a user", status = 201)
   record CreateUser(
       @Schema(example = "ada") String username,
-      @Schema(value = "Of the tenant", example = "reader") List<String> roles,
+      @Schema(value = "Built-in or custom roles of the tenant", example = "reader")
+          List<String> roles,
       @Schema(value = "Absent: a one-time password is generated", maxLength = 1_024)
           @Nullable String password,
-      @Schema("It has no password, but API keys") boolean serviceAccount,
+      @Schema("A service account has no password and signs in with API keys")
+          boolean serviceAccount,
       @Schema(value = Schema.TENANT, example = "default") @Nullable String tenant)
       implements AdminRequest<UserInfo> {
     public CreateUser {
@@ -50,9 +52,9 @@ public interface UserRequests {
       value = "PATCH /admin/v1/users/{user}",
       summary = "Change a user's roles, disable or enable a user",
       description =
-          "What is left out stays. A disabled user is signed out everywhere; other roles apply when"
-              + " clients renew their tokens, which they must at once. 409 `last_owner` for the last"
-              + " one who can manage users.")
+          "Omitted members are unchanged. Disabling a user revokes all sessions. Changing"
+              + " roles revokes access tokens, and clients refresh them. 409 `last_owner` protects"
+              + " the last user who can manage users.")
   record UpdateUser(
       @Schema(example = "ada") String user,
       @Schema(example = "writer") @Nullable List<String> roles,
@@ -88,8 +90,8 @@ public interface UserRequests {
   @AdminRoute(value = "POST /admin/v1/api-keys", summary = "Create an API key", status = 201)
   record CreateApiKey(
       @Schema(value = "What it is for", example = "nightly import") String name,
-      @Schema(value = "Whose rights it has", example = "ada") String username,
-      @Schema("Only these of the user's; empty: all") List<String> roles,
+      @Schema(value = "The user whose permissions the key has", example = "ada") String username,
+      @Schema("A subset of the user's roles; empty: all of them") List<String> roles,
       @Schema(
               value = "A time span of up to ten years, or `never`; absent: 90d",
               maxLength = 16,
@@ -111,9 +113,9 @@ public interface UserRequests {
       @Schema(value = Schema.TENANT, example = "default") @Nullable String tenant)
       implements AdminRequest<Void> {}
 
-  @AdminRoute(value = "GET /admin/v1/sessions", summary = "List who is signed in with a password")
+  @AdminRoute(value = "GET /admin/v1/sessions", summary = "List the sessions of password logins")
   record ListSessions(
-      @Schema("Only that user's") @Nullable String user,
+      @Schema("List only this user's sessions") @Nullable String user,
       @Schema(minimum = 1, maximum = 1_000) @Nullable Integer limit,
       @Schema(maxLength = 512) @Nullable String pageToken,
       @Schema(value = Schema.TENANT, example = "default") @Nullable String tenant)
@@ -125,7 +127,7 @@ public interface UserRequests {
       description = "The access tokens are rejected everywhere within five seconds.")
   record EndSessions(
       @Schema(example = "ada") String user,
-      @Schema("Only that one; absent: all of the user's") @Nullable String session,
+      @Schema("Revoke only this session; absent: all of the user's") @Nullable String session,
       @Schema(value = Schema.TENANT, example = "default") @Nullable String tenant)
       implements AdminRequest<EndedSessions> {}
 

@@ -122,7 +122,8 @@ public final class MasterKeys {
       return cipher(Cipher.DECRYPT_MODE, key, record, sealed)
           .doFinal(sealed, start, sealed.length - start);
     } catch (GeneralSecurityException e) {
-      throw new SealedException(record + " can't be decrypted: it was modified, or copied from another record", e);
+      throw new SealedException(
+          record + " can't be decrypted: it was modified, or copied from another record", e);
     }
   }
 
