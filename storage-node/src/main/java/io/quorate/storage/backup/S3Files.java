@@ -17,6 +17,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -53,13 +54,26 @@ final class S3Files implements BackupFiles {
   /** With the SDK's growing pauses, a store may be away for about a minute. */
   private static final int ATTEMPTS = 8;
 
+  /**
+   * Deadline of a call with its retries. Sockets have no write timeout, so only this ends an upload
+   * to a store that has stopped reading. Over TLS it may not: the JDK's close waits for a blocked
+   * write.
+   */
+  private static final Duration CALL_TIMEOUT = Duration.ofMinutes(10);
+
   private static final int NO_SPACE = 507;
 
   private final S3Bucket bucket;
   private final String prefix;
+  private final Duration callTimeout;
   private @Nullable S3Client client;
 
   S3Files(S3Bucket bucket) {
+    this(bucket, CALL_TIMEOUT);
+  }
+
+  S3Files(S3Bucket bucket, Duration callTimeout) {
+    this.callTimeout = callTimeout;
     this.bucket = bucket;
     this.prefix = bucket.prefix().replaceFirst("/*$", bucket.prefix().isEmpty() ? "" : "/");
   }
@@ -67,6 +81,8 @@ final class S3Files implements BackupFiles {
   /** Of the first call on: most nodes never make one, and the SDK takes memory. */
   private synchronized S3Client client() {
     if (client == null) {
+      var retries =
+          AwsRetryStrategy.standardRetryStrategy().toBuilder().maxAttempts(ATTEMPTS).build();
       S3ClientBuilder builder =
           S3Client.builder()
               .region(Region.of(bucket.region()))
@@ -75,11 +91,7 @@ final class S3Files implements BackupFiles {
               .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
               .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
               .overrideConfiguration(
-                  settings ->
-                      settings.retryStrategy(
-                          AwsRetryStrategy.standardRetryStrategy().toBuilder()
-                              .maxAttempts(ATTEMPTS)
-                              .build()));
+                  settings -> settings.retryStrategy(retries).apiCallTimeout(callTimeout));
       bucket
           .endpoint()
           .ifPresent(endpoint -> builder.endpointOverride(endpoint).forcePathStyle(true));
