@@ -1,5 +1,7 @@
 package io.quorate.storage.admin;
 
+import static io.quorate.proto.error.QuorateException.invalid;
+
 import io.quorate.internal.v1.AuditEvent;
 import io.quorate.internal.v1.AuditRecord;
 import io.quorate.internal.v1.CatalogChange;
@@ -12,20 +14,14 @@ import io.quorate.storage.command.Command.Transact;
 import java.util.Optional;
 
 /**
- * Decides what a change does to the catalog. What is refused changes nothing, but stands in the
- * audit log all the same. Pure, but for keys that it makes; whether the caller may do it was asked
- * at the gateway.
+ * Turns a requested change into a transaction on the catalog. A rejected change writes only its
+ * audit line. The gateway has authorized the caller. Pure, except for the keys that it generates.
  *
  * @param historyMs how long the cluster keeps history
  * @param masterKeys what secrets in the catalog are encrypted under
  * @param ownerRestores how many tenants the owners of one may have restored at a time
  */
 public record Administration(long historyMs, MasterKeySource masterKeys, int ownerRestores) {
-
-  /** Without master keys. */
-  public Administration(long historyMs) {
-    this(historyMs, MasterKeySource.NONE, 1);
-  }
 
   /**
    * What is to be written, and answered when it was.
@@ -134,7 +130,6 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
   }
 
   static QuorateException unknownChange() {
-    return Identity.invalid(
-        "unknown change: the storage node runs an older version; upgrade it and retry");
+    return invalid("unknown change: the storage node runs an older version; upgrade it and retry");
   }
 }

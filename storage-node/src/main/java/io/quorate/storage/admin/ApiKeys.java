@@ -1,5 +1,8 @@
 package io.quorate.storage.admin;
 
+import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.storage.admin.Rejections.conflict;
+
 import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.ApiKeyRecord;
 import io.quorate.internal.v1.CreateApiKeyRequest;
@@ -11,9 +14,9 @@ import io.quorate.proto.catalog.CatalogKeys;
 import java.util.List;
 
 /**
- * API keys: each has the rights of a user, or some of them, as they are when it is used. Its access
- * tokens are issued without a write, so a program that starts every second costs nothing here; they
- * can be voided all the same, by the key's generation. Pure.
+ * API keys: each has all or some of its user's current roles. Its access tokens are issued without
+ * a write, so a program that starts every second costs nothing here; they are revoked by the key's
+ * generation. Pure.
  */
 final class ApiKeys {
   static final int MAX_PER_TENANT = 1_000;
@@ -28,20 +31,20 @@ final class ApiKeys {
     UserRoles.require(identity, request.getRolesList());
     for (String role : request.getRolesList()) {
       if (!RoleNames.covers(user.getRolesList(), role)) {
-        throw Identity.invalid("user " + user.getUsername() + " has no role '" + role + "'");
+        throw invalid("user " + user.getUsername() + " has no role '" + role + "'");
       }
     }
-    if (all(identity).size() >= MAX_PER_TENANT) {
-      throw Identity.conflict(
+    if (all(identity.catalog(), identity.tenantId()).size() >= MAX_PER_TENANT) {
+      throw conflict(
           "the tenant has reached its limit of %s API keys; revoke unused ones"
               .formatted(MAX_PER_TENANT));
     }
     String name = CatalogKeys.apiKey(user.getTenantId(), request.getKeyId());
     if (identity.catalog().getBytes(name).isPresent()) {
-      throw Identity.conflict("an API key with this id exists");
+      throw conflict("an API key with this id exists");
     }
-    Actor maker = identity.catalog().audit().getActor();
-    long nowMs = identity.catalog().nowMs();
+    Actor maker = identity.catalog().actor();
+    long nowMs = identity.nowMs();
     ApiKeyRecord key =
         ApiKeyRecord.newBuilder()
             .setKeyId(request.getKeyId())
@@ -71,42 +74,34 @@ final class ApiKeys {
     identity.does(AuditLog.NO_LINE, "api-key/" + request.getKeyId());
     ApiKeyRecord key =
         key(identity, request.getKeyId()).toBuilder()
-            .setLastUsedAtMs(identity.catalog().nowMs())
-            .setLastAddress(identity.catalog().audit().getActor().getAddress())
+            .setLastUsedAtMs(identity.nowMs())
+            .setLastAddress(identity.catalog().actor().getAddress())
             .build();
-    identity.catalog().put(CatalogKeys.apiKey(key.getTenantId(), key.getKeyId()), key);
+    identity.catalog().put(name(key), key);
     return key;
   }
 
   static void deleteAll(Identity identity, String username) {
-    all(identity).stream()
-        .filter(key -> key.getUsername().equals(username))
-        .forEach(key -> delete(identity, key));
+    ofUser(identity, username).forEach(key -> delete(identity, key));
   }
 
   /** Makes those who use the user's keys ask for new tokens, with the present roles or in vain. */
   static void voidTokens(Identity identity, String username) {
-    for (ApiKeyRecord key : all(identity)) {
-      if (key.getUsername().equals(username)) {
-        int next = key.getGeneration() + 1;
-        identity
-            .catalog()
-            .put(
-                CatalogKeys.apiKey(key.getTenantId(), key.getKeyId()),
-                key.toBuilder().setGeneration(next).build());
-        revoke(identity, key, next);
-      }
+    for (ApiKeyRecord key : ofUser(identity, username)) {
+      int next = key.getGeneration() + 1;
+      identity.catalog().put(name(key), key.toBuilder().setGeneration(next).build());
+      revoke(identity, key, next);
     }
   }
 
   private static void delete(Identity identity, ApiKeyRecord key) {
-    identity.catalog().delete(CatalogKeys.apiKey(key.getTenantId(), key.getKeyId()));
+    identity.catalog().delete(name(key));
     revoke(identity, key, RevocationList.ALL_GENERATIONS);
   }
 
   /** Its last use is known to ten minutes only, so a token may have been issued right now. */
   private static void revoke(Identity identity, ApiKeyRecord key, int below) {
-    RevocationList.add(identity.catalog(), key.getKeyId(), below, identity.catalog().nowMs());
+    RevocationList.add(identity.catalog(), key.getKeyId(), below, identity.nowMs());
   }
 
   private static ApiKeyRecord key(Identity identity, String keyId) {
@@ -114,9 +109,17 @@ final class ApiKeys {
     return identity.catalog().require(name, ApiKeyRecord.parser(), "API key");
   }
 
-  private static List<ApiKeyRecord> all(Identity identity) {
-    return identity
-        .catalog()
-        .list(CatalogKeys.apiKeys(identity.tenantId()), MAX_PER_TENANT, ApiKeyRecord.parser());
+  private static String name(ApiKeyRecord key) {
+    return CatalogKeys.apiKey(key.getTenantId(), key.getKeyId());
+  }
+
+  private static List<ApiKeyRecord> ofUser(Identity identity, String username) {
+    return all(identity.catalog(), identity.tenantId()).stream()
+        .filter(key -> key.getUsername().equals(username))
+        .toList();
+  }
+
+  static List<ApiKeyRecord> all(CatalogTransaction catalog, int tenantId) {
+    return catalog.list(CatalogKeys.apiKeys(tenantId), MAX_PER_TENANT, ApiKeyRecord.parser());
   }
 }

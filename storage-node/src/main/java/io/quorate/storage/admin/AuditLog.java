@@ -11,14 +11,14 @@ import io.quorate.proto.catalog.CatalogKeys;
 import java.util.Optional;
 
 /**
- * The ends of the audit logs: each line is written in the transaction of what it tells of, and
- * holds the digest of the one before. Pure.
+ * Appends to audit logs and prunes them. Each line is written in the transaction of the change that
+ * it records, and holds the digest of the previous line. Pure.
  *
  * <p>Each tenant has a log of its own, which its owner can read and verify whole: sequence numbers,
- * digests and pages tell nothing of others. The cluster's log, that of the tenant {@code system},
- * has a copy of every line. Nobody may push others' lines out of a log, so a log takes so many
- * lines in {@link #SHARE_MS} and no more of what strangers do, who were refused at the door, and
- * the cluster's log of what a tenant's own people do. It counts what it leaves out.
+ * digests and pages reveal nothing of others. The cluster's log, that of the tenant {@code system},
+ * has a copy of every line. So that nobody can push others' lines out, two rate limits per {@link
+ * #SHARE_MS} apply: in each log to unauthenticated callers, and in the cluster's log to each
+ * tenant's own users. A log counts the lines that it drops.
  */
 final class AuditLog {
   /** The action of what nobody does on purpose, such as renewing a token: it leaves no line. */

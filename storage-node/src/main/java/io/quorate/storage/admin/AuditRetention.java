@@ -1,5 +1,7 @@
 package io.quorate.storage.admin;
 
+import static io.quorate.proto.error.QuorateException.invalid;
+
 import io.quorate.internal.v1.AuditSettings;
 import io.quorate.internal.v1.UpdateAuditRequest;
 import io.quorate.proto.audit.AuditDefaults;
@@ -8,8 +10,8 @@ import io.quorate.proto.time.TimeSpan;
 import java.util.function.LongFunction;
 
 /**
- * How long audit logs are kept. It can't be so short that somebody could hide what he did: that
- * this was changed stands in the log, and stays there for the least of times. Pure.
+ * Retention of audit logs. A minimum keeps staff from hiding what they did: a change of the
+ * retention is logged too, and stays for that minimum. Pure.
  */
 final class AuditRetention {
   private static final long DAY_MS = 24L * 3_600_000;
@@ -27,7 +29,7 @@ final class AuditRetention {
   }
 
   static AuditSettings apply(UpdateAuditRequest request, CatalogTransaction catalog) {
-    catalog.audit().setAction("audit.update").setTarget("audit");
+    catalog.describe("audit.update", "audit");
     AuditSettings.Builder next = present(catalog).toBuilder();
     if (request.hasMaxAgeMs()) {
       next.setMaxAgeMs(
@@ -54,7 +56,7 @@ final class AuditRetention {
   private static long between(
       String name, long value, long least, long most, LongFunction<String> text) {
     if (value < least || value > most) {
-      throw Identity.invalid(
+      throw invalid(
           "%s must be from %s to %s".formatted(name, text.apply(least), text.apply(most)));
     }
     return value;

@@ -1,5 +1,7 @@
 package io.quorate.storage.admin;
 
+import static io.quorate.proto.error.QuorateException.invalid;
+
 import com.cronutils.model.CronType;
 import com.cronutils.model.definition.CronDefinitionBuilder;
 import com.cronutils.model.time.ExecutionTime;
@@ -11,11 +13,13 @@ import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.ScheduleBackupsRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.error.QuorateException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** When tenants are backed up, and what follows a scheduled backup. Pure. */
@@ -29,11 +33,11 @@ final class BackupSchedules {
   private BackupSchedules() {}
 
   static TenantRecord schedule(ScheduleBackupsRequest request, CatalogTransaction catalog) {
-    catalog.audit().setAction("backup.schedule").setTarget("tenant/" + request.getTenant());
+    catalog.describe("backup.schedule", "tenant/" + request.getTenant());
     TenantRecord.Builder tenant = catalog.tenant(request.getTenant()).toBuilder();
     Backups.ofTenant(tenant.build(), catalog);
     if (request.getSchedule().getTrial() && tenant.getShards() == 0) {
-      throw Identity.invalid(
+      throw invalid(
           "backups of the whole cluster can't be tried: leave out trial (--no-try), and try those of"
               + " its tenants");
     }
@@ -43,7 +47,7 @@ final class BackupSchedules {
     } else {
       tenant.clearBackupSchedule();
     }
-    catalog.put(CatalogKeys.tenant(tenant.getName()), tenant.build());
+    catalog.put(tenant.build());
     return tenant.build();
   }
 
@@ -66,7 +70,7 @@ final class BackupSchedules {
         .ifPresent(
             tenant -> {
               tenant.getBackupScheduleBuilder().setFailed(failed);
-              catalog.put(CatalogKeys.tenant(tenant.getName()), tenant.build());
+              catalog.put(tenant.build());
             });
   }
 
@@ -79,7 +83,7 @@ final class BackupSchedules {
           .setNextAtMs(next(schedule.getCron(), now).toInstant().toEpochMilli())
           .build();
     } catch (IllegalArgumentException | DateTimeException e) {
-      throw Identity.invalid("invalid schedule: " + e.getMessage());
+      throw invalid("invalid schedule: " + e.getMessage());
     }
   }
 
@@ -102,9 +106,7 @@ final class BackupSchedules {
   }
 
   private static ZonedDateTime next(ExecutionTime times, ZonedDateTime after) {
-    return times
-        .nextExecution(after)
-        .orElseThrow(() -> Identity.invalid("the schedule has no next run"));
+    return times.nextExecution(after).orElseThrow(() -> invalid("the schedule has no next run"));
   }
 
   /**
@@ -129,18 +131,15 @@ final class BackupSchedules {
         .getTenantBuilder()
         .setShards(tenant.getShards())
         .addAllAllowedGroups(tenant.getAllowedGroupsList());
-    return catalog
-        .attempt(ended.getActor(), () -> Backups.restore(trial.build(), catalog, rules))
-        .map(
-            rejected -> {
-              note(tenant.getName(), true, catalog);
-              JobRecord untried =
-                  ended.toBuilder()
-                      .setError("the backup was not tried: " + rejected.detail())
-                      .build();
-              catalog.put(CatalogKeys.endedJob(ended.getJobId()), untried);
-              return untried;
-            })
-        .orElse(ended);
+    Optional<QuorateException> rejected =
+        catalog.attempt(ended.getActor(), () -> Backups.restore(trial.build(), catalog, rules));
+    if (rejected.isEmpty()) {
+      return ended;
+    }
+    note(tenant.getName(), true, catalog);
+    JobRecord untried =
+        ended.toBuilder().setError("the backup was not tried: " + rejected.get().detail()).build();
+    catalog.put(CatalogKeys.endedJob(ended.getJobId()), untried);
+    return untried;
   }
 }

@@ -1,12 +1,14 @@
 package io.quorate.storage.admin;
 
+import static io.quorate.storage.admin.Rejections.conflict;
+import static io.quorate.storage.admin.Rejections.notFound;
+
 import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.BackupStep;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.CreateTenantRequest;
-import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.RestoreInPlaceRequest;
@@ -40,26 +42,12 @@ final class Backups {
   private Backups() {}
 
   static JobRecord create(CreateBackupRequest request, CatalogTransaction catalog) {
-    catalog
-        .audit()
-        .setAction("backup.create")
-        .setTarget(
-            request.getGroup().isEmpty()
-                ? "tenant/" + request.getTenant()
-                : "group/" + request.getGroup());
     TenantRecord tenant =
-        catalog.tenant(
-            request.getGroup().isEmpty() ? request.getTenant() : Principal.SYSTEM_TENANT);
-    ofTenant(tenant, catalog);
-    requireNoJob(tenant, false, catalog);
+        idleTenant("backup.create", request.getTenant(), request.getGroup(), catalog);
     if (request.getScheduled()) {
-      BackupSchedule schedule = tenant.getBackupSchedule();
-      catalog.put(
-          CatalogKeys.tenant(tenant.getName()),
-          tenant.toBuilder()
-              .setBackupSchedule(
-                  BackupSchedules.next(schedule, catalog).toBuilder().setLastAtMs(catalog.nowMs()))
-              .build());
+      BackupSchedule.Builder next =
+          BackupSchedules.next(tenant.getBackupSchedule(), catalog).toBuilder();
+      catalog.put(tenant.toBuilder().setBackupSchedule(next.setLastAtMs(catalog.nowMs())).build());
     }
     JobRecord.Builder job = Jobs.create(catalog);
     BackupWork.Builder work =
@@ -69,6 +57,16 @@ final class Backups {
       work.addGroups(BackupWorks.NEWER);
     }
     return begin(job.setBackup(work), catalog);
+  }
+
+  /** The tenant that a job is for, {@code system} for a group. No other job may be copying it. */
+  private static TenantRecord idleTenant(
+      String action, String name, String group, CatalogTransaction catalog) {
+    catalog.describe(action, group.isEmpty() ? "tenant/" + name : "group/" + group);
+    TenantRecord tenant = catalog.tenant(group.isEmpty() ? name : Principal.SYSTEM_TENANT);
+    ofTenant(tenant, catalog);
+    requireNoJob(tenant, false, catalog);
+    return tenant;
   }
 
   private static BackupWork.Builder backup(
@@ -84,14 +82,8 @@ final class Backups {
    */
   static JobRecord restoreInPlace(RestoreInPlaceRequest request, CatalogTransaction catalog) {
     String group = request.getGroup();
-    catalog
-        .audit()
-        .setAction("backup.restore_in_place")
-        .setTarget(group.isEmpty() ? "tenant/" + request.getTenant() : "group/" + group);
     TenantRecord tenant =
-        catalog.tenant(group.isEmpty() ? request.getTenant() : Principal.SYSTEM_TENANT);
-    ofTenant(tenant, catalog);
-    requireNoJob(tenant, false, catalog);
+        idleTenant("backup.restore_in_place", request.getTenant(), group, catalog);
     JobRecord.Builder job = Jobs.create(catalog);
     job.setBackup(backup(tenant, group, job.getJobId(), catalog).addGroups(BackupWorks.NEWER))
         .setOverwrite(
@@ -133,16 +125,16 @@ final class Backups {
         TenantRecord source = catalog.tenant(request.getSource());
         ownedBy(source, made, catalog, rules.ownerRestores());
         if (!request.getTrial()) {
-          copyOwner(source, made, catalog, catalog.audit().getActor().getSubject());
+          copyOwner(source, made, catalog, catalog.actor().getSubject());
         }
       }
       tenant = made.build();
-      catalog.put(CatalogKeys.tenant(tenant.getName()), tenant);
+      catalog.put(tenant);
     } else {
       tenant = catalog.tenant(Principal.SYSTEM_TENANT);
       requireNew(catalog);
     }
-    catalog.audit().setAction("backup.restore").setTarget("tenant/" + tenant.getName());
+    catalog.describe("backup.restore", "tenant/" + tenant.getName());
     if (request.getByOwner()) {
       catalog.audit().setTenant(request.getSource());
     }
@@ -163,9 +155,8 @@ final class Backups {
   /** A tenant that an owner restores has the same limits, and an end. */
   private static void ownedBy(
       TenantRecord source, TenantRecord.Builder made, CatalogTransaction catalog, int most) {
-    if (!catalog.audit().getActor().getTenant().equals(source.getName())
-        || source.getRestoredBy() != 0) {
-      throw Identity.conflict(
+    if (!catalog.actor().getTenant().equals(source.getName()) || source.getRestoredBy() != 0) {
+      throw conflict(
           "owners can restore only their own tenant, and not one that is a restored copy");
     }
     if (source.getSuspended() || source.getRemoveAtMs() > 0) {
@@ -177,7 +168,7 @@ final class Backups {
             .filter(tenant -> tenant.getRemoveAtMs() == 0)
             .count();
     if (present >= most) {
-      throw Identity.conflict(
+      throw conflict(
           "owners are limited to %s restored tenants, each kept for a week: ask the cluster's"
                   .formatted(most)
               + " staff to delete one");
@@ -196,7 +187,7 @@ final class Backups {
             .get(CatalogKeys.user(source.getTenantId(), owner), UserRecord.parser())
             .orElseThrow(
                 () ->
-                    Identity.conflict(
+                    conflict(
                         owner
                             + " has no password, and could not sign in to the restored tenant:"
                             + " restore in place, or as an owner with a password"));
@@ -208,7 +199,7 @@ final class Backups {
   /** A cluster is restored into one that has what its bootstrap made, and nothing else. */
   private static void requireNew(CatalogTransaction catalog) {
     if (catalog.names(CatalogKeys.TENANTS, 3).size() > 2 || !Jobs.running(catalog).isEmpty()) {
-      throw Identity.conflict(
+      throw conflict(
           "this cluster has tenants or running jobs: restore a cluster into a new one, or one tenant"
               + " into a new tenant");
     }
@@ -229,9 +220,7 @@ final class Backups {
       TenantRecord tenant, String group, CatalogTransaction catalog) {
     Stream<String> groups =
         tenant.getShards() == 0
-            ? catalog.list(CatalogKeys.GROUPS, Integer.MAX_VALUE, GroupRecord.parser()).stream()
-                .map(GroupRecord::getGroupId)
-                .filter(groupId -> !groupId.equals(CatalogKeys.GROUP))
+            ? catalog.dataGroupIds().stream()
             : catalog
                 .listWritten(CatalogKeys.routes(tenant.getTenantId()), ShardRangeRecord.parser())
                 .stream()
@@ -239,7 +228,7 @@ final class Backups {
                 .distinct();
     List<String> wanted = groups.filter(id -> group.isEmpty() || id.equals(group)).toList();
     if (wanted.isEmpty()) {
-      throw Identity.notFound("there is no such group, or it has no keys of tenants");
+      throw notFound("there is no such group, or it has no keys of tenants");
     }
     return BackupWork.newBuilder().setTenant(tenant).setGroup(group).addAllGroups(wanted);
   }
@@ -285,7 +274,7 @@ final class Backups {
             ? job.getOverwriteBuilder()
             : job.getBackupBuilder();
     if (!work.getGroupsList().contains(step.getGroupId()) || !BackupWorks.isOf(step, work)) {
-      throw Identity.conflict("the group has done its part");
+      throw conflict("the group has done its part");
     }
     if (!step.getError().isEmpty()) {
       boolean hasReplaced =
@@ -317,7 +306,7 @@ final class Backups {
           .filter(tenant -> !work.getSuspendedList().contains(tenant.getName()))
           .filter(tenant -> !isOfSuspended(tenant, work, catalog))
           .map(tenant -> tenant.toBuilder().clearSuspended().build())
-          .forEach(tenant -> catalog.put(CatalogKeys.tenant(tenant.getName()), tenant));
+          .forEach(catalog::put);
     }
   }
 
@@ -357,6 +346,6 @@ final class Backups {
   private static void remove(BackupWork.Builder work, CatalogTransaction catalog) {
     restored(work, catalog)
         .map(tenant -> tenant.toBuilder().setRemoveAtMs(catalog.nowMs()).build())
-        .forEach(tenant -> catalog.put(CatalogKeys.tenant(tenant.getName()), tenant));
+        .forEach(catalog::put);
   }
 }

@@ -5,7 +5,9 @@ import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.catalog.CatalogKeys;
 
-/** Records of the catalog that are a number: eight bytes, big endian. Pure. */
+/**
+ * Counters in the catalog (tenant ids, job ids, the routing epoch): eight bytes, big endian. Pure.
+ */
 final class CatalogNumbers {
   /** More than a replica can be behind that is worth a recovery. */
   private static final int LOST_TENANTS = 1_000;

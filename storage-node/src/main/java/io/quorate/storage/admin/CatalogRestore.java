@@ -23,7 +23,7 @@ final class CatalogRestore {
   private CatalogRestore() {}
 
   static JobRecord apply(RestoreCatalogRequest request, CatalogTransaction catalog) {
-    catalog.audit().setAction("backup.restore_catalog").setTarget("job/" + request.getJobId());
+    catalog.describe("backup.restore_catalog", "job/" + request.getJobId());
     JobRecord.Builder job = Jobs.requireRunning(request.getJobId(), catalog).toBuilder();
     for (ListCatalogResponse.Row row : request.getRowsList()) {
       if (row.getName().startsWith(CatalogKeys.TENANTS)) {

@@ -1,10 +1,14 @@
 package io.quorate.storage.admin;
 
+import static io.quorate.storage.admin.Rejections.notFound;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.AuditRecord;
+import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.QuorateException;
@@ -28,7 +32,7 @@ import java.util.TreeMap;
  * fails. Those without a line, such as renewing a session, decide by records that they read by
  * name. For one thread.
  */
-public final class CatalogTransaction {
+final class CatalogTransaction {
   private final CatalogReader reader;
   private final long nowMs;
   private final AuditRecord.Builder audit;
@@ -46,7 +50,7 @@ public final class CatalogTransaction {
     this.audit = AuditRecord.newBuilder().setTimeMs(nowMs);
   }
 
-  public long nowMs() {
+  long nowMs() {
     return nowMs;
   }
 
@@ -55,12 +59,21 @@ public final class CatalogTransaction {
     return audit;
   }
 
+  /** Names the change in its audit line. Comes first, before anything can reject the change. */
+  AuditRecord.Builder describe(String action, String target) {
+    return audit.setAction(action).setTarget(target);
+  }
+
+  Actor actor() {
+    return audit.getActor();
+  }
+
   void detail(String name, String value) {
     audit.addDetailsBuilder().setName(name).setValue(value);
   }
 
   /** A record; empty when it is absent. */
-  public <T> Optional<T> get(String name, Parser<T> parser) {
+  <T> Optional<T> get(String name, Parser<T> parser) {
     return getBytes(name).map(bytes -> parse(name, bytes, parser));
   }
 
@@ -71,7 +84,7 @@ public final class CatalogTransaction {
    * @throws QuorateException NOT_FOUND
    */
   <T> T require(String name, Parser<T> parser, String what) {
-    return get(name, parser).orElseThrow(() -> Identity.notFound("there is no such " + what));
+    return get(name, parser).orElseThrow(() -> notFound("there is no such " + what));
   }
 
   /** A tenant by its name; empty when there is none. */
@@ -87,12 +100,40 @@ public final class CatalogTransaction {
     return list(CatalogKeys.TENANTS, TenantCreation.MAX_TENANTS, TenantRecord.parser());
   }
 
-  static QuorateException noSuchTenant() {
-    return Identity.notFound("there is no such tenant");
+  void put(String name, MessageLite record) {
+    putBytes(name, record.toByteArray());
+  }
+
+  void put(TenantRecord tenant) {
+    put(CatalogKeys.tenant(tenant.getName()), tenant);
+  }
+
+  /** Writes a tenant if it has changed, and returns it. */
+  TenantRecord update(TenantRecord before, TenantRecord after) {
+    if (!after.equals(before)) {
+      put(after);
+    }
+    return after;
+  }
+
+  List<GroupRecord> groups() {
+    return list(CatalogKeys.GROUPS, GroupCreation.MAX_GROUPS, GroupRecord.parser());
+  }
+
+  /** All groups but {@code meta}. */
+  List<String> dataGroupIds() {
+    return groups().stream()
+        .map(GroupRecord::getGroupId)
+        .filter(groupId -> !groupId.equals(CatalogKeys.GROUP))
+        .toList();
+  }
+
+  List<NodeRecord> nodes() {
+    return list(CatalogKeys.NODES, NodeChanges.MAX_NODES, NodeRecord.parser());
   }
 
   /** The bytes of a record, for those that are no messages. */
-  public Optional<byte[]> getBytes(String name) {
+  Optional<byte[]> getBytes(String name) {
     Optional<byte[]> written = writes.get(name);
     if (written != null) {
       return written;
@@ -103,7 +144,7 @@ public final class CatalogTransaction {
   }
 
   /** Records as they were before this transaction, in the order of their names. */
-  public <T> List<T> list(String prefix, int limit, Parser<T> parser) {
+  <T> List<T> list(String prefix, int limit, Parser<T> parser) {
     return reader.list(prefix, "", limit).stream()
         .map(record -> parse(record.key(), record.value(), parser))
         .toList();
@@ -127,21 +168,17 @@ public final class CatalogTransaction {
   }
 
   /** Names of records as they were before this transaction, in their order. */
-  public List<String> names(String prefix, int limit) {
+  List<String> names(String prefix, int limit) {
     return reader.list(prefix, "", limit).stream().map(CatalogRecord::key).toList();
   }
 
-  public void put(String name, MessageLite record) {
-    putBytes(name, record.toByteArray());
-  }
-
   /** Writes a record that is no message. */
-  public void putBytes(String name, byte[] record) {
+  void putBytes(String name, byte[] record) {
     guard(name);
     writes.put(name, Optional.of(record));
   }
 
-  public void delete(String name) {
+  void delete(String name) {
     guard(name);
     writes.put(name, Optional.empty());
   }

@@ -1,5 +1,7 @@
 package io.quorate.storage.admin;
 
+import static io.quorate.storage.admin.Rejections.conflict;
+
 import io.quorate.internal.v1.CreateGroupRequest;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.WantedMembers;
@@ -11,15 +13,15 @@ import java.util.List;
  * new cluster do. Tenants that exist stay where they are. Pure.
  */
 final class GroupCreation {
-  private static final int MAX_GROUPS = 1_000;
+  static final int MAX_GROUPS = 1_000;
 
   private GroupCreation() {}
 
   static GroupRecord apply(CreateGroupRequest request, CatalogTransaction catalog) {
-    catalog.audit().setAction("group.create").setTarget("group");
-    List<GroupRecord> groups = catalog.list(CatalogKeys.GROUPS, MAX_GROUPS, GroupRecord.parser());
+    catalog.describe("group.create", "group");
+    List<GroupRecord> groups = catalog.groups();
     if (groups.size() >= MAX_GROUPS) {
-      throw Identity.conflict("the cluster has reached its limit of " + MAX_GROUPS + " groups");
+      throw conflict("the cluster has reached its limit of " + MAX_GROUPS + " groups");
     }
     int number = groups.size(); // group meta counts, and has no number
     while (catalog.getBytes(CatalogKeys.group("g" + number)).isPresent()) {

@@ -1,5 +1,7 @@
 package io.quorate.storage.admin;
 
+import static io.quorate.storage.admin.Rejections.notFound;
+
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
@@ -15,16 +17,16 @@ record Identity(String tenant, int expectedId, CatalogTransaction catalog) {
 
   /** What is about to be done, for the audit log: before anything can refuse it. */
   void does(String action, String target) {
-    catalog.audit().setAction(action).setTarget(target).setTenant(tenant);
+    catalog.describe(action, target).setTenant(tenant);
   }
 
   int tenantId() {
     return catalog
         .findTenant(tenant)
         .filter(known -> expectedId == 0 || known.getTenantId() == expectedId)
-        // Who is deleted has nobody who signs in, until it is undeleted.
+        // Nobody signs in to a deleted tenant until it is undeleted.
         .filter(present -> present.getRemoveAtMs() == 0)
-        .orElseThrow(CatalogTransaction::noSuchTenant)
+        .orElseThrow(() -> notFound("there is no such tenant"))
         .getTenantId();
   }
 
@@ -40,16 +42,8 @@ record Identity(String tenant, int expectedId, CatalogTransaction catalog) {
     catalog.put(CatalogKeys.user(user.getTenantId(), user.getUsername()), user);
   }
 
-  static QuorateException notFound(String detail) {
-    return ErrorCode.NOT_FOUND.error(detail);
-  }
-
-  static QuorateException invalid(String detail) {
-    return QuorateException.invalid(detail);
-  }
-
-  static QuorateException conflict(String detail) {
-    return ErrorCode.CONFLICT.error(detail);
+  long nowMs() {
+    return catalog.nowMs();
   }
 
   /** The one answer to whoever can't sign in, as the gateway gives it. */

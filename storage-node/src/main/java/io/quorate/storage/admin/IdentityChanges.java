@@ -3,7 +3,7 @@ package io.quorate.storage.admin;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.IdentityChange;
 
-/** Which rule a change to users, sessions or API keys goes by. Pure. */
+/** Dispatches changes of users, sessions and API keys. Pure. */
 final class IdentityChanges {
   private IdentityChanges() {}
 

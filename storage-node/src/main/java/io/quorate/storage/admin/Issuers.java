@@ -1,16 +1,20 @@
 package io.quorate.storage.admin;
 
+import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.storage.admin.Rejections.checkArgument;
+
 import io.quorate.internal.v1.IssuerRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.error.ErrorCode;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Others whose tokens are exchanged for ours. What their claims give is written down by staff,
- * claim by claim: no token can name a tenant or a role by itself. Pure.
+ * External token issuers, whose tokens are exchanged for ours. Staff map claims to roles one by
+ * one: no token can name a tenant or a role by itself. Pure.
  */
 final class Issuers {
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,31}");
@@ -22,15 +26,16 @@ final class Issuers {
 
   /** Makes an issuer what it is told to be, whether it was there or not. */
   static IssuerRecord put(IssuerRecord wanted, CatalogTransaction catalog) {
-    catalog.audit().setAction("issuer.put").setTarget("issuer/" + wanted.getName());
-    require(NAME.matcher(wanted.getName()).matches(), "a name has 1 to 32 of a-z, 0-9 and dashes");
-    require(isHttps(wanted.getUrl()), "'url' must be an https URL without a query");
+    catalog.describe("issuer.put", "issuer/" + wanted.getName());
+    checkArgument(
+        NAME.matcher(wanted.getName()).matches(), "a name has 1 to 32 of a-z, 0-9 and dashes");
+    checkArgument(isHttps(wanted.getUrl()), "'url' must be an https URL without a query");
     requireText("audience", wanted.getAudience());
     requireText("username_claim", wanted.getUsernameClaim());
-    require(wanted.getGrantsCount() <= MAX_GRANTS, "an issuer has 100 grants at most");
+    checkArgument(wanted.getGrantsCount() <= MAX_GRANTS, "an issuer has 100 grants at most");
     String name = CatalogKeys.issuer(wanted.getName());
     Optional<IssuerRecord> present = catalog.get(name, IssuerRecord.parser());
-    require(
+    checkArgument(
         present.isPresent() || catalog.names(CatalogKeys.ISSUERS, MAX_ISSUERS).size() < MAX_ISSUERS,
         "there can be 100 issuers at most");
     IssuerRecord.Builder next = wanted.toBuilder().clearGrants();
@@ -45,24 +50,24 @@ final class Issuers {
   }
 
   static IssuerRecord delete(String name, CatalogTransaction catalog) {
-    catalog.audit().setAction("issuer.delete").setTarget("issuer/" + name);
+    catalog.describe("issuer.delete", "issuer/" + name);
     IssuerRecord present =
         catalog.require(CatalogKeys.issuer(name), IssuerRecord.parser(), "issuer");
     catalog.delete(CatalogKeys.issuer(name));
     return present;
   }
 
-  /** Who gives a tenant's role. */
-  static Optional<String> giverOf(CatalogTransaction catalog, int tenantId, String role) {
-    return catalog.list(CatalogKeys.ISSUERS, MAX_ISSUERS, IssuerRecord.parser()).stream()
-        .filter(
-            issuer ->
-                issuer.getGrantsList().stream()
-                    .anyMatch(
-                        grant ->
-                            grant.getTenantId() == tenantId && grant.getRolesList().contains(role)))
-        .map(IssuerRecord::getName)
-        .findFirst();
+  /** Fails with ROLE_IN_USE if an issuer grants a tenant's role. */
+  static void requireNotGranted(CatalogTransaction catalog, int tenantId, String role) {
+    for (IssuerRecord issuer :
+        catalog.list(CatalogKeys.ISSUERS, MAX_ISSUERS, IssuerRecord.parser())) {
+      for (IssuerRecord.Grant grant : issuer.getGrantsList()) {
+        if (grant.getTenantId() == tenantId && grant.getRolesList().contains(role)) {
+          throw ErrorCode.ROLE_IN_USE.error(
+              "issuer " + issuer.getName() + " grants this role; remove that grant first");
+        }
+      }
+    }
   }
 
   private static IssuerRecord.Grant known(IssuerRecord.Grant grant, CatalogTransaction catalog) {
@@ -72,10 +77,10 @@ final class Issuers {
         catalog
             .findTenant(grant.getTenant())
             .map(TenantRecord::getTenantId)
-            .orElseThrow(() -> Identity.invalid("there is no tenant " + grant.getTenant()));
-    require(grant.getRolesCount() > 0, "a grant needs roles");
+            .orElseThrow(() -> invalid("there is no tenant " + grant.getTenant()));
+    checkArgument(grant.getRolesCount() > 0, "a grant needs roles");
     for (String role : grant.getRolesList()) {
-      require(
+      checkArgument(
           UserRoles.exists(catalog, tenantId, role),
           "tenant " + grant.getTenant() + " has no role " + role);
     }
@@ -97,14 +102,8 @@ final class Issuers {
   }
 
   private static void requireText(String name, String value) {
-    require(
+    checkArgument(
         !value.isBlank() && value.length() <= MAX_TEXT_LENGTH,
         "'" + name + "' must have 1 to " + MAX_TEXT_LENGTH + " characters");
-  }
-
-  private static void require(boolean holds, String otherwise) {
-    if (!holds) {
-      throw Identity.invalid(otherwise);
-    }
   }
 }

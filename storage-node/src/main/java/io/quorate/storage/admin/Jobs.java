@@ -1,5 +1,8 @@
 package io.quorate.storage.admin;
 
+import static io.quorate.storage.admin.Rejections.conflict;
+import static io.quorate.storage.admin.Rejections.notFound;
+
 import io.quorate.internal.v1.AdvanceJobRequest;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.proto.auth.Principal;
@@ -8,9 +11,9 @@ import io.quorate.proto.catalog.CatalogKeys;
 import java.util.List;
 
 /**
- * Long operations. The catalog says what is left to do of each; nodes do it, and the leader of
- * {@code meta} notes what is done, so any leader continues. Jobs that run are told to all nodes and
- * gateways. Pure.
+ * Long-running operations. The catalog has the remaining work of each; nodes do it, and the leader
+ * of {@code meta} records their progress, so any leader can continue. Running jobs are pushed to
+ * all nodes and gateways. Pure.
  */
 final class Jobs {
   private static final long KEPT_JOBS = 1_000;
@@ -33,7 +36,7 @@ final class Jobs {
         .setJobId(jobId)
         .setKind(catalog.audit().getAction())
         .setTarget(catalog.audit().getTarget())
-        .setActor(catalog.audit().getActor())
+        .setActor(catalog.actor())
         .setStartedAtMs(catalog.nowMs());
   }
 
@@ -44,7 +47,7 @@ final class Jobs {
   static JobRecord requireRunning(long jobId, CatalogTransaction catalog) {
     return catalog
         .get(CatalogKeys.runningJob(jobId), JobRecord.parser())
-        .orElseThrow(() -> Identity.conflict("the job has ended"));
+        .orElseThrow(() -> conflict("the job has ended"));
   }
 
   /** Stores a job; one with nothing left to do has ended. */
@@ -67,7 +70,7 @@ final class Jobs {
   }
 
   static JobRecord advance(AdvanceJobRequest request, CatalogTransaction catalog) {
-    catalog.audit().setAction("job.advance").setTarget("job/" + request.getJobId());
+    catalog.describe("job.advance", "job/" + request.getJobId());
     JobRecord.Builder job = requireRunning(request.getJobId(), catalog).toBuilder();
     switch (request.getEventCase()) {
       case CHANGED -> MemberChanges.changed(request.getChanged(), job, catalog);
@@ -87,15 +90,15 @@ final class Jobs {
    * long: then its groups can't get the members that the cancellation wants.
    */
   static JobRecord cancel(long jobId, CatalogTransaction catalog) {
-    catalog.audit().setAction("job.cancel").setTarget("job/" + jobId);
-    if (!catalog.audit().getActor().getTenant().equals(Principal.SYSTEM_TENANT)) {
-      catalog.audit().setTenant(catalog.audit().getActor().getTenant());
+    catalog.describe("job.cancel", "job/" + jobId);
+    if (!catalog.actor().getTenant().equals(Principal.SYSTEM_TENANT)) {
+      catalog.audit().setTenant(catalog.actor().getTenant());
     }
     JobRecord present =
         catalog
             .get(CatalogKeys.runningJob(jobId), JobRecord.parser())
             .or(() -> catalog.get(CatalogKeys.endedJob(jobId), JobRecord.parser()))
-            .orElseThrow(() -> Identity.notFound("there is no such job"));
+            .orElseThrow(() -> notFound("there is no such job"));
     boolean isStuck =
         present.getChangingCount() > 0
             && catalog.nowMs() - present.getCancelledAtMs() > LONG_CANCELLATION_MS;

@@ -1,5 +1,8 @@
 package io.quorate.storage.admin;
 
+import static io.quorate.storage.admin.Rejections.checkArgument;
+import static io.quorate.storage.admin.Rejections.conflict;
+
 import io.quorate.internal.v1.AdvanceJobRequest;
 import io.quorate.internal.v1.ChangeMembersRequest;
 import io.quorate.internal.v1.ClusterRecord;
@@ -7,14 +10,15 @@ import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.JobRecordOrBuilder;
-import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -30,7 +34,7 @@ final class MemberChanges {
   private MemberChanges() {}
 
   static JobRecord begin(ChangeMembersRequest request, CatalogTransaction catalog) {
-    catalog.audit().setAction(request.getKind()).setTarget(request.getTarget());
+    catalog.describe(request.getKind(), request.getTarget());
     for (WantedMembers step : request.getStepsList()) {
       catalog.detail(step.getGroupId() + ".voters", String.join(",", step.getVotersList()));
       if (step.getLearnersCount() > 0) {
@@ -74,14 +78,10 @@ final class MemberChanges {
   static void requireValid(WantedMembers step, CatalogTransaction catalog) {
     List<String> all = new ArrayList<>(step.getVotersList());
     all.addAll(step.getLearnersList());
-    if (step.getVotersCount() == 0 || Set.copyOf(all).size() < all.size()) {
-      throw Identity.invalid("a group needs a voter, and no node may be listed twice");
-    }
-    for (String nodeId : all) {
-      if (catalog.get(CatalogKeys.node(nodeId), NodeRecord.parser()).isEmpty()) {
-        throw NodeChanges.noNode(nodeId);
-      }
-    }
+    checkArgument(
+        step.getVotersCount() > 0 && Set.copyOf(all).size() == all.size(),
+        "a group needs a voter, and no node may be listed twice");
+    all.forEach(nodeId -> NodeChanges.node(nodeId, catalog));
   }
 
   private static void requireUnchanged(
@@ -98,7 +98,7 @@ final class MemberChanges {
     GroupRecord group = group(groupId, catalog);
     if (!Set.copyOf(planned.getReplicasList()).equals(Set.copyOf(group.getReplicasList()))
         || !Set.copyOf(planned.getLearnersList()).equals(Set.copyOf(group.getLearnersList()))) {
-      throw Identity.conflict(
+      throw conflict(
           "the members of group %s have changed since this was planned: plan again"
               .formatted(groupId));
     }
@@ -191,7 +191,7 @@ final class MemberChanges {
     GroupRecord group = group(event.getGroupId(), catalog);
     if (group.getChange().getEpoch() != event.getEpoch()
         || group.getChange().getJobId() != job.getJobId()) {
-      throw Identity.conflict("the change was cancelled meanwhile");
+      throw conflict("the change was cancelled meanwhile");
     }
     catalog.put(CatalogKeys.group(group.getGroupId()), changed(group));
     // Nodes delete replicas that have left their group by a catalog that is newer than these.
@@ -206,14 +206,13 @@ final class MemberChanges {
     WantedMembers members = group.getChange().getWanted();
     Set<String> replicas = new LinkedHashSet<>(members.getVotersList());
     replicas.addAll(members.getLearnersList());
+    Map<String, Long> joined = new HashMap<>(group.getJoinedMap());
+    joined.keySet().retainAll(replicas);
     return GroupRecord.newBuilder()
         .setGroupId(group.getGroupId())
         .addAllReplicas(replicas)
         .addAllLearners(members.getLearnersList())
-        .putAllJoined(
-            group.getJoinedMap().entrySet().stream()
-                .filter(joined -> replicas.contains(joined.getKey()))
-                .collect(Collectors.toMap(joined -> joined.getKey(), joined -> joined.getValue())))
+        .putAllJoined(joined)
         .build();
   }
 

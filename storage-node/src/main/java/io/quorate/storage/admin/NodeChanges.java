@@ -1,5 +1,9 @@
 package io.quorate.storage.admin;
 
+import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.storage.admin.Rejections.checkArgument;
+import static io.quorate.storage.admin.Rejections.conflict;
+
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.CreateJoinTokenRequest;
 import io.quorate.internal.v1.GroupRecord;
@@ -30,8 +34,7 @@ final class NodeChanges {
   private static final long DEFAULT_TTL_MS = TimeUnit.HOURS.toMillis(1);
   private static final long MAX_TTL_MS = TimeUnit.DAYS.toMillis(7);
   private static final int TOKEN_BYTES = 24;
-  private static final int MAX_NODES = 1_000;
-  private static final int MAX_GROUPS = 1_000;
+  static final int MAX_NODES = 1_000;
 
   private static final Pattern NODE_ID = Pattern.compile("[a-z][a-z0-9-]{0,31}");
 
@@ -40,11 +43,10 @@ final class NodeChanges {
   private NodeChanges() {}
 
   static JoinToken token(CreateJoinTokenRequest request, CatalogTransaction catalog) {
-    catalog.audit().setAction("join_token.create").setTarget("join-token");
+    catalog.describe("join_token.create", "join-token");
     long ttlMs = request.getTtlMs() == 0 ? DEFAULT_TTL_MS : request.getTtlMs();
-    if (ttlMs < 1_000 || ttlMs > MAX_TTL_MS) {
-      throw Identity.invalid("a join token is valid for 1 second to 7 days");
-    }
+    checkArgument(
+        ttlMs >= 1_000 && ttlMs <= MAX_TTL_MS, "a join token is valid for 1 second to 7 days");
     for (String name : catalog.names(CatalogKeys.JOIN_TOKENS, MAX_NODES)) {
       if (!isValid(catalog.get(name, JoinToken.parser()), catalog.nowMs())) {
         catalog.delete(name);
@@ -79,7 +81,7 @@ final class NodeChanges {
   /** A node may ask again when it does not know the outcome. */
   static NodeRecord join(JoinRequest request, CatalogTransaction catalog) {
     NodeRecord node = request.getNode();
-    catalog.audit().setAction("node.join").setTarget("node/" + node.getNodeId());
+    catalog.describe("node.join", "node/" + node.getNodeId());
     String tokenName = name(digest(request.getToken()));
     Optional<JoinToken> token = catalog.get(tokenName, JoinToken.parser());
     if (!isValid(token, catalog.nowMs())) {
@@ -89,14 +91,12 @@ final class NodeChanges {
     requireValid(node);
     String name = CatalogKeys.node(node.getNodeId());
     Optional<NodeRecord> present = catalog.get(name, NodeRecord.parser());
-    if (present
-        .filter(known -> !known.getIncarnation().equals(node.getIncarnation()))
-        .isPresent()) {
+    if (present.isPresent() && !present.get().getIncarnation().equals(node.getIncarnation())) {
       throw ErrorCode.NODE_EXISTS.error(
           "there is a node %s with another data directory: choose another node.id, or remove that node"
               .formatted(node.getNodeId()));
     }
-    for (NodeRecord other : catalog.list(CatalogKeys.NODES, MAX_NODES, NodeRecord.parser())) {
+    for (NodeRecord other : catalog.nodes()) {
       if (other.getAddress().equals(node.getAddress())
           && !other.getNodeId().equals(node.getNodeId())) {
         throw ErrorCode.ADDRESS_IN_USE.error(
@@ -127,13 +127,20 @@ final class NodeChanges {
   /** All other nodes read its record, and could not do without one that they understand. */
   private static void requireValid(NodeRecord node) {
     if (!NODE_ID.matcher(node.getNodeId()).matches() || node.getIncarnation().isEmpty()) {
-      throw Identity.invalid("invalid node id or incarnation");
+      throw invalid("invalid node id or incarnation");
     }
     try {
       HostPort unused = HostPort.parse(node.getAddress());
     } catch (ConfigException e) {
-      throw Identity.invalid("invalid node address: " + e.getMessage());
+      throw invalid("invalid node address: " + e.getMessage());
     }
+  }
+
+  /** A node's record; fails with NODE_NOT_FOUND when there is none. */
+  static NodeRecord node(String nodeId, CatalogTransaction catalog) {
+    return catalog
+        .get(CatalogKeys.node(nodeId), NodeRecord.parser())
+        .orElseThrow(() -> noNode(nodeId));
   }
 
   static QuorateException noNode(String nodeId) {
@@ -141,10 +148,9 @@ final class NodeChanges {
   }
 
   static NodeRecord update(UpdateNodeRequest request, CatalogTransaction catalog) {
-    catalog.audit().setAction("node.update").setTarget("node/" + request.getNodeId());
+    catalog.describe("node.update", "node/" + request.getNodeId());
     String name = CatalogKeys.node(request.getNodeId());
-    NodeRecord present =
-        catalog.get(name, NodeRecord.parser()).orElseThrow(() -> noNode(request.getNodeId()));
+    NodeRecord present = node(request.getNodeId(), catalog);
     NodeRecord.Builder node = present.toBuilder();
     if (request.hasMaintenance()) {
       catalog.detail("maintenance", "" + request.getMaintenance());
@@ -158,30 +164,25 @@ final class NodeChanges {
   }
 
   static NodeRecord remove(String nodeId, CatalogTransaction catalog) {
-    catalog.audit().setAction("node.remove").setTarget("node/" + nodeId);
-    NodeRecord node =
-        catalog
-            .get(CatalogKeys.node(nodeId), NodeRecord.parser())
-            .orElseThrow(() -> noNode(nodeId));
+    catalog.describe("node.remove", "node/" + nodeId);
+    NodeRecord node = node(nodeId, catalog);
     List<String> groups =
-        catalog.list(CatalogKeys.GROUPS, MAX_GROUPS, GroupRecord.parser()).stream()
+        catalog.groups().stream()
             .filter(group -> group.getReplicasList().contains(nodeId))
             .map(GroupRecord::getGroupId)
             .toList();
     if (!groups.isEmpty()) {
-      throw Identity.conflict(
+      throw conflict(
           "%s has replicas of %s: run quorate cluster drain %s first"
               .formatted(nodeId, String.join(", ", groups), nodeId));
     }
-    Jobs.running(catalog).stream()
-        .filter(job -> needs(nodeId, job))
-        .findFirst()
-        .ifPresent(
-            job -> {
-              throw ErrorCode.CHANGE_IN_PROGRESS.error(
-                  "job %s needs %s: wait for it, or cancel it: quorate job cancel %s"
-                      .formatted(job.getJobId(), nodeId, job.getJobId()));
-            });
+    for (JobRecord job : Jobs.running(catalog)) {
+      if (needs(nodeId, job)) {
+        throw ErrorCode.CHANGE_IN_PROGRESS.error(
+            "job %s needs %s: wait for it, or cancel it: quorate job cancel %s"
+                .formatted(job.getJobId(), nodeId, job.getJobId()));
+      }
+    }
     catalog.delete(CatalogKeys.node(nodeId));
     return node;
   }

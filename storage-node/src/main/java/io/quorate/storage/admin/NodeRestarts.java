@@ -1,26 +1,26 @@
 package io.quorate.storage.admin;
 
+import static io.quorate.storage.admin.Rejections.conflict;
+
 import io.quorate.internal.v1.AdvanceJobRequest;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.RestartNodesRequest;
-import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
 /**
- * Rolling restarts, as jobs: one node after the other leads no groups until it has started anew.
- * Who restarts it is not the cluster's affair. Pure.
+ * Rolling restarts, as jobs: one node at a time leads no groups until it has restarted. The cluster
+ * does not restart the process itself. Pure.
  */
 final class NodeRestarts {
-  private static final int MAX_NODES = 1_000;
 
   private NodeRestarts() {}
 
   static JobRecord begin(RestartNodesRequest request, CatalogTransaction catalog) {
-    catalog.audit().setAction("cluster.restart").setTarget("cluster");
+    catalog.describe("cluster.restart", "cluster");
     for (JobRecord running : Jobs.running(catalog)) {
       if (running.getRestartsCount() > 0) {
         throw ErrorCode.CHANGE_IN_PROGRESS.error(
@@ -28,10 +28,7 @@ final class NodeRestarts {
                 .formatted(running.getJobId()));
       }
     }
-    List<String> all =
-        catalog.list(CatalogKeys.NODES, MAX_NODES, NodeRecord.parser()).stream()
-            .map(NodeRecord::getNodeId)
-            .toList();
+    List<String> all = catalog.nodes().stream().map(NodeRecord::getNodeId).toList();
     Set<String> wanted = new LinkedHashSet<>(request.getNodeIdsList());
     for (String nodeId : wanted) {
       if (!all.contains(nodeId)) {
@@ -44,7 +41,7 @@ final class NodeRestarts {
   /** The next node has reported when it started: for the first time, or anew. */
   static void restarted(AdvanceJobRequest.NodeRestarted event, JobRecord.Builder job) {
     if (job.getRestartsCount() == 0 || !job.getRestarts(0).equals(event.getNodeId())) {
-      throw Identity.conflict("the job waits for another node");
+      throw conflict("the job waits for another node");
     }
     if (job.getNodeStartedAtMs() == 0) {
       job.setNodeStartedAtMs(event.getNodeStartedAtMs());

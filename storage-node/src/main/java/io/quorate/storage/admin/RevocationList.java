@@ -7,8 +7,8 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 
 /**
- * What all gateways and nodes are told of ended sessions, until the last access token of each has
- * expired by itself. So the list is short, and who is in it is refused everywhere. Pure.
+ * Revoked sessions and API keys, pushed to all gateways and nodes, which reject their access
+ * tokens. An entry is evicted when its last token has expired, so the list is short. Pure.
  */
 final class RevocationList {
   static final int ALL_GENERATIONS = Integer.MAX_VALUE;

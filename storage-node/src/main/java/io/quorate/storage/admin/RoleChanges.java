@@ -1,5 +1,10 @@
 package io.quorate.storage.admin;
 
+import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.storage.admin.Rejections.checkArgument;
+import static io.quorate.storage.admin.Rejections.conflict;
+import static io.quorate.storage.admin.Rejections.notFound;
+
 import io.quorate.internal.v1.ApiKeyRecord;
 import io.quorate.internal.v1.DeleteRoleRequest;
 import io.quorate.internal.v1.GrantRecord;
@@ -13,7 +18,6 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Keys;
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.Optional;
 
 /** The roles that tenants make: each is a list of grants on keys. Pure. */
 final class RoleChanges {
@@ -25,29 +29,23 @@ final class RoleChanges {
   /** Makes a role, or gives a present one other grants. */
   static RoleRecord put(PutRoleRequest request, CatalogTransaction catalog) {
     String name = request.getName();
-    catalog
-        .audit()
-        .setAction(request.getIsNew() ? "role.create" : "role.update")
-        .setTarget("role/" + name)
-        .setTenant(request.getTenant());
+    String action = request.getIsNew() ? "role.create" : "role.update";
+    catalog.describe(action, "role/" + name).setTenant(request.getTenant());
     request.getGrantsList().forEach(grant -> catalog.detail("grant", text(grant)));
     int tenantId = request.getTenantId();
     requireTenant(request.getTenant(), tenantId, catalog);
-    if (!CustomRoles.isName(name)) {
-      throw Identity.invalid(
-          "a role's name has 1 to 63 characters of a-z, 0-9, - and _, and is no built-in role's");
-    }
-    if (request.getGrantsCount() == 0) {
-      throw Identity.invalid("a role needs a grant");
-    }
+    checkArgument(
+        CustomRoles.isName(name),
+        "a role's name has 1 to 63 characters of a-z, 0-9, - and _, and is no built-in role's");
+    checkArgument(request.getGrantsCount() > 0, "a role needs a grant");
     request.getGrantsList().forEach(RoleChanges::check);
     String key = CatalogKeys.role(tenantId, name);
     RoleRecord present = catalog.get(key, RoleRecord.parser()).orElse(null);
     if (present != null && request.getIsNew()) {
-      throw Identity.conflict("a role with this name exists");
+      throw conflict("a role with this name exists");
     }
     if (present == null && !request.getIsNew()) {
-      throw Identity.notFound("there is no such role");
+      throw notFound("there is no such role");
     }
     RoleRecord next =
         RoleRecord.newBuilder()
@@ -64,11 +62,7 @@ final class RoleChanges {
   /** Deletes a role that nobody has: one of the same name would be theirs again. */
   static RoleRecord delete(DeleteRoleRequest request, CatalogTransaction catalog) {
     String name = request.getName();
-    catalog
-        .audit()
-        .setAction("role.delete")
-        .setTarget("role/" + name)
-        .setTenant(request.getTenant());
+    catalog.describe("role.delete", "role/" + name).setTenant(request.getTenant());
     int tenantId = request.getTenantId();
     requireTenant(request.getTenant(), tenantId, catalog);
     String key = CatalogKeys.role(tenantId, name);
@@ -79,31 +73,16 @@ final class RoleChanges {
   }
 
   private static void requireUnused(CatalogTransaction catalog, int tenantId, String role) {
-    Optional<String> giver =
-        Issuers.giverOf(catalog, tenantId, role)
-            .map(issuer -> "issuer " + issuer + " grants this role; remove that grant first")
-            .or(
-                () ->
-                    catalog
-                        .list(
-                            CatalogKeys.users(tenantId), UserChanges.MAX_USERS, UserRecord.parser())
-                        .stream()
-                        .filter(user -> user.getRolesList().contains(role))
-                        .findFirst()
-                        .map(user -> "user " + user.getUsername() + " has this role"))
-            .or(
-                () ->
-                    catalog
-                        .list(
-                            CatalogKeys.apiKeys(tenantId),
-                            ApiKeys.MAX_PER_TENANT,
-                            ApiKeyRecord.parser())
-                        .stream()
-                        .filter(key -> key.getRolesList().contains(role))
-                        .findFirst()
-                        .map(key -> "API key " + key.getKeyId() + " has this role"));
-    if (giver.isPresent()) {
-      throw ErrorCode.ROLE_IN_USE.error(giver.get());
+    Issuers.requireNotGranted(catalog, tenantId, role);
+    for (UserRecord user : UserChanges.all(catalog, tenantId)) {
+      if (user.getRolesList().contains(role)) {
+        throw ErrorCode.ROLE_IN_USE.error("user " + user.getUsername() + " has this role");
+      }
+    }
+    for (ApiKeyRecord key : ApiKeys.all(catalog, tenantId)) {
+      if (key.getRolesList().contains(role)) {
+        throw ErrorCode.ROLE_IN_USE.error("API key " + key.getKeyId() + " has this role");
+      }
     }
   }
 
@@ -112,20 +91,17 @@ final class RoleChanges {
         catalog
             .findTenant(tenant)
             .filter(known -> known.getTenantId() == tenantId)
-            .orElseThrow(CatalogTransaction::noSuchTenant);
-    if (record.getShards() == 0) {
-      throw Identity.invalid("tenant " + tenant + " holds no data, and its roles are built in");
-    }
+            .orElseThrow(() -> notFound("there is no such tenant"));
+    checkArgument(
+        record.getShards() > 0, "tenant " + tenant + " holds no data, and its roles are built in");
   }
 
   private static void check(GrantRecord grant) {
     byte[] start = Keys.checkBound(grant.getStart().toByteArray());
     byte[] end = Keys.checkBound(grant.getEnd().toByteArray());
-    if (!grant.getRead() && !grant.getWrite()) {
-      throw Identity.invalid("a grant is to read, to write, or both");
-    }
+    checkArgument(grant.getRead() || grant.getWrite(), "a grant is to read, to write, or both");
     if (end.length > 0 && Arrays.compareUnsigned(start, end) >= 0) {
-      throw Identity.invalid("a grant's end must come after its start");
+      throw invalid("a grant's end must come after its start");
     }
   }
 

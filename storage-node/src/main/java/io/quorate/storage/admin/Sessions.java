@@ -1,5 +1,7 @@
 package io.quorate.storage.admin;
 
+import static io.quorate.storage.admin.Rejections.notFound;
+
 import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.EndSessionsRequest;
 import io.quorate.internal.v1.RenewSessionRequest;
@@ -15,10 +17,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Sessions begin with a password and are renewed by refresh tokens, each of which is good once. Who
- * shows an older one has a copy, or somebody else has: the session ends, for both. An answer may be
- * lost on its way, though, so for {@link #GRACE_MS} the token before the newest gets the same
- * answer again; a thief who is that quick is found out when one of the two comes next. Pure.
+ * Sessions start with a password and are renewed by single-use refresh tokens. Reuse of an older
+ * token means that it was copied, and revokes the session. A response may be lost, so for {@link
+ * #GRACE_MS} a retry with the previous token gets the same response; a theft within that time is
+ * detected at the next renewal. Pure.
  */
 final class Sessions {
   static final int MAX_PER_USER = 1_000;
@@ -42,7 +44,7 @@ final class Sessions {
     }
     makeRoom(identity, user);
     remember(identity, user);
-    long nowMs = identity.catalog().nowMs();
+    long nowMs = identity.nowMs();
     SessionRecord session =
         SessionRecord.newBuilder()
             .setSessionId(request.getSessionId())
@@ -52,7 +54,7 @@ final class Sessions {
             .setCreatedAtMs(nowMs)
             .setRenewedAtMs(nowMs)
             .setEndsAtMs(nowMs + SESSION_MS)
-            .setAddress(identity.catalog().audit().getActor().getAddress())
+            .setAddress(identity.catalog().actor().getAddress())
             .addAllRoles(user.getRolesList())
             .build();
     identity.catalog().put(name(session), session);
@@ -67,7 +69,7 @@ final class Sessions {
             .findUser(request.getUsername())
             .filter(known -> !known.getDisabled())
             .orElseThrow(Identity::unauthenticated);
-    long nowMs = identity.catalog().nowMs();
+    long nowMs = identity.nowMs();
     SessionRecord session =
         find(identity, user, request.getSessionId())
             .filter(known -> known.getEndsAtMs() > nowMs)
@@ -78,7 +80,7 @@ final class Sessions {
           session.toBuilder()
               .setGeneration(session.getGeneration() + 1)
               .setRenewedAtMs(nowMs)
-              .setAddress(identity.catalog().audit().getActor().getAddress())
+              .setAddress(identity.catalog().actor().getAddress())
               .clearRoles()
               .addAllRoles(user.getRolesList())
               .build();
@@ -99,7 +101,7 @@ final class Sessions {
     String username = request.getUsername();
     String sessionId = request.getSessionId();
     identity.does("session.end", "user/" + username);
-    Actor actor = identity.catalog().audit().getActor();
+    Actor actor = identity.catalog().actor();
     boolean isOwn =
         actor.getTenant().equals(identity.tenant()) && actor.getSubject().equals(username);
     if (isOwn) {
@@ -108,10 +110,7 @@ final class Sessions {
     if (isOwn && !sessionId.isEmpty() && identity.findUser(username).isEmpty()) {
       // Of somebody who came with another issuer's token, and has no records here.
       RevocationList.add(
-          identity.catalog(),
-          sessionId,
-          RevocationList.ALL_GENERATIONS,
-          identity.catalog().nowMs());
+          identity.catalog(), sessionId, RevocationList.ALL_GENERATIONS, identity.nowMs());
       return 1;
     }
     UserRecord user = identity.user(username);
@@ -121,8 +120,7 @@ final class Sessions {
     identity.catalog().detail("session", sessionId);
     end(
         identity,
-        find(identity, user, sessionId)
-            .orElseThrow(() -> Identity.notFound("there is no such session")));
+        find(identity, user, sessionId).orElseThrow(() -> notFound("there is no such session")));
     return 1;
   }
 
@@ -141,28 +139,24 @@ final class Sessions {
   /** Makes the user's clients renew their tokens now, and get the present roles. */
   static void voidTokens(Identity identity, String username) {
     for (SessionRecord session : of(identity, username)) {
-      RevocationList.add(
-          identity.catalog(),
-          session.getSessionId(),
-          session.getGeneration() + 1,
-          session.getRenewedAtMs());
+      revoke(identity, session, session.getGeneration() + 1);
     }
   }
 
   private static void end(Identity identity, SessionRecord session) {
     identity.catalog().delete(name(session));
-    RevocationList.add(
-        identity.catalog(),
-        session.getSessionId(),
-        RevocationList.ALL_GENERATIONS,
-        session.getRenewedAtMs());
+    revoke(identity, session, RevocationList.ALL_GENERATIONS);
+  }
+
+  private static void revoke(Identity identity, SessionRecord session, int below) {
+    RevocationList.add(identity.catalog(), session.getSessionId(), below, session.getRenewedAtMs());
   }
 
   /** Evicts what has ended, and with too many the ones that were not renewed for longest. */
   private static void makeRoom(Identity identity, UserRecord user) {
     List<SessionRecord> live = new ArrayList<>();
     for (SessionRecord session : of(identity, user.getUsername())) {
-      if (session.getEndsAtMs() <= identity.catalog().nowMs()) {
+      if (session.getEndsAtMs() <= identity.nowMs()) {
         identity.catalog().delete(name(session));
       } else {
         live.add(session);
@@ -176,7 +170,7 @@ final class Sessions {
 
   /** From where a user signs in usually: whoever guesses from elsewhere can't keep him out. */
   private static void remember(Identity identity, UserRecord user) {
-    String address = identity.catalog().audit().getActor().getAddress();
+    String address = identity.catalog().actor().getAddress();
     List<String> known = user.getAddressesList();
     if (address.isEmpty() || (!known.isEmpty() && known.get(0).equals(address))) {
       return;
@@ -190,12 +184,8 @@ final class Sessions {
   }
 
   private static List<SessionRecord> of(Identity identity, String username) {
-    return identity
-        .catalog()
-        .list(
-            CatalogKeys.sessions(identity.tenantId(), username),
-            MAX_PER_USER + 1,
-            SessionRecord.parser());
+    String prefix = CatalogKeys.sessions(identity.tenantId(), username);
+    return identity.catalog().list(prefix, MAX_PER_USER + 1, SessionRecord.parser());
   }
 
   private static String name(SessionRecord session) {

@@ -1,5 +1,8 @@
 package io.quorate.storage.admin;
 
+import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.storage.admin.Rejections.conflict;
+
 import io.quorate.internal.v1.RotateSigningKeyRequest;
 import io.quorate.internal.v1.SigningKeyRecord;
 import io.quorate.proto.catalog.CatalogKeys;
@@ -12,8 +15,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Adds a signing key that takes over in a while. Whoever verifies tokens must know a key before it
- * signs: gateways and nodes learn of it at once, others fetch the published keys every few minutes.
+ * Rotates the signing key: adds one that takes over after a delay. Verifiers must know a key before
+ * it signs: gateways and nodes are notified at once, others fetch the published keys every few
+ * minutes.
  */
 final class SigningKeyRotation {
   /** Twice as long as published keys may be kept by others. */
@@ -30,22 +34,22 @@ final class SigningKeyRotation {
       RotateSigningKeyRequest request,
       CatalogTransaction catalog,
       Optional<MasterKeys> masterKeys) {
-    catalog.audit().setAction("signing_key.rotate").setTarget("signing-key");
+    catalog.describe("signing_key.rotate", "signing-key");
     long publishMs = request.getPublishMs() == 0 ? DEFAULT_PUBLISH_MS : request.getPublishMs();
     if (publishMs < LEAST_PUBLISH_MS || publishMs > MOST_PUBLISH_MS) {
-      throw Identity.invalid("a new key is published for 1 second to 7 days");
+      throw invalid("a new key is published for 1 second to 7 days");
     }
     List<SigningKeyRecord> present =
         catalog.list(CatalogKeys.SIGNING_KEYS, MAX_KEYS, SigningKeyRecord.parser());
     for (SigningKeyRecord key : present) {
       if (SigningTurns.beginMs(key) > catalog.nowMs()) {
-        throw Identity.conflict(
+        throw conflict(
             "the next key is published already; it signs from "
                 + Instant.ofEpochMilli(SigningTurns.beginMs(key)));
       }
     }
     if (present.size() == MAX_KEYS) {
-      throw Identity.conflict(
+      throw conflict(
           "there are " + MAX_KEYS + " keys; retry when the tokens of the oldest have expired");
     }
     SigningKeyRecord key =

@@ -1,7 +1,10 @@
 package io.quorate.storage.admin;
 
+import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.storage.admin.Rejections.checkArgument;
+import static io.quorate.storage.admin.Rejections.conflict;
+
 import io.quorate.internal.v1.CreateTenantRequest;
-import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
@@ -14,8 +17,8 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Makes a tenant, with its shards in groups and, if wanted, its first user. Its number was never
- * another tenant's, so nothing that another one has left, or still holds, can be its own. Pure.
+ * Creates a tenant, places its shards in groups, and optionally adds its first user. Tenant ids are
+ * never reused, so it can't see data that another tenant has left. Pure.
  */
 final class TenantCreation {
   /** Every node and gateway holds them all, and gets them all anew with each change. */
@@ -23,7 +26,6 @@ final class TenantCreation {
 
   static final int DEFAULT_SHARDS = 16;
 
-  private static final int MAX_GROUPS = 10_000;
   private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9-]{0,62}");
 
   private TenantCreation() {}
@@ -31,22 +33,20 @@ final class TenantCreation {
   static TenantRecord apply(
       CreateTenantRequest request, CatalogTransaction catalog, long clusterWindowMs) {
     String name = request.getName();
-    catalog.audit().setAction("tenant.create").setTarget("tenant/" + name).setTenant(name);
-    if (!NAME.matcher(name).matches()) {
-      throw Identity.invalid(
-          "a tenant's name is 1 to 63 of a-z, 0-9 and -, and does not begin with -");
-    }
+    catalog.describe("tenant.create", "tenant/" + name).setTenant(name);
+    checkArgument(
+        NAME.matcher(name).matches(),
+        "a tenant's name is 1 to 63 of a-z, 0-9 and -, and does not begin with -");
     List<TenantRecord> others = catalog.tenants();
     if (others.size() >= MAX_TENANTS) {
-      throw Identity.conflict("the cluster has reached its limit of " + MAX_TENANTS + " tenants");
+      throw conflict("the cluster has reached its limit of " + MAX_TENANTS + " tenants");
     }
     if (catalog.findTenant(name).isPresent()) {
-      throw Identity.conflict("a tenant with this name exists");
+      throw conflict("a tenant with this name exists");
     }
     int shards = request.getShards() == 0 ? DEFAULT_SHARDS : request.getShards();
     if (shards < 1 || shards > Shards.MAX_SHARDS || Integer.bitCount(shards) != 1) {
-      throw Identity.invalid(
-          "the number of shards is a power of two, " + Shards.MAX_SHARDS + " at most");
+      throw invalid("the number of shards is a power of two, " + Shards.MAX_SHARDS + " at most");
     }
     TenantRecord.Builder tenant =
         TenantRecord.newBuilder()
@@ -57,7 +57,7 @@ final class TenantCreation {
             .setCreatedAtMs(catalog.nowMs());
     TenantRecord made =
         TenantUpdate.applied(tenant.build(), request.getSettings(), clusterWindowMs);
-    catalog.put(CatalogKeys.tenant(name), made);
+    catalog.put(made);
     place(made, catalog);
     if (request.hasOwner()) {
       owner(made, request.getOwner(), catalog);
@@ -78,11 +78,7 @@ final class TenantCreation {
         catalog.listWritten(CatalogKeys.TENANTS, TenantRecord.parser()).stream()
             .filter(other -> other.getTenantId() != tenant.getTenantId())
             .toList();
-    List<String> groups =
-        catalog.list(CatalogKeys.GROUPS, MAX_GROUPS, GroupRecord.parser()).stream()
-            .map(GroupRecord::getGroupId)
-            .filter(group -> !group.equals(CatalogKeys.GROUP))
-            .toList();
+    List<String> groups = catalog.dataGroupIds();
     List<ShardRangeRecord> routes =
         catalog.listWritten(CatalogKeys.ROUTES, ShardRangeRecord.parser());
     long epoch = CatalogNumbers.nextEpoch(catalog);

@@ -1,17 +1,19 @@
 package io.quorate.storage.admin;
 
+import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.storage.admin.Rejections.checkArgument;
+
 import io.quorate.internal.v1.DeleteTenantRequest;
 import io.quorate.internal.v1.SuspendTenantRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UndeleteTenantRequest;
-import io.quorate.proto.catalog.CatalogKeys;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * Stops a tenant's service and lets it go on, and deletes a tenant for the time being. A deleted
- * one keeps its name and its data until its time is over; then {@link TenantPurge} begins. Pure.
+ * Suspends, resumes, soft-deletes and undeletes tenants. A deleted tenant keeps its name and data
+ * for a grace period; then {@link TenantPurge} begins. Pure.
  */
 final class TenantLife {
   static final long LONGEST_GRACE_MS = TimeUnit.DAYS.toMillis(365);
@@ -19,8 +21,8 @@ final class TenantLife {
   private TenantLife() {}
 
   static TenantRecord suspend(SuspendTenantRequest request, CatalogTransaction catalog) {
-    catalog.audit().setAction(request.getSuspended() ? "tenant.suspend" : "tenant.resume");
-    TenantRecord present = present(request.getName(), catalog);
+    String action = request.getSuspended() ? "tenant.suspend" : "tenant.resume";
+    TenantRecord present = present(action, request.getName(), catalog);
     Set<Integer> restoring =
         Jobs.running(catalog).stream()
             .map(job -> job.getBackup().getTenant().getTenantId())
@@ -35,42 +37,31 @@ final class TenantLife {
 
   private static TenantRecord suspend(
       TenantRecord present, boolean suspended, CatalogTransaction catalog) {
-    return changed(present, present.toBuilder().setSuspended(suspended).build(), catalog);
+    return catalog.update(present, present.toBuilder().setSuspended(suspended).build());
   }
 
   /** Deleting it again changes when it goes for good. */
   static TenantRecord delete(DeleteTenantRequest request, CatalogTransaction catalog) {
-    catalog.audit().setAction("tenant.delete");
-    TenantRecord present = present(request.getName(), catalog);
+    TenantRecord present = present("tenant.delete", request.getName(), catalog);
     if (Long.compareUnsigned(request.getGraceMs(), LONGEST_GRACE_MS) > 0) {
-      throw Identity.invalid("a grace period is a year at most");
+      throw invalid("a grace period is a year at most");
     }
     long removeAtMs = catalog.nowMs() + request.getGraceMs();
-    return changed(present, present.toBuilder().setRemoveAtMs(removeAtMs).build(), catalog);
+    return catalog.update(present, present.toBuilder().setRemoveAtMs(removeAtMs).build());
   }
 
   static TenantRecord undelete(UndeleteTenantRequest request, CatalogTransaction catalog) {
-    catalog.audit().setAction("tenant.undelete");
-    TenantRecord present = present(request.getName(), catalog);
-    return changed(present, present.toBuilder().clearRemoveAtMs().build(), catalog);
+    TenantRecord present = present("tenant.undelete", request.getName(), catalog);
+    return catalog.update(present, present.toBuilder().clearRemoveAtMs().build());
   }
 
-  private static TenantRecord present(String name, CatalogTransaction catalog) {
-    catalog.audit().setTarget("tenant/" + name).setTenant(name);
+  private static TenantRecord present(String action, String name, CatalogTransaction catalog) {
+    catalog.describe(action, "tenant/" + name).setTenant(name);
     TenantRecord present = catalog.tenant(name);
-    if (present.getShards() == 0) {
-      throw Identity.invalid(
-          "tenant " + name + " is for the cluster's staff and can't be suspended or deleted");
-    }
+    checkArgument(
+        present.getShards() > 0,
+        "tenant " + name + " is for the cluster's staff and can't be suspended or deleted");
     Backups.requireNoJob(present, true, catalog);
     return present;
-  }
-
-  private static TenantRecord changed(
-      TenantRecord before, TenantRecord after, CatalogTransaction catalog) {
-    if (!after.equals(before)) {
-      catalog.put(CatalogKeys.tenant(after.getName()), after);
-    }
-    return after;
   }
 }

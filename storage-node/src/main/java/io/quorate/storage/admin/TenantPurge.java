@@ -1,5 +1,7 @@
 package io.quorate.storage.admin;
 
+import static io.quorate.storage.admin.Rejections.conflict;
+
 import io.quorate.internal.v1.PurgeTenantRequest;
 import io.quorate.internal.v1.RemovedTenant;
 import io.quorate.internal.v1.ShardRangeRecord;
@@ -23,7 +25,7 @@ final class TenantPurge {
     String name = request.getName();
     int tenantId = request.getTenantId();
     // Not the tenant's affair any more: another one may have its name, and reads what is of it.
-    catalog.audit().setAction("tenant.purge").setTarget("tenant/" + name);
+    catalog.describe("tenant.purge", "tenant/" + name);
     Optional<RemovedTenant> removed =
         catalog.get(CatalogKeys.removedTenant(tenantId), RemovedTenant.parser());
     if (removed.isEmpty()) {
@@ -51,7 +53,7 @@ final class TenantPurge {
             .filter(present -> present.getTenantId() == tenantId)
             .filter(present -> present.getRemoveAtMs() > 0)
             .filter(present -> present.getRemoveAtMs() <= catalog.nowMs())
-            .orElseThrow(() -> Identity.conflict("the tenant's grace period has not ended"));
+            .orElseThrow(() -> conflict("the tenant's grace period has not ended"));
     Backups.requireNoJob(tenant, false, catalog);
     catalog.delete(CatalogKeys.tenant(name));
     CatalogNumbers.noteTenantId(tenantId, catalog);

@@ -1,9 +1,10 @@
 package io.quorate.storage.admin;
 
+import static io.quorate.proto.error.QuorateException.invalid;
+
 import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UpdateTenantRequest;
-import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.time.TimeSpan;
@@ -18,13 +19,9 @@ final class TenantUpdate {
   static TenantRecord apply(
       UpdateTenantRequest request, CatalogTransaction catalog, long clusterWindowMs) {
     String tenant = request.getName();
-    catalog.audit().setAction("tenant.update").setTarget("tenant/" + tenant).setTenant(tenant);
+    catalog.describe("tenant.update", "tenant/" + tenant).setTenant(tenant);
     TenantRecord present = catalog.tenant(tenant);
-    TenantRecord next = applied(present, request, clusterWindowMs);
-    if (!next.equals(present)) {
-      catalog.put(CatalogKeys.tenant(tenant), next);
-    }
-    return next;
+    return catalog.update(present, applied(present, request, clusterWindowMs));
   }
 
   /**
@@ -42,7 +39,7 @@ final class TenantUpdate {
     if (request.hasStorageQuota()) {
       StorageQuota quota = request.getStorageQuota();
       if (quota.getWarnPercent() > 100 || quota.getMaxBytes() < 0 || quota.getMaxKeys() < 0) {
-        throw Identity.invalid(
+        throw invalid(
             "invalid quota: limits must not be negative, and warn_percent is at most 100");
       }
       if (quota.equals(StorageQuota.getDefaultInstance())) {
@@ -56,14 +53,14 @@ final class TenantUpdate {
     }
     TenantRecord changed = next.build();
     if (present.getShards() == 0 && !changed.equals(present)) {
-      throw Identity.invalid("tenant " + present.getName() + " holds no data");
+      throw invalid("tenant " + present.getName() + " holds no data");
     }
     return changed;
   }
 
   private static long window(long windowMs, long clusterWindowMs) {
     if (windowMs != 0 && Long.compareUnsigned(windowMs, LEAST_HISTORY_WINDOW_MS) < 0) {
-      throw Identity.invalid(
+      throw invalid(
           "a history window must be " + TimeSpan.text(LEAST_HISTORY_WINDOW_MS) + " at least");
     }
     if (Long.compareUnsigned(windowMs, clusterWindowMs) > 0) {

@@ -1,5 +1,9 @@
 package io.quorate.storage.admin;
 
+import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.storage.admin.Rejections.checkArgument;
+import static io.quorate.storage.admin.Rejections.conflict;
+
 import io.quorate.internal.v1.CreateUserRequest;
 import io.quorate.internal.v1.DeleteUserRequest;
 import io.quorate.internal.v1.SetPasswordRequest;
@@ -8,12 +12,13 @@ import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
+import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Users come, change and go. Whatever takes a right away also ends what was signed in with it: the
- * sessions of who is disabled, deleted or has another password, the access tokens of who has other
- * roles. Nobody takes the last one away who could give rights back. Pure.
+ * Creates, updates and deletes users. Disabling, deletion and a new password revoke the user's
+ * sessions; new roles revoke the access tokens. The last user who can manage users can't be
+ * removed. Pure.
  */
 final class UserChanges {
   static final int MAX_USERS = 10_000;
@@ -33,13 +38,13 @@ final class UserChanges {
     requireName(username);
     UserRoles.require(identity, request.getRolesList());
     if (identity.findUser(username).isPresent()) {
-      throw Identity.conflict("a user with this name exists");
+      throw conflict("a user with this name exists");
     }
     int tenantId = identity.tenantId();
     if (identity.catalog().names(CatalogKeys.users(tenantId), MAX_USERS).size() >= MAX_USERS) {
-      throw Identity.conflict("the tenant has reached its limit of " + MAX_USERS + " users");
+      throw conflict("the tenant has reached its limit of " + MAX_USERS + " users");
     }
-    long nowMs = identity.catalog().nowMs();
+    long nowMs = identity.nowMs();
     UserRecord.Builder user =
         UserRecord.newBuilder()
             .setTenantId(tenantId)
@@ -55,11 +60,10 @@ final class UserChanges {
 
   /** Refuses names that no user can have. */
   static void requireName(String username) {
-    if (!USERNAME.matcher(username).matches()) {
-      throw Identity.invalid(
-          "a user name has 1 to 128 letters, digits and . _ @ + - and begins with a letter or"
-              + " digit");
-    }
+    checkArgument(
+        USERNAME.matcher(username).matches(),
+        "a user name has 1 to 128 letters, digits and . _ @ + - and begins with a letter or"
+            + " digit");
   }
 
   static UserRecord update(Identity identity, UpdateUserRequest request) {
@@ -96,7 +100,7 @@ final class UserChanges {
         "user/" + request.getUsername());
     UserRecord present = identity.user(request.getUsername());
     if (present.getPasswordHash().isEmpty()) {
-      throw Identity.invalid("a service account has no password; make an API key for it");
+      throw invalid("a service account has no password; make an API key for it");
     }
     if (!request.getVerifiedHash().isEmpty()
         && (present.getDisabled()
@@ -104,7 +108,7 @@ final class UserChanges {
       throw Identity.unauthenticated();
     }
     UserRecord.Builder changed = present.toBuilder();
-    password(changed, request.getPasswordHash(), request.getOneTime(), identity.catalog().nowMs());
+    password(changed, request.getPasswordHash(), request.getOneTime(), identity.nowMs());
     identity.put(changed.build());
     Sessions.endAll(identity, request.getUsername());
     return changed.build();
@@ -130,14 +134,17 @@ final class UserChanges {
     if (!isOwner(before) || isOwner(after)) {
       return;
     }
-    String users = CatalogKeys.users(before.getTenantId());
-    if (identity.catalog().list(users, MAX_USERS, UserRecord.parser()).stream()
+    if (all(identity.catalog(), before.getTenantId()).stream()
         .noneMatch(user -> !user.getUsername().equals(before.getUsername()) && isOwner(user))) {
       throw ErrorCode.LAST_OWNER.error(
           ("this is the last user who can manage the users of tenant %s; give that role to another"
                   + " user with a password first")
               .formatted(identity.tenant()));
     }
+  }
+
+  static List<UserRecord> all(CatalogTransaction catalog, int tenantId) {
+    return catalog.list(CatalogKeys.users(tenantId), MAX_USERS, UserRecord.parser());
   }
 
   private static boolean isOwner(UserRecord user) {

@@ -1,5 +1,7 @@
 package io.quorate.storage.admin;
 
+import static io.quorate.proto.error.QuorateException.invalid;
+
 import io.quorate.proto.auth.CustomRoles;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.auth.Role;
@@ -19,11 +21,11 @@ final class UserRoles {
    */
   static void require(Identity identity, List<String> roles) {
     if (roles.size() > MAX_ROLES || roles.stream().distinct().count() != roles.size()) {
-      throw Identity.invalid("a user has up to " + MAX_ROLES + " roles, each once");
+      throw invalid("a user has up to " + MAX_ROLES + " roles, each once");
     }
     for (String role : roles) {
       if (!exists(identity.catalog(), identity.tenantId(), role)) {
-        throw Identity.invalid("there is no role '" + role + "' in tenant " + identity.tenant());
+        throw invalid("there is no role '" + role + "' in tenant " + identity.tenant());
       }
     }
   }

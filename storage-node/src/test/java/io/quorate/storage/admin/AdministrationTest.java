@@ -11,6 +11,7 @@ import io.quorate.internal.v1.UpdateTenantRequest;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.admin.Administration.Decision;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,8 @@ class AdministrationTest {
   private static final Actor STAFF =
       Actor.newBuilder().setTenant("system").setSubject("admin").setAddress("127.0.0.1").build();
 
-  private final Administration administration = new Administration(600_000);
+  private final Administration administration =
+      new Administration(600_000, MasterKeySource.NONE, 1);
   private final MapCatalog catalog = new MapCatalog();
 
   @BeforeEach

@@ -16,6 +16,7 @@ import io.quorate.proto.audit.AuditChain;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.secret.MasterKeySource;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,7 +29,8 @@ class AuditLogTest {
   private static final Actor STAFF = actor("system", "root");
   private static final long DAY_MS = 86_400_000;
 
-  private final Administration administration = new Administration(600_000);
+  private final Administration administration =
+      new Administration(600_000, MasterKeySource.NONE, 1);
   private final MapCatalog catalog = new MapCatalog();
   private long nowMs = MapCatalog.NOW_MS;
 

@@ -27,6 +27,7 @@ import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.catalog.CatalogRecord;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,7 +39,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tenant acme has shards in g1 and g2. */
 class BackupsTest {
-  private final Administration administration = new Administration(600_000);
+  private final Administration administration =
+      new Administration(600_000, MasterKeySource.NONE, 1);
   private final MapCatalog catalog = new MapCatalog();
 
   @BeforeEach

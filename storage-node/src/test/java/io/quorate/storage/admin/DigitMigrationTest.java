@@ -13,6 +13,7 @@ import io.quorate.proto.audit.AuditChain;
 import io.quorate.proto.audit.AuditLine;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.catalog.CatalogRecord;
 import io.quorate.storage.command.Command.Transact;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +28,8 @@ class DigitMigrationTest {
   private static final int CLUSTER = Principal.SYSTEM_TENANT_ID;
   private static final int TENANT = 2;
 
-  private final Administration administration = new Administration(600_000);
+  private final Administration administration =
+      new Administration(600_000, MasterKeySource.NONE, 1);
   private final MapCatalog catalog = new MapCatalog();
 
   /** What an earlier version in an Arabic session stored is found by today's names. */

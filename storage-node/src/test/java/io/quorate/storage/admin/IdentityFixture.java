@@ -21,6 +21,7 @@ import io.quorate.proto.auth.Revocations;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.secret.MasterKeySource;
 import java.util.List;
 import java.util.Set;
 
@@ -34,7 +35,8 @@ final class IdentityFixture {
   String address = "10.0.0.1";
   String actor = "boss";
 
-  private final Administration administration = new Administration(600_000);
+  private final Administration administration =
+      new Administration(600_000, MasterKeySource.NONE, 1);
   private int sessions;
 
   IdentityFixture() {

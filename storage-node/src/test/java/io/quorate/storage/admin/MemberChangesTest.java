@@ -22,6 +22,7 @@ import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.secret.MasterKeySource;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,7 +32,8 @@ import org.junit.jupiter.api.Test;
 class MemberChangesTest {
   private static final List<String> THREE = List.of("n1", "n2", "n3");
 
-  private final Administration administration = new Administration(600_000);
+  private final Administration administration =
+      new Administration(600_000, MasterKeySource.NONE, 1);
   private final MapCatalog catalog = new MapCatalog();
 
   @BeforeEach
@@ -124,7 +126,7 @@ class MemberChangesTest {
     rejects(ErrorCode.CONFLICT, "plan again", change(List.of("n1"), List.of("n1", "n2")));
     rejects(ErrorCode.NODE_NOT_FOUND, "no node n9", change(List.of("n1", "n9"), THREE));
     rejects(ErrorCode.INVALID_ARGUMENT, "needs a voter", change(List.of(), THREE));
-    rejects(ErrorCode.INVALID_ARGUMENT, "once", change(List.of("n1", "n1"), THREE));
+    rejects(ErrorCode.INVALID_ARGUMENT, "listed twice", change(List.of("n1", "n1"), THREE));
     assertThat(group().hasChange()).isFalse();
   }
 

@@ -18,6 +18,7 @@ import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.secret.MasterKeySource;
 import java.util.HexFormat;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,8 @@ class RoleChangesTest {
           .setRead(true)
           .build();
 
-  private final Administration administration = new Administration(600_000);
+  private final Administration administration =
+      new Administration(600_000, MasterKeySource.NONE, 1);
   private final MapCatalog catalog = new MapCatalog();
 
   @BeforeEach

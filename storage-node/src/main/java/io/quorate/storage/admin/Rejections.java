@@ -1,0 +1,24 @@
+package io.quorate.storage.admin;
+
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+
+/** The usual errors with which a change of the catalog is rejected. */
+final class Rejections {
+  private Rejections() {}
+
+  static QuorateException notFound(String detail) {
+    return ErrorCode.NOT_FOUND.error(detail);
+  }
+
+  static QuorateException conflict(String detail) {
+    return ErrorCode.CONFLICT.error(detail);
+  }
+
+  /** Rejects the change with INVALID_ARGUMENT unless the condition holds. */
+  static void checkArgument(boolean holds, String otherwise) {
+    if (!holds) {
+      throw QuorateException.invalid(otherwise);
+    }
+  }
+}
