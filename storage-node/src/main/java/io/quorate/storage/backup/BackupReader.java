@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -118,20 +119,23 @@ public final class BackupReader {
       compare();
     }
     for (BackupInfo.Part part : backup.parts()) {
-      Long until = work.getRevisionsMap().get(part.groupId());
-      if (until != null) {
-        Archive archive = new Archive(store, backup.clusterId(), part.groupId());
-        store.run(
-            () ->
-                archive.forEachChange(
-                    part.revision(),
-                    store.savedMs(backup, part),
-                    until,
-                    work.getUntilMs(),
-                    row -> add(row.key(), row.versions().get(0), Condition.ALWAYS)));
-      }
+      store.run(
+          () ->
+              forEachChange(
+                  backup, part, row -> add(row.key(), row.versions().get(0), Condition.ALWAYS)));
     }
     batch.flush();
+  }
+
+  /** Passes on a group's archived changes, if the restore goes to a moment after the backup. */
+  void forEachChange(BackupInfo backup, BackupInfo.Part part, Consumer<Row> sink)
+      throws IOException {
+    Long until = work.getRevisionsMap().get(part.groupId());
+    if (until != null) {
+      long savedMs = store.savedMs(backup, part);
+      new Archive(store, backup.clusterId(), part.groupId())
+          .forEachChange(part.revision(), savedMs, until, work.getUntilMs(), sink);
+    }
   }
 
   /**
@@ -156,16 +160,11 @@ public final class BackupReader {
     }
     // One that was made during a backup, or since, may lack keys there: only the archive has all.
     boolean hasAll = work.getUntilMs() != 0 && !work.getOverwrite();
-    catalog.getTenantsList().stream()
-        .filter(tenant -> tenant.getShards() > 0)
-        .filter(
-            tenant ->
-                hasAll
-                    || backup.tenants().stream()
-                        .anyMatch(before -> before.tenantId() == tenant.getTenantId()))
-        .forEach(
-            tenant ->
-                addTarget(tenant.getTenantId(), tenant, tenant.getShards(), groupId, catalog));
+    for (TenantRecord tenant : catalog.getTenantsList()) {
+      if (tenant.getShards() > 0 && (hasAll || BackupWriter.hasTenant(backup, tenant))) {
+        addTarget(tenant.getTenantId(), tenant, tenant.getShards(), groupId, catalog);
+      }
+    }
   }
 
   BackupInfo.Tenant source(BackupInfo backup) {

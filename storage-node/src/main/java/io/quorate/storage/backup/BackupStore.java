@@ -22,6 +22,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.security.MessageDigest;
@@ -49,8 +50,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Backups in a directory or bucket that all nodes share. Each has a directory of its own, with the
  * snapshot file of each group, {@code SHA256SUMS} for {@code sha256sum --check}, and {@code
- * manifest.json}. The manifest is written last; without it there is no backup. Failures are {@link
- * QuorateException}s. For any threads; blocks.
+ * manifest.json}. The manifest is written last; without it there is no backup. Listings cache
+ * manifests, which are evicted on deletion or when the cache is full. Failures are {@link
+ * QuorateException}s. Thread-safe; blocks.
  */
 public final class BackupStore implements StoredBackups {
   private static final Logger LOG = LoggerFactory.getLogger(BackupStore.class);
@@ -247,7 +249,7 @@ public final class BackupStore implements StoredBackups {
     try {
       manifest = ApiJson.MAPPER.readValue(json, BackupInfo.class);
     } catch (JsonProcessingException e) {
-      throw damaged(backupId, MANIFEST + " is no JSON of a backup");
+      throw damaged(backupId, MANIFEST + " is not a valid backup manifest");
     }
     if (manifest.format() > BackupInfo.FORMAT) {
       throw ErrorCode.BACKUP_FORMAT_UNKNOWN.error(
@@ -299,9 +301,7 @@ public final class BackupStore implements StoredBackups {
           for (BackupInfo.Part part : manifest.parts()) {
             requireSum(backupId, part.file(), sums, () -> throttle.pass(0, cancelled));
             // Without its key, a file is of no use.
-            encryption
-                .decrypt(files().open(backupId, part.file()), backupId + "/" + part.file())
-                .close();
+            decrypt(backupId, part.file()).close();
           }
           return manifest;
         });
@@ -335,8 +335,11 @@ public final class BackupStore implements StoredBackups {
 
   /** A snapshot file, whose blocks are verified as they are read. */
   SnapshotReader open(String directory, String name) throws IOException {
-    return SnapshotReader.open(
-        encryption.decrypt(files().open(directory, name), directory + "/" + name));
+    return SnapshotReader.open(decrypt(directory, name));
+  }
+
+  private SeekableByteChannel decrypt(String directory, String name) throws IOException {
+    return encryption.decrypt(files().open(directory, name), directory + "/" + name);
   }
 
   /**
@@ -377,13 +380,11 @@ public final class BackupStore implements StoredBackups {
           for (BackupInfo.Part part : read(backupId).parts()) {
             if (part.groupId().equals(CatalogKeys.GROUP)) {
               try (SnapshotReader reader = open(backupId, part.file())) {
-                reader
-                    .rows()
-                    .forEachRemaining(
-                        row ->
-                            sink.accept(
-                                new String(StoreKeys.keyOf(row.key()), StandardCharsets.UTF_8),
-                                row.versions().get(0).value()));
+                for (Iterator<Row> rows = reader.rows(); rows.hasNext(); ) {
+                  Row row = rows.next();
+                  String name = new String(StoreKeys.keyOf(row.key()), StandardCharsets.UTF_8);
+                  sink.accept(name, row.versions().get(0).value());
+                }
               }
             }
           }

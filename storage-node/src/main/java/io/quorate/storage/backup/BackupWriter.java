@@ -27,7 +27,6 @@ import io.quorate.storage.snapshot.SnapshotWriter;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -42,10 +41,10 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
 /**
- * Writes backups: each group's leader a file with its keys of the tenant, as of one revision and
- * while it serves; the leader of {@code meta} the manifest. A backup of the tenant {@code system}
- * is one of the cluster: it has the keys of all tenants, and from {@code meta} their records.
- * Blocks, with a page of keys in memory.
+ * Writes backups: each group's leader writes a file with its keys of the tenant, as of one revision
+ * and while it serves; the leader of {@code meta} writes the manifest. A backup of the tenant
+ * {@code system} covers the cluster: it has the keys of all tenants, and their records from {@code
+ * meta}. Blocks, with a page of keys in memory.
  *
  * <p>A file is a snapshot with keys as the store has them. Its name differs from one attempt to the
  * next, so two leaders never write the same file.
@@ -100,10 +99,7 @@ public record BackupWriter(
     int firstShard = 0;
     int lastShard = 0;
     if (groupId.equals(CatalogKeys.GROUP)) {
-      CATALOG.stream()
-          .map(BackupWriter::records)
-          .sorted(BackupWriter::compare)
-          .forEach(ranges::add);
+      CATALOG.stream().sorted().map(BackupWriter::records).forEach(ranges::add);
     } else if (work.getTenant().getShards() == 0) {
       ranges.add(new KeyRange(StoreKeys.startOfTenants(), StoreKeys.endOfTenants()));
     } else {
@@ -132,10 +128,6 @@ public record BackupWriter(
           .setSha256(ByteString.copyFrom(file.sha256()))
           .build();
     }
-  }
-
-  private static int compare(KeyRange left, KeyRange right) {
-    return Arrays.compareUnsigned(left.start(), right.start());
   }
 
   private static KeyRange records(String prefix) {
@@ -256,17 +248,17 @@ public record BackupWriter(
             .mapToLong(JobRecord::getStartedAtMs);
     LongStream complete =
         present.stream().mapToLong(backup -> Instant.parse(backup.createdAt()).toEpochMilli());
-    LongStream.concat(running, complete)
-        .min()
-        .ifPresent(oldestMs -> pruneArchives(oldestMs, catalog));
+    LongStream.concat(running, complete).min().ifPresent(ms -> pruneArchives(ms, catalog));
   }
 
   /** Names are reused: a former tenant's backups are not this one's to delete. */
   private static boolean isOf(TenantRecord tenant, BackupInfo backup) {
     return backup.tenant().equals(tenant.getName())
-        && (tenant.getShards() == 0
-            || backup.tenants().isEmpty()
-            || backup.tenants().stream().anyMatch(one -> one.tenantId() == tenant.getTenantId()));
+        && (tenant.getShards() == 0 || backup.tenants().isEmpty() || hasTenant(backup, tenant));
+  }
+
+  static boolean hasTenant(BackupInfo backup, TenantRecord tenant) {
+    return backup.tenants().stream().anyMatch(one -> one.tenantId() == tenant.getTenantId());
   }
 
   /** Changes before the oldest backup are of no use. */

@@ -99,22 +99,15 @@ final class InPlaceRestore {
 
   /** Reads what the archive has, and fails if that is too much. */
   void readChanges() throws IOException {
-    Long until = reader.work.getRevisionsMap().get(part.groupId());
-    if (until == null) {
-      return;
-    }
-    new Archive(reader.store, backup.clusterId(), part.groupId())
-        .forEachChange(
-            part.revision(),
-            reader.store.savedMs(backup, part),
-            until,
-            reader.work.getUntilMs(),
-            row -> {
-              reader.batch.keyRead();
-              if (reader.place(row.key(), StoreKeys.keyOf(row.key())).isPresent()) {
-                change(row.key(), row.versions().get(0));
-              }
-            });
+    reader.forEachChange(
+        backup,
+        part,
+        row -> {
+          reader.batch.keyRead();
+          if (reader.place(row.key(), StoreKeys.keyOf(row.key())).isPresent()) {
+            change(row.key(), row.versions().get(0));
+          }
+        });
   }
 
   private void change(byte[] key, Version version) {

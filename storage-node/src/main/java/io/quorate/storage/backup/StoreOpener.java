@@ -12,16 +12,10 @@ public final class StoreOpener implements StoredBackups.Opener {
   @Override
   public StoredBackups open(
       Optional<Path> config, Optional<Path> directory, Optional<Path> keyFile) {
-    return new BackupStore(
-        config
-            .map(file -> ConfigFile.read(file, System.getenv()).backup())
-            .orElseGet(
-                () ->
-                    new BackupConfig(
-                        directory,
-                        Optional.empty(),
-                        keyFile.map(MasterKeySource::file).orElse(MasterKeySource.NONE),
-                        0,
-                        0)));
+    if (config.isPresent()) {
+      return new BackupStore(ConfigFile.read(config.get(), System.getenv()).backup());
+    }
+    MasterKeySource keys = keyFile.map(MasterKeySource::file).orElse(MasterKeySource.NONE);
+    return new BackupStore(new BackupConfig(directory, Optional.empty(), keys));
   }
 }

@@ -19,8 +19,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Writes of a restore on their way through a group's log, some at a time, so that others' writes
- * wait for little. Blocks; for one thread.
+ * Batches the writes of a restore into a group's log. Batches are small and throttled, so that
+ * client writes see little delay, and rejected writes are retried. Blocks; for one thread.
  */
 final class WriteBatch {
   /** Others' writes wait for a batch that is being applied, on all replicas at the same time. */

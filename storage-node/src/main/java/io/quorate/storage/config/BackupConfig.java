@@ -36,14 +36,9 @@ public record BackupConfig(
   public record S3Bucket(
       String name, String prefix, String region, Optional<URI> endpoint, Optional<Path> ca) {}
 
-  /** Without a limit of its own. */
-  public BackupConfig(
-      Optional<Path> directory,
-      Optional<S3Bucket> bucket,
-      MasterKeySource keys,
-      long archiveMs,
-      int ownerRestores) {
-    this(directory, bucket, keys, archiveMs, ownerRestores, 0);
+  /** Only a store: no archive, no restores by owners, no rate limit of its own. */
+  public BackupConfig(Optional<Path> directory, Optional<S3Bucket> bucket, MasterKeySource keys) {
+    this(directory, bucket, keys, 0, 0, 0);
   }
 
   public BackupConfig {

@@ -31,7 +31,7 @@ public final class ConfigFile {
   /** The keys of a storage node, beside {@link Settings#OF_ALL}. */
   public static final List<Setting> SETTINGS =
       List.of(
-          Setting.text("node.id", "Its name in the cluster; it can't be changed"),
+          Setting.text("node.id", "The node's name in the cluster; it can't be changed"),
           Setting.text("node.data_dir", "Directory of all its data"),
           Setting.text(
               "node.listen",
@@ -41,10 +41,10 @@ public final class ConfigFile {
           Setting.text(
               "node.metrics_listen",
               "Address of `/metrics`, `/livez` and `/readyz`, for operators"),
-          Setting.threads("node.event_loops", "Threads for the network"),
+          Setting.threads("node.event_loops", "Event loop threads for network I/O"),
           Setting.text(
               "node.zone",
-              "What fails together, such as a data centre; a group's replicas are spread over zones"),
+              "Failure domain, such as a data centre; a group's replicas are spread over zones"),
           Setting.text(
               "peers.*",
               "Addresses of the cluster's first nodes, by node id; the same in all of them"),
@@ -63,17 +63,16 @@ public final class ConfigFile {
               "File with the first password, as `quorate hash-password` prints it"),
           Setting.secret("bootstrap.admin_password_hash", "That hash itself, instead of a file"),
           Setting.number("raft.election_timeout_ms", ELECTION_TIMEOUT_MS, 100, 60_000)
-              .means("A replica starts an election after this without a leader"),
+              .means("Time without a leader after which a replica starts an election"),
           Setting.number("raft.snapshot_log_bytes", 64L << 20, 1 << 20, 1L << 40)
               .means(
                   "A replica makes a snapshot when its log has grown by this much, and by as much as its"
                       + " last snapshot, up to 8 times this"),
           Setting.number("raft.snapshot_entries", 0, 0, 1L << 40)
-              .means("The same when its log has so many new entries; 0: however many"),
+              .means("New log entries that trigger a snapshot; 0: no limit"),
           Setting.number("raft.snapshot_interval_ms", 0, 0, 365L * 24 * 3_600 * 1_000)
               .means(
-                  "The same when its last one is so old, and there are new entries; 0: however"
-                      + " old"),
+                  "Age of the last snapshot that triggers a new one, if there are new entries; 0: no limit"),
           Setting.number("raft.history_ms", 600_000, 1_000, 7L * 24 * 3_600 * 1_000)
               .means(
                   "How long old versions of keys can be read, of the last 100,000 writes of a"
@@ -82,9 +81,11 @@ public final class ConfigFile {
               .means("Space for a group's old versions; beyond it the oldest are compacted early"),
           Setting.text(
               "backup.directory", "Backup store of all nodes: a directory that they share"),
-          Setting.text("backup.s3.bucket", "The same in S3, or a store with its protocol"),
-          Setting.text("backup.s3.prefix", "What all object names begin with"),
-          Setting.text("backup.s3.region", "us-east-1", "Of the bucket"),
+          Setting.text(
+              "backup.s3.bucket",
+              "Backup store of all nodes: a bucket in S3 or an S3-compatible store"),
+          Setting.text("backup.s3.prefix", "Prefix of all object names"),
+          Setting.text("backup.s3.region", "us-east-1", "Region of the bucket"),
           Setting.text("backup.s3.endpoint", "URL of a store that is not Amazon's"),
           Setting.text(
               "backup.s3.allowed_endpoints[]",
@@ -95,13 +96,11 @@ public final class ConfigFile {
               "File with the key that encrypts backups; default: the cluster's master key"),
           Setting.secret(
               "backup.key_command",
-              "Instead of it: a shell command whose output is that key, run when the node starts"),
+              "Shell command that prints that key, run at start; instead of `backup.key_file`"),
           Setting.number("backup.bytes_per_second", 0, 0, 1L << 40)
-              .means("At which a node writes backups; 0: 64 MiB, shared with its snapshots"),
+              .means("Rate limit of a node's backups; 0: 64 MiB, shared with its snapshots"),
           Setting.number("backup.archive_interval_ms", 0, 0, LONGEST_ARCHIVE_INTERVAL_MS)
-              .means(
-                  "How often changes since the last backup are stored, for restores to any moment;"
-                      + " 0: never"),
+              .means("How often changes are archived for point-in-time restores; 0: never"),
           Setting.number("backup.owner_restores", 3, 0, 1_000)
               .means("Restored tenants that a tenant's owners can have at a time"),
           Setting.text(
@@ -171,26 +170,20 @@ public final class ConfigFile {
             // The environment can't remove a key of the file, but make it empty.
             .filter(text -> !text.isBlank())
             .map(unused -> settings.path("backup.directory")),
-        settings
-            .text("backup.s3.bucket")
-            .map(
-                bucket ->
-                    new BackupConfig.S3Bucket(
-                        bucket,
-                        settings.text("backup.s3.prefix").orElse(""),
-                        settings.required("backup.s3.region"),
-                        settings
-                            .text("backup.s3.endpoint")
-                            .map(
-                                text ->
-                                    endpoint(text, settings.list("backup.s3.allowed_endpoints"))),
-                        settings
-                            .text("backup.s3.ca")
-                            .map(unused -> settings.file("backup.s3.ca")))),
+        settings.text("backup.s3.bucket").map(name -> bucket(name, settings)),
         backupKeys(settings, masterKeys),
         settings.number("backup.archive_interval_ms"),
         settings.integer("backup.owner_restores"),
         settings.number("backup.bytes_per_second"));
+  }
+
+  private static BackupConfig.S3Bucket bucket(String name, Settings settings) {
+    return new BackupConfig.S3Bucket(
+        name,
+        settings.text("backup.s3.prefix").orElse(""),
+        settings.required("backup.s3.region"),
+        settings.text("backup.s3.endpoint").map(text -> endpoint(text, settings)),
+        settings.text("backup.s3.ca").map(unused -> settings.file("backup.s3.ca")));
   }
 
   private static MasterKeySource backupKeys(Settings settings, MasterKeySource masterKeys) {
@@ -204,7 +197,8 @@ public final class ConfigFile {
     return settings.keyFile("backup.key_file");
   }
 
-  private static URI endpoint(String text, List<String> allowedHosts) {
+  private static URI endpoint(String text, Settings settings) {
+    List<String> allowedHosts = settings.list("backup.s3.allowed_endpoints");
     try {
       URI endpoint = new URI(text);
       if (endpoint.getHost() != null && String.valueOf(endpoint.getScheme()).matches("https?")) {

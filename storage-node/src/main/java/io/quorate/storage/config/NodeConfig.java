@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * All that a storage node is told from outside. Durations are milliseconds, sizes are bytes, paths
- * are absolute.
+ * The configuration of a storage node. Durations are milliseconds, sizes are bytes, paths are
+ * absolute.
  *
  * @param peers the addresses of the cluster's initial nodes by node id, this one included; none for
  *     a node that joins

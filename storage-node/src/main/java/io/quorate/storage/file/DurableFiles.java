@@ -1,12 +1,16 @@
 package io.quorate.storage.file;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
@@ -16,16 +20,19 @@ public final class DurableFiles {
 
   /** Writes and syncs a file; its name is durable once its directory is synced too. */
   public static void write(Path file, ByteBuffer bytes) throws IOException {
-    try (FileChannel channel =
-        FileChannel.open(
-            file,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE)) {
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
+    try (FileChannel channel = openEmpty(file)) {
+      writeFully(channel, bytes);
       channel.force(true);
+    }
+  }
+
+  private static FileChannel openEmpty(Path file) throws IOException {
+    return FileChannel.open(file, CREATE, TRUNCATE_EXISTING, WRITE);
+  }
+
+  private static void writeFully(FileChannel channel, ByteBuffer bytes) throws IOException {
+    while (bytes.hasRemaining()) {
+      channel.write(bytes);
     }
   }
 
@@ -44,21 +51,13 @@ public final class DurableFiles {
   /** Begins a file that appears, or replaces another one, once it is committed. */
   public static NewFile create(Path file) throws IOException {
     Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
-    FileChannel channel =
-        FileChannel.open(
-            temporary,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE);
+    FileChannel channel = openEmpty(temporary);
     return new NewFile() {
       private boolean isCommitted;
 
       @Override
       public void write(byte[] bytes, int offset, int length) throws IOException {
-        ByteBuffer buffer = ByteBuffer.wrap(bytes, offset, length);
-        while (buffer.hasRemaining()) {
-          channel.write(buffer);
-        }
+        writeFully(channel, ByteBuffer.wrap(bytes, offset, length));
       }
 
       @Override
@@ -83,7 +82,7 @@ public final class DurableFiles {
 
   /** Makes durable which files are in a directory. */
   public static void syncDirectory(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+    try (FileChannel channel = FileChannel.open(directory, READ)) {
       channel.force(true);
     }
   }

@@ -35,7 +35,7 @@ class ArchiveTest {
   @BeforeEach
   void open() {
     BackupStore store =
-        new BackupStore(new BackupConfig(Optional.of(directory), Optional.empty(), KEY, 0, 0));
+        new BackupStore(new BackupConfig(Optional.of(directory), Optional.empty(), KEY));
     archive = new Archive(store, "c1c2c3c4", "g1");
   }
 

@@ -33,7 +33,7 @@ class ArchiverTest {
   void aRecoveredGroupBeginsATimeline() throws Exception {
     BackupStore store =
         new BackupStore(
-            new BackupConfig(Optional.of(directory), Optional.empty(), MasterKeySource.NONE, 0, 0));
+            new BackupConfig(Optional.of(directory), Optional.empty(), MasterKeySource.NONE));
     Archive archive = new Archive(store, "c1c2c3c4", "g1");
     long lostMs = System.currentTimeMillis() - 60_000;
     Path home = Files.createDirectories(directory.resolve(archive.directory()));

@@ -66,7 +66,7 @@ abstract class BackupStoreTest {
     void aStoreThatIsNotThereIsNotFilled() {
       BackupStore none =
           new BackupStore(
-              new BackupConfig(Optional.empty(), Optional.empty(), MasterKeySource.NONE, 0, 0));
+              new BackupConfig(Optional.empty(), Optional.empty(), MasterKeySource.NONE));
       assertThat(failure(none::list)).isEqualTo(ErrorCode.BACKUP_STORE_MISSING);
       BackupStore unmounted = store(directory.resolve("absent"), MasterKeySource.NONE);
       assertThat(failure(unmounted::list)).isEqualTo(ErrorCode.BACKUP_STORE_NOT_FOUND);
@@ -167,8 +167,7 @@ abstract class BackupStoreTest {
     }
 
     private static BackupStore store(Path directory, MasterKeySource keys) {
-      return new BackupStore(
-          new BackupConfig(Optional.of(directory), Optional.empty(), keys, 0, 0));
+      return new BackupStore(new BackupConfig(Optional.of(directory), Optional.empty(), keys));
     }
   }
 
@@ -239,7 +238,7 @@ abstract class BackupStoreTest {
 
     private static BackupStore store(S3Bucket bucket) {
       return new BackupStore(
-          new BackupConfig(Optional.empty(), Optional.of(bucket), MasterKeySource.NONE, 0, 0));
+          new BackupConfig(Optional.empty(), Optional.of(bucket), MasterKeySource.NONE));
     }
   }
 

@@ -57,8 +57,7 @@ class BackupStepsTest {
         new BackupSteps(
             "n1",
             new BackupStore(
-                new BackupConfig(
-                    Optional.of(directory), Optional.empty(), MasterKeySource.NONE, 0, 0)),
+                new BackupConfig(Optional.of(directory), Optional.empty(), MasterKeySource.NONE)),
             null,
             SnapshotThrottle.unlimited(),
             SnapshotThrottle.unlimited(),
