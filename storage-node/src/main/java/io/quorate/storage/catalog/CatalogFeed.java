@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest catalog that this node knows, and who wants to hear of the next. It may come from the
- * local replica of {@code meta} or from another node; an older one than known changes nothing.
+ * Holds the newest catalog that this node knows, and notifies subscribers of each newer one. It may
+ * come from the local replica of {@code meta} or from another node; a stale one is ignored.
  * Thread-safe. Listeners are called on the publisher's thread, one at a time, and must not block.
  */
 public final class CatalogFeed {

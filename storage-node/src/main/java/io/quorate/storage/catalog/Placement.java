@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Who holds what: in a new cluster, and of a new tenant. Pure. */
+/**
+ * Placement of replicas on the nodes of a new cluster, and of a new tenant's shards in groups.
+ * Pure.
+ */
 public final class Placement {
   private static final Comparator<Map.Entry<String, Integer>> BY_NAME = Map.Entry.comparingByKey();
 

@@ -15,10 +15,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What becomes of signing keys with time: a key signs from its moment on until the next one does,
- * then it only verifies, and when its last token has ended it goes. And private parts that are not
- * encrypted under the present master key are encrypted anew. Each record that changes is guarded by
- * what was read.
+ * Life cycle of signing keys: a key signs until the next one takes over, then only verifies, and is
+ * deleted when its last token has expired. Private keys are re-encrypted after a rotation of the
+ * master key. Each changed record is guarded by its mod revision.
  */
 public final class SigningKeyPlan {
   /** A key is replaced by itself after this time. */

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What nodes tell the leader of {@code meta} of themselves and of the groups that they lead, once a
- * second. In memory only, since every node tells it again to whoever leads next. Thread-safe.
+ * The state of each node and of the groups that it leads, as reported to the leader of {@code meta}
+ * once a second. In memory only, since nodes report again to the next leader. Thread-safe.
  */
 public final class NodeStates {
   private static final long FRESH_MS = 5_000;

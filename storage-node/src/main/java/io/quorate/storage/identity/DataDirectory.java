@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * This process's hold on a data directory, and the identity in it. The lock is the operating
- * system's, so it ends with the process however that ends. Thread-safe; changes block for a sync.
+ * This process's exclusive lock on a data directory, and the node identity in it. The lock is the
+ * operating system's, so it is released however the process ends. Thread-safe; changes block for a
+ * sync.
  */
 public final class DataDirectory implements AutoCloseable {
   private final Path path;

@@ -60,14 +60,10 @@ final class IdentityFile {
   }
 
   static JsonObject encode(NodeIdentity identity) {
-    JsonObject peers = new JsonObject();
-    identity.peers().forEach(peers::put);
-    JsonObject addresses = new JsonObject();
-    identity.addresses().forEach(addresses::put);
+
     JsonObject replicas = new JsonObject();
     identity.replicas().forEach((group, voters) -> replicas.put(group, new JsonArray(voters)));
-    JsonObject joined = new JsonObject();
-    identity.joined().forEach(joined::put);
+
     return new JsonObject()
         .put("format", FORMAT)
         .put("node_id", identity.nodeId())
@@ -75,9 +71,9 @@ final class IdentityFile {
         .put("cluster_name", identity.clusterName())
         .put("cluster_id", identity.clusterId())
         .put("replicas", replicas)
-        .put("joined", joined)
-        .put("peers", peers)
-        .put("addresses", addresses)
+        .put("joined", new JsonObject(new TreeMap<String, Object>(identity.joined())))
+        .put("peers", new JsonObject(new TreeMap<String, Object>(identity.peers())))
+        .put("addresses", new JsonObject(new TreeMap<String, Object>(identity.addresses())))
         .put("left_epoch", identity.leftEpoch());
   }
 
@@ -95,25 +91,23 @@ final class IdentityFile {
     SortedMap<String, Long> joined = new TreeMap<>();
     JsonObject epochs = json.getJsonObject("joined", new JsonObject());
     epochs.fieldNames().forEach(group -> joined.put(group, epochs.getLong(group)));
-    SortedMap<String, String> peers = new TreeMap<>();
-    json.getJsonObject("peers").forEach(peer -> peers.put(peer.getKey(), text(peer.getValue())));
-    SortedMap<String, String> addresses = new TreeMap<>();
-    json.getJsonObject("addresses", new JsonObject())
-        .forEach(node -> addresses.put(node.getKey(), text(node.getValue())));
+
     return new NodeIdentity(
-        required(json, "node_id"),
-        required(json, "incarnation"),
-        required(json, "cluster_name"),
-        required(json, "cluster_id"),
+        text(json.getValue("node_id")),
+        text(json.getValue("incarnation")),
+        text(json.getValue("cluster_name")),
+        text(json.getValue("cluster_id")),
         replicas,
         joined,
-        peers,
-        addresses,
+        texts(json.getJsonObject("peers")),
+        texts(json.getJsonObject("addresses", new JsonObject())),
         json.getLong("left_epoch", 0L));
   }
 
-  private static String required(JsonObject json, String key) {
-    return text(json.getValue(key));
+  private static SortedMap<String, String> texts(JsonObject json) {
+    SortedMap<String, String> texts = new TreeMap<>();
+    json.forEach(field -> texts.put(field.getKey(), text(field.getValue())));
+    return texts;
   }
 
   /** Nothing but a text: a null would come up much later, where nobody thinks of this file. */

@@ -1,12 +1,13 @@
 package io.quorate.storage.identity;
 
+import io.quorate.internal.v1.CatalogView;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * What a data directory remembers of whose it is.
+ * The persistent identity of a node, kept in its data directory.
  *
  * @param incarnation random, made with the directory: a wiped one gets another, so that it can't
  *     vote under its old name
@@ -84,6 +85,18 @@ public record NodeIdentity(
    */
   public boolean mayOpen(String groupId, long epoch) {
     return epoch >= leftEpoch || replicas.containsKey(groupId);
+  }
+
+  /** Whether a catalog has a node with this id. */
+  public boolean isListedIn(CatalogView view) {
+    return view.getNodesList().stream().anyMatch(node -> node.getNodeId().equals(nodeId));
+  }
+
+  /** Whether a catalog has this node with another data directory. */
+  public boolean isReplacedIn(CatalogView view) {
+    return view.getNodesList().stream()
+        .filter(node -> node.getNodeId().equals(nodeId) && !node.getIncarnation().isEmpty())
+        .anyMatch(node -> !node.getIncarnation().equals(incarnation));
   }
 
   NodeIdentity withCatalog(

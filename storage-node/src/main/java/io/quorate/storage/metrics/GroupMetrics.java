@@ -4,7 +4,6 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Tags;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.mvcc.Position;
 import java.util.ArrayList;
@@ -17,36 +16,26 @@ import java.util.function.ToDoubleFunction;
  */
 public final class GroupMetrics implements AutoCloseable {
   private final MeterRegistry registry;
+  private final Group group;
   private final List<Meter> meters = new ArrayList<>();
 
   public GroupMetrics(MeterRegistry registry, Group group) {
     this.registry = registry;
+    this.group = group;
     gauge(
-        "quorate_group_is_leader",
-        "1 where this node leads",
-        group,
-        g -> g.replica().isLeader() ? 1 : 0);
+        "quorate_group_is_leader", "1 where this node leads", g -> g.replica().isLeader() ? 1 : 0);
     gauge(
         "quorate_group_has_leader",
         "1 where a leader is known",
-        group,
         g -> g.replica().leaderId() == null ? 0 : 1);
     counter(
-        "quorate_group_applied_index",
-        "Last log index applied",
-        group,
-        g -> position(g).appliedIndex());
-    counter(
-        "quorate_group_revision",
-        "Writes applied to the group",
-        group,
-        g -> position(g).revision());
-    gauge("quorate_group_keys", "Present keys", group, g -> position(g).keys());
-    gauge("quorate_group_size_bytes", "Bytes of state", group, g -> g.machine().sizeBytes());
+        "quorate_group_applied_index", "Last log index applied", g -> position(g).appliedIndex());
+    counter("quorate_group_revision", "Writes applied to the group", g -> position(g).revision());
+    gauge("quorate_group_keys", "Present keys", g -> position(g).keys());
+    gauge("quorate_group_size_bytes", "Bytes of state", g -> g.machine().sizeBytes());
     gauge(
         "quorate_group_queued_operations",
         "Requests that wait for a log entry",
-        group,
         Group::queuedOperations);
   }
 
@@ -54,19 +43,19 @@ public final class GroupMetrics implements AutoCloseable {
     return group.machine().position();
   }
 
-  private void gauge(String name, String what, Group group, ToDoubleFunction<Group> value) {
+  private void gauge(String name, String what, ToDoubleFunction<Group> value) {
     meters.add(
         Gauge.builder(name, group, value)
             .description(what)
-            .tags(Tags.of("group", group.groupId()))
+            .tag("group", group.groupId())
             .register(registry));
   }
 
-  private void counter(String name, String what, Group group, ToDoubleFunction<Group> value) {
+  private void counter(String name, String what, ToDoubleFunction<Group> value) {
     meters.add(
         FunctionCounter.builder(name, group, value)
             .description(what)
-            .tags(Tags.of("group", group.groupId()))
+            .tag("group", group.groupId())
             .register(registry));
   }
 

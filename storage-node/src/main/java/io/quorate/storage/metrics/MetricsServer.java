@@ -1,6 +1,7 @@
 package io.quorate.storage.metrics;
 
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.quorate.proto.config.HostPort;
 import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.storage.health.Readiness;
 import io.vertx.core.Future;
@@ -39,8 +40,7 @@ public final class MetricsServer {
    */
   public MetricsServer(
       Vertx vertx,
-      String host,
-      int port,
+      HostPort address,
       PrometheusMeterRegistry registry,
       Supplier<Readiness> readiness,
       Optional<LiveCredentials> tls) {
@@ -50,8 +50,8 @@ public final class MetricsServer {
     this.tls = tls;
     this.options =
         new HttpServerOptions()
-            .setHost(host)
-            .setPort(port)
+            .setHost(address.host())
+            .setPort(address.port())
             .setIdleTimeout(60)
             .setHttp2ClearTextEnabled(false);
     // Whoever measures and checks health need not be of the cluster.

@@ -13,7 +13,7 @@ import java.util.function.DoubleSupplier;
 import java.util.function.LongConsumer;
 import java.util.stream.DoubleStream;
 
-/** The metrics that a storage node remembers. */
+/** The metrics of which a storage node keeps a time series in memory. */
 public final class NodeHistory {
   private static final Duration[] SYNC_BUCKETS =
       DoubleStream.of(0.1, 0.25, 0.5, 1, 2, 5, 10, 25, 50, 100, 250, 1_000)

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.SnapshotInfo;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.file.DurableFiles;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.snapshot.SnapshotArchive;
 import io.quorate.storage.snapshot.SnapshotDamagedException;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +19,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The archives of this node's groups, as operators see them. Thread-safe; listing reads files. */
@@ -49,10 +48,8 @@ final class Archives {
   /** Deletes the directory of a group's replica, with its snapshots. */
   void delete(String groupId) {
     archives.remove(groupId);
-    try (Stream<Path> files = Files.walk(home(groupId))) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
+    try {
+      DurableFiles.deleteTree(home(groupId));
     } catch (NoSuchFileException alreadyGone) {
       return;
     } catch (IOException e) {

@@ -45,7 +45,7 @@ final class DataRemover {
             steps(group, tenant.getTenantId(), STEPS_IN_A_ROW)
                 .exceptionally(
                     error -> {
-                      LOG.debug("group {}: a removal goes on later", group.groupId(), error);
+                      LOG.debug("tenant purge failed, retrying group={}", group.groupId(), error);
                       return null;
                     })
                 .toCompletableFuture());
@@ -75,7 +75,7 @@ final class DataRemover {
             result -> {
               boolean isDone = result instanceof CommandResult.Removed removed && removed.done();
               if (isDone) {
-                LOG.info("group {}: nothing is left of tenant {}", group.groupId(), tenantId);
+                LOG.info("tenant data purged group={} tenant={}", group.groupId(), tenantId);
               }
               return isDone || most == 1
                   ? CompletableFuture.completedStage(null)

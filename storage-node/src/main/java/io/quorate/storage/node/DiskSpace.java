@@ -52,7 +52,7 @@ final class DiskSpace implements BooleanSupplier {
       totalBytes = disk.getTotalSpace();
       freeBytes = disk.getUsableSpace();
     } catch (IOException e) {
-      LOG.warn("can't tell how much disk is free", e);
+      LOG.warn("free disk space can't be read", e);
       return;
     }
     long reserve = reserveBytes();
@@ -61,7 +61,7 @@ final class DiskSpace implements BooleanSupplier {
       LOG.error("{} bytes are free on disk: writes that add data are refused", freeBytes);
     } else if (full && freeBytes > reserve + reserve / 4) {
       full = false;
-      LOG.info("{} bytes are free on disk: writes are taken again", freeBytes);
+      LOG.info("{} bytes are free on disk: writes are accepted again", freeBytes);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.quorate.storage.node;
 
 import io.quorate.internal.v1.AdvanceJobRequest;
+import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CreateBackupRequest;
@@ -42,25 +43,22 @@ final class JobSteps {
    */
   static Optional<CatalogChange.Builder> nextBackup(
       CatalogView view, NodeStates states, long nowMs) {
-    return view.getJobsList().stream().anyMatch(job -> job.hasBackup())
-        ? Optional.empty()
-        : view.getTenantsList().stream()
-            .filter(tenant -> tenant.hasBackupSchedule() && tenant.getRemoveAtMs() == 0)
-            .filter(
-                tenant ->
-                    tenant.getBackupSchedule().getNextAtMs() <= nowMs
-                        // By another node's clock: one backup is after the gap by this one's too.
-                        || (tenant.getBackupSchedule().getLastAtMs() < states.archiveGapAtMs()
-                            && states.archiveGapAtMs() <= nowMs))
-            // A schedule of every minute must not starve the others.
-            .min(Comparator.comparingLong(tenant -> tenant.getBackupSchedule().getLastAtMs()))
-            .map(
-                tenant ->
-                    CatalogChange.newBuilder()
-                        .setCreateBackup(
-                            CreateBackupRequest.newBuilder()
-                                .setTenant(tenant.getName())
-                                .setScheduled(true)));
+    if (view.getJobsList().stream().anyMatch(JobRecord::hasBackup)) {
+      return Optional.empty();
+    }
+    return view.getTenantsList().stream()
+        .filter(tenant -> tenant.hasBackupSchedule() && tenant.getRemoveAtMs() == 0)
+        .filter(tenant -> isDue(tenant.getBackupSchedule(), states.archiveGapAtMs(), nowMs))
+        // A schedule of every minute must not starve the others.
+        .min(Comparator.comparingLong(tenant -> tenant.getBackupSchedule().getLastAtMs()))
+        .map(tenant -> CreateBackupRequest.newBuilder().setTenant(tenant.getName()))
+        .map(backup -> CatalogChange.newBuilder().setCreateBackup(backup.setScheduled(true)));
+  }
+
+  private static boolean isDue(BackupSchedule schedule, long gapAtMs, long nowMs) {
+    // The gap is by another node's clock: one backup is after it by this one's too.
+    return schedule.getNextAtMs() <= nowMs
+        || (schedule.getLastAtMs() < gapAtMs && gapAtMs <= nowMs);
   }
 
   private static AdvanceJobRequest changed(GroupRecord group) {

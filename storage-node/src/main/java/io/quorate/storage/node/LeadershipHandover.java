@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives away the leadership of every group before a stop: a transfer costs callers milliseconds, a
- * leader that vanishes costs them an election timeout. Bounded, since a group without a second
- * healthy replica can't be handed over.
+ * Transfers the leadership of every group before a stop: a transfer costs callers milliseconds, a
+ * leader that vanishes costs them an election timeout. Has a deadline, since a group without a
+ * second healthy replica has no successor.
  */
 record LeadershipHandover(Replicas replicas) {
   private static final Logger LOG = LoggerFactory.getLogger(LeadershipHandover.class);

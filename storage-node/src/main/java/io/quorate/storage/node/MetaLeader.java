@@ -12,6 +12,7 @@ import io.quorate.storage.command.Command.Transact;
 import io.quorate.storage.config.NodeConfig;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.health.NodeStates;
+import io.quorate.storage.identity.DataDirectory;
 import io.quorate.storage.identity.PeerIdentities;
 import io.quorate.storage.rpc.CatalogService;
 import io.quorate.storage.rpc.StoredCatalog;
@@ -49,16 +50,15 @@ final class MetaLeader {
    */
   MetaLeader(
       NodeConfig config,
+      DataDirectory directory,
       NodeStates states,
       PeerIdentities peers,
       Replicas replicas,
-      CatalogService catalogService,
-      MetaRecovery recovery,
-      SigningKeyKeeper signingKeys) {
+      CatalogService catalogService) {
     this.catalogService = catalogService;
     this.states = states;
-    this.recovery = recovery;
-    this.signingKeys = signingKeys;
+    this.recovery = new MetaRecovery(directory, replicas);
+    this.signingKeys = new SigningKeyKeeper(catalogService, config.cluster().masterKeys());
     this.config = config;
     this.peers = peers;
     this.replicas = replicas;

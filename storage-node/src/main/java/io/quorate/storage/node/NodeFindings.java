@@ -1,7 +1,6 @@
 package io.quorate.storage.node;
 
 import io.quorate.internal.v1.Finding;
-import io.quorate.internal.v1.NodeRecord;
 import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.health.Findings;
@@ -58,12 +57,10 @@ record NodeFindings(
   /** Present when the other nodes reject this one: none of its replicas has a vote then. */
   Optional<Finding> replacedDirectory() {
     NodeIdentity self = identity.get();
-    return feed.current().stream()
-        .flatMap(view -> view.getNodesList().stream())
-        .filter(node -> isOther(node, self))
-        .findFirst()
+    return feed.current()
+        .filter(self::isReplacedIn)
         .map(
-            node ->
+            view ->
                 Findings.error(
                     "data_directory_replaced",
                     "This node has another data directory than the one the cluster knows.",
@@ -72,12 +69,5 @@ record NodeFindings(
                         + " cluster replace "
                         + self.nodeId()
                         + " NEW"));
-  }
-
-  /** Whether a record is of this node with another data directory. */
-  static boolean isOther(NodeRecord node, NodeIdentity self) {
-    return node.getNodeId().equals(self.nodeId())
-        && !node.getIncarnation().isEmpty()
-        && !node.getIncarnation().equals(self.incarnation());
   }
 }

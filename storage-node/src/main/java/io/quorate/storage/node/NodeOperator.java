@@ -132,10 +132,7 @@ record NodeOperator(
   }
 
   private ListSnapshotsResponse listSnapshots(ListSnapshotsRequest request) {
-    if (!request.getGroupId().isEmpty()) {
-      requireHosted(request.getGroupId());
-    }
-    return snapshots(request.getGroupId());
+    return snapshots(request.getGroupId().isEmpty() ? "" : hosted(request.getGroupId()));
   }
 
   private ListSnapshotsResponse snapshots(String groupId) {
@@ -143,31 +140,28 @@ record NodeOperator(
   }
 
   private SnapshotInfo verifySnapshot(SnapshotRequest request) {
-    requireHosted(request.getGroupId());
-    return archives.verify(request.getGroupId(), request.getSnapshotId());
+    return archives.verify(hosted(request.getGroupId()), request.getSnapshotId());
   }
 
   private SnapshotPiece readSnapshot(SnapshotRequest request) {
-    requireHosted(request.getGroupId());
+    String groupId = hosted(request.getGroupId());
     ByteString piece =
         archives.read(
-            request.getGroupId(),
-            request.getSnapshotId(),
-            request.getCreatedAtMs(),
-            request.getOffset());
+            groupId, request.getSnapshotId(), request.getCreatedAtMs(), request.getOffset());
     return SnapshotPiece.newBuilder().setContent(piece).build();
   }
 
   private ListSnapshotsResponse deleteSnapshots(SnapshotRequest request) {
-    requireHosted(request.getGroupId());
-    archives.deleteAllBut(request.getGroupId(), request.getKeep());
+    archives.deleteAllBut(hosted(request.getGroupId()), request.getKeep());
     return snapshots(request.getGroupId());
   }
 
-  private void requireHosted(String groupId) {
+  /** Returns the id of a group that has a replica here; fails with NOT_FOUND for others. */
+  private String hosted(String groupId) {
     if (replicas.find(groupId).isEmpty()) {
       throw ErrorCode.NOT_FOUND.error(replicas.whyNotServing(groupId));
     }
+    return groupId;
   }
 
   private BackupList listBackups(BackupRequest request) throws IOException {
@@ -221,13 +215,7 @@ record NodeOperator(
 
   private Group requireServing(String groupId) {
     return replicas
-        .serving(groupId)
-        .orElseThrow(
-            () ->
-                new QuorateException(
-                    replicas.find(groupId).isEmpty()
-                        ? ErrorCode.NOT_FOUND
-                        : ErrorCode.REPLICA_FAILED,
-                    replicas.whyNotServing(groupId)));
+        .serving(hosted(groupId))
+        .orElseThrow(() -> ErrorCode.REPLICA_FAILED.error(replicas.whyNotServing(groupId)));
   }
 }

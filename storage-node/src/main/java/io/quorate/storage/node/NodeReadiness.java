@@ -66,13 +66,12 @@ final class NodeReadiness {
   /** A node that joins hears of the catalog before the catalog has it. */
   private void membership(CatalogView view, List<Check> checks) {
     String nodeId = identity.get().nodeId();
-    boolean listed = view.getNodesList().stream().anyMatch(n -> n.getNodeId().equals(nodeId));
+    boolean listed = identity.get().isListedIn(view);
     String missing =
         identity.get().peers().containsKey(nodeId)
             ? "removed from the cluster"
             : "not in the cluster's catalog yet; if it was rejected, its log says why";
-    boolean isOther =
-        view.getNodesList().stream().anyMatch(n -> NodeFindings.isOther(n, identity.get()));
+    boolean isOther = identity.get().isReplacedIn(view);
     checks.add(
         new Check(
             "member",

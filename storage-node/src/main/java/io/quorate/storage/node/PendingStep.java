@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One change at a time that the leader of {@code meta} makes by itself. A failed one is logged: the
- * next look at the catalog decides anew. On the housekeeping thread.
+ * The one change in flight that the leader of {@code meta} makes by itself. A failure is logged,
+ * and the next tick plans again. On the housekeeping thread.
  */
 final class PendingStep {
   private static final Logger LOG = LoggerFactory.getLogger(PendingStep.class);
@@ -30,7 +30,7 @@ final class PendingStep {
             .handle(
                 (result, error) -> {
                   if (error != null) {
-                    LOG.warn("{} was not confirmed and will be looked at again", what, error);
+                    LOG.warn("{} failed or has an unknown outcome, planning again", what, error);
                   } else if (result instanceof CommandResult.GuardFailed) {
                     LOG.info("{}: another leader was first", what);
                   } else {

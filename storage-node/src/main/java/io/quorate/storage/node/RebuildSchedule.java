@@ -1,9 +1,8 @@
 package io.quorate.storage.node;
 
 /**
- * When a replica that failed is built anew: soon the first time, and later each time that it fails
- * again, since what failed twice will likely fail a third time and costs a replay of the log. Pure;
- * times are in milliseconds from any origin.
+ * Exponential backoff for retries of a failed replica's rebuild: what failed twice will likely fail
+ * a third time, and each attempt replays the log. Pure; times are in milliseconds from any origin.
  */
 final class RebuildSchedule {
   static final long FIRST_MS = 1_000;

@@ -22,10 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes this node what the catalog says it should be, again and again: looks at what is, compares,
- * and does the next thing. Nothing here remembers what was done, so nothing goes wrong when a step
- * fails or a leader changes. One thread of its own, a few times a second and when the catalog has
- * changed.
+ * The control loop that brings this node to the state that the catalog wants. Each tick compares
+ * the two and takes the next step, so a failed step is retried and a change of leader does no harm.
+ * Runs on a thread of its own, a few times a second and when the catalog has changed.
  */
 final class Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
@@ -119,7 +118,8 @@ final class Reconciler {
       learnedRevision = view.getRevision();
     }
     // A node that the others refuse must not begin new logs under its old name.
-    boolean accepted = isAccepted(view);
+    NodeIdentity self = directory.identity();
+    boolean accepted = self.isListedIn(view) && !self.isReplacedIn(view);
     for (GroupRecord group : view.getGroupsList()) {
       if (accepted) {
         openOrDelete(group, view.getEpoch());
@@ -167,13 +167,6 @@ final class Reconciler {
     }
   }
 
-  private boolean isAccepted(CatalogView view) {
-    NodeIdentity self = directory.identity();
-    return view.getNodesList().stream()
-        .filter(node -> node.getNodeId().equals(self.nodeId()))
-        .anyMatch(node -> !NodeFindings.isOther(node, self));
-  }
-
   private void learn(CatalogView view) {
     SortedMap<String, String> incarnations = new TreeMap<>();
     SortedMap<String, String> addresses = new TreeMap<>();
@@ -194,9 +187,7 @@ final class Reconciler {
                 + " its data directory and let it join with a token");
       }
     }
-    boolean isOther =
-        view.getNodesList().stream()
-            .anyMatch(node -> NodeFindings.isOther(node, directory.identity()));
+    boolean isOther = directory.identity().isReplacedIn(view);
     if (isOther && !isDuplicate) {
       LOG.error(
           "the cluster has a node {} with another data directory, and rejects this one: bring that"

@@ -12,7 +12,6 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -24,18 +23,15 @@ final class Replicas implements Groups, AutoCloseable {
 
   private final String nodeId;
   private final EngineReplicas factory;
-  private final BooleanSupplier diskFull;
+
   private final ConcurrentMap<String, Replica> replicas = new ConcurrentSkipListMap<>();
   private final ExecutorService pool;
   private volatile boolean closed;
 
-  /**
-   * @param diskFull while true, nothing is rebuilt
-   */
-  Replicas(String nodeId, EngineReplicas factory, BooleanSupplier diskFull) {
+  Replicas(String nodeId, EngineReplicas factory) {
     this.nodeId = nodeId;
     this.factory = factory;
-    this.diskFull = diskFull;
+
     this.pool = Executors.newFixedThreadPool(THREADS, new DefaultThreadFactory("replicas", true));
   }
 
@@ -101,9 +97,9 @@ final class Replicas implements Groups, AutoCloseable {
     replicas.values().forEach(Replica::retireIfFailed);
   }
 
-  /** Begins to open those again that failed and can be built anew. */
+  /** Begins to open those again that failed and can be built anew, unless the disk is full. */
   void rebuildFailed() {
-    if (closed || diskFull.getAsBoolean()) {
+    if (closed || factory.disk().getAsBoolean()) {
       return;
     }
     for (Replica replica : replicas.values()) {

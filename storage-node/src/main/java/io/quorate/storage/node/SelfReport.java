@@ -20,8 +20,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * What a node tells the leader of {@code meta}: how it is, what tenants have in the groups that it
- * leads, and where that leader may be. Others tell of the other groups. For any thread.
+ * What a node reports to the leader of {@code meta}: its state, and tenants' usage in the groups
+ * that it leads. Also finds that leader's address. Thread-safe.
  */
 record SelfReport(
     long startedAtMs,

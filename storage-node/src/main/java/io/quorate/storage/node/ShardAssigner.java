@@ -14,9 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells groups in their own logs which shards they own, as the catalog has it. Each group's leader
- * does so; an assignment that is known changes nothing, so nobody has to remember what was done. On
- * the housekeeping thread.
+ * Writes the catalog's shard assignments into the logs of the groups that this node leads. An
+ * assignment is idempotent, so none is tracked. On the housekeeping thread.
  */
 final class ShardAssigner {
   private static final Logger LOG = LoggerFactory.getLogger(ShardAssigner.class);

@@ -13,9 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sees to signing keys at the leader of {@code meta}, every few seconds: they are replaced when
- * they are old, and lose what they no longer need. Nothing is remembered here, so the next leader
- * goes on by itself. On the housekeeping thread.
+ * Rotates old signing keys and purges retired ones, every few seconds at the leader of {@code
+ * meta}. All state is in the catalog, so the next leader continues. On the housekeeping thread.
  */
 final class SigningKeyKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(SigningKeyKeeper.class);
@@ -39,7 +38,7 @@ final class SigningKeyKeeper {
     nextLookMs = nowMs + EVERY_MS;
     try {
       SigningKeyPlan.plan(catalog, masterKeys.keys(), nowMs)
-          .ifPresent(change -> step.begin(meta.propose(change), "tending signing keys"));
+          .ifPresent(change -> step.begin(meta.propose(change), "updating signing keys"));
     } catch (SealedException e) {
       LOG.error("signing keys are left as they are: {}", e.getMessage());
       nextLookMs = nowMs + AFTER_FAILURE_MS;
@@ -48,7 +47,7 @@ final class SigningKeyKeeper {
       CatalogChange.Builder change =
           CatalogChange.newBuilder()
               .setRotateSigningKey(RotateSigningKeyRequest.getDefaultInstance());
-      step.begin(catalogService.change(meta, change), "replacing the signing key");
+      step.begin(catalogService.change(meta, change), "rotating the signing key");
     }
   }
 }

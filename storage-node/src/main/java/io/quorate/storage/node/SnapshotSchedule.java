@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes snapshots after a number of log entries, and after a time. Those after some bytes of log
- * are the replica's own affair. For one thread.
+ * Triggers snapshots by number of log entries and by age. The replica itself triggers those by size
+ * of the log. For one thread.
  */
 final class SnapshotSchedule {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);

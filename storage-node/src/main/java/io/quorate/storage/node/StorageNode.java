@@ -26,11 +26,9 @@ import io.quorate.storage.health.Readiness;
 import io.quorate.storage.identity.DataDirectory;
 import io.quorate.storage.identity.NodeIdentity;
 import io.quorate.storage.identity.PeerIdentities;
-import io.quorate.storage.metrics.BackupMetrics;
-import io.quorate.storage.metrics.CertificateMetrics;
 import io.quorate.storage.metrics.MetricsServer;
 import io.quorate.storage.metrics.NodeHistory;
-import io.quorate.storage.metrics.ProcessMetrics;
+import io.quorate.storage.metrics.NodeMetrics;
 import io.quorate.storage.mvcc.mapdb.MapDbStores;
 import io.quorate.storage.quota.ClusterUsage;
 import io.quorate.storage.quota.TenantRules;
@@ -116,12 +114,14 @@ public final class StorageNode {
   private final TenantRules tenantRules;
   private final RpcServer server;
   private final MetricsServer metricsServer;
-  private final ProcessMetrics processMetrics;
+  private final NodeMetrics metrics;
 
   /** Takes the directory over, and closes it. */
   private StorageNode(NodeConfig config, DataDirectory directory, SharedLog log) {
     this.directory = directory;
-    int eventLoops = config.node().eventLoops();
+    String nodeId = config.node().id();
+    String secret = config.cluster().secret().reveal();
+
     this.vertx =
         Vertx.vertx(
             new VertxOptions()
@@ -129,7 +129,7 @@ public final class StorageNode {
                 // On a busy machine a start blocks a loop for seconds, and a stack trace alarms.
                 .setWarningExceptionTime(1)
                 .setWarningExceptionTimeUnit(TimeUnit.MINUTES)
-                .setEventLoopPoolSize(eventLoops));
+                .setEventLoopPoolSize(config.node().eventLoops()));
     CatalogFeed feed = new CatalogFeed();
     UsageLedger usage = new UsageLedger();
     this.tenantRules = new TenantRules(usage);
@@ -148,10 +148,10 @@ public final class StorageNode {
             bytes -> throttle.pass(bytes, stopping::get));
     DiskSpace disk = new DiskSpace(directory.path(), scheduler);
     disk.look();
-    Archives archives = new Archives(directory.path(), config.node().id());
+    Archives archives = new Archives(directory.path(), nodeId);
     this.replicas =
         new Replicas(
-            config.node().id(),
+            nodeId,
             new EngineReplicas(
                 directory,
                 new MapDbStores(throttle::pass),
@@ -166,8 +166,7 @@ public final class StorageNode {
                 housekeeping(config),
                 tenantRules::historyWindowMs,
                 registry,
-                this::opened),
-            disk);
+                this::opened));
     this.readiness = new NodeReadiness(directory::identity, feed, replicas, tls, stopping::get);
     this.catalogService =
         new CatalogService(
@@ -177,7 +176,7 @@ public final class StorageNode {
                 config.raft().historyMs(),
                 config.cluster().masterKeys(),
                 config.backup().ownerRestores()));
-    MembershipSteps members = new MembershipSteps(config.node().id());
+    MembershipSteps members = new MembershipSteps(nodeId);
     BackupStore store = new BackupStore(config.backup());
     SnapshotThrottle backupThrottle =
         config.backup().bytesPerSecond() == 0
@@ -185,7 +184,7 @@ public final class StorageNode {
             : throttle(config.backup().bytesPerSecond(), registry, log);
     this.backups =
         new BackupSteps(
-            config.node().id(),
+            nodeId,
             store,
             catalogService,
             backupThrottle,
@@ -194,17 +193,9 @@ public final class StorageNode {
             disk::isNearlyFull,
             System::nanoTime);
     this.archiver =
-        new Archiver(
-            store, config.node().id(), config.backup().archiveMs(), backupThrottle, stopping::get);
+        new Archiver(store, nodeId, config.backup().archiveMs(), backupThrottle, stopping::get);
     MetaLeader metaLeader =
-        new MetaLeader(
-            config,
-            nodeStates,
-            peers,
-            replicas,
-            catalogService,
-            new MetaRecovery(directory, replicas),
-            new SigningKeyKeeper(catalogService, config.cluster().masterKeys()));
+        new MetaLeader(config, directory, nodeStates, peers, replicas, catalogService);
     this.reconciler =
         new Reconciler(
             directory,
@@ -220,7 +211,7 @@ public final class StorageNode {
         new CatalogFollower(
             vertx,
             network.clientOptions(),
-            config.cluster().secret().reveal(),
+            secret,
             feed,
             // A replica that has left the group hears of no leader, and of no news. A learner that
             // has left may not even hear that it has no leader.
@@ -237,13 +228,7 @@ public final class StorageNode {
         new SelfReport(
             startedAtMs, () -> self(config), replicas, network, feed, members, backups, archiver);
     UsageReporter usageReporter =
-        new UsageReporter(
-            config.node().id(),
-            vertx,
-            network.clientOptions(),
-            config.cluster().secret().reveal(),
-            usage,
-            report);
+        new UsageReporter(nodeId, vertx, network.clientOptions(), secret, usage, report);
     Runnable reporting = new RepeatedTask("reporting a change", usageReporter::tick);
     members.onNews(() -> scheduler.execute(reporting));
     backups.onNews(() -> scheduler.execute(reporting));
@@ -251,15 +236,14 @@ public final class StorageNode {
     this.metricsServer =
         new MetricsServer(
             vertx,
-            config.node().metricsListen().host(),
-            config.node().metricsListen().port(),
+            config.node().metricsListen(),
             registry,
             readiness::current,
             config.metricsTls() ? tls : Optional.empty());
-    tls.ifPresent(credentials -> new CertificateMetrics(credentials).bindTo(registry));
-    BackupMetrics.bind(registry, feed::current, archiver::lagSeconds);
-    this.processMetrics =
-        new ProcessMetrics(registry, disk::freeBytes, disk::totalBytes, replicas::countFailed);
+    this.metrics =
+        new NodeMetrics(registry, disk::freeBytes, disk::totalBytes, replicas::countFailed);
+    tls.ifPresent(metrics::bindCertificate);
+    metrics.bindBackups(feed::current, archiver::lagSeconds);
     NodeFindings findings = new NodeFindings(directory::identity, feed, disk, tls);
     MetricsHistory history =
         NodeHistory.of(registry, log::onSync, () -> replicas.led().count(), report::mostBehind);
@@ -282,15 +266,8 @@ public final class StorageNode {
             0,
             MetricsHistory.STEP_MS,
             TimeUnit.MILLISECONDS);
-    var unused =
-        scheduler.scheduleWithFixedDelay(
-            new RepeatedTask("looking at the disk", disk::look), 1, 1, TimeUnit.SECONDS);
-    var unusedReports =
-        scheduler.scheduleWithFixedDelay(
-            new RepeatedTask("reporting to the leader of meta", usageReporter::tick),
-            1,
-            1,
-            TimeUnit.SECONDS);
+    everySecond("checking free disk space", 1, disk::look);
+    everySecond("reporting to the leader of meta", 1, usageReporter::tick);
     config.join().ifPresent(join -> join(config, join, network));
     bind(config, feed, operator, registry);
   }
@@ -306,9 +283,13 @@ public final class StorageNode {
             join.token().reveal(),
             () -> directory.identity().peers().containsKey(nodeId),
             network::otherNodes);
+    everySecond("joining the cluster", 0, joining::tick);
+  }
+
+  private void everySecond(String what, long firstAfterSeconds, Runnable task) {
     var unused =
         scheduler.scheduleWithFixedDelay(
-            new RepeatedTask("joining the cluster", joining::tick), 0, 1, TimeUnit.SECONDS);
+            new RepeatedTask(what, task), firstAfterSeconds, 1, TimeUnit.SECONDS);
   }
 
   /** This node as its configuration has it. */
@@ -494,7 +475,7 @@ public final class StorageNode {
     reads.shutdown();
     background.shutdown();
     awaitQuietly(metricsServer.stop(), "the metrics port");
-    processMetrics.close();
+    metrics.close();
     awaitQuietly(vertx.close(), "Vert.x");
     directory.close();
     LOG.info("stopped");

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What tenants have in all groups, as the groups' leaders told the leader of {@code meta}: a second
- * old at most. In memory only, since every node tells it again to whoever leads next. Thread-safe.
+ * Tenants' storage usage over all groups, as their leaders report it to the leader of {@code meta}:
+ * a second old at most. In memory only, since nodes report again to the next leader. Thread-safe.
  */
 public final class ClusterUsage {
   /** A group that nobody leads for so long takes no writes: the others go on without it. */

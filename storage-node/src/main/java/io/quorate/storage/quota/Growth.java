@@ -9,9 +9,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a write may add to what its tenant has. A tenant who has no more room can still do whatever
- * adds nothing: not only delete, but also count, and put what is no larger than what is there.
- * Pure.
+ * What a write adds to its tenant's usage. A tenant at its quota can still do what adds nothing:
+ * delete, increment, and put a value that is no larger than the present one. Pure.
  */
 enum Growth {
   NONE,

@@ -15,13 +15,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds tenants to what the catalog says of them, at the groups of one node: no service for those
- * who are suspended, and nothing more to store for those who have as much as they may.
+ * Admission control for the groups of one node: rejects requests of suspended tenants, and enforces
+ * storage quotas and lease limits.
  *
- * <p>What a tenant has in the group at hand is exact; of what it has elsewhere the {@link
- * UsageLedger} knows what was true a moment ago. So a quota is overrun by what is written in some
- * two seconds, and never by more. Those without a rule cost one look into a map. One thread learns,
- * any may ask.
+ * <p>A tenant's usage in the group at hand is exact; for other groups, the {@link UsageLedger} has
+ * a recent value. So a quota is exceeded by at most the writes of about two seconds. A tenant
+ * without rules costs one map lookup. One thread calls {@link #learn}, any thread the rest.
  */
 public final class TenantRules implements Admission {
   private final UsageLedger ledger;

@@ -11,12 +11,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What this node has told the leader of {@code meta} of the usage in the groups that it leads, and
- * what it heard of that of all groups.
+ * The usage that this node has reported to the leader of {@code meta} for the groups that it leads,
+ * and the cluster's totals from the replies.
  *
- * <p>There may be many tenants and few that write, so a report has only what has changed since the
- * last one that was answered by the same leader; to another one, all is told. One thread reports;
- * {@link #total} is for any.
+ * <p>There may be many tenants and few that write, so a report has only the changes since the last
+ * one that the same leader acknowledged; a new leader gets a full report. One thread reports;
+ * {@link #total} is thread-safe.
  */
 public final class UsageLedger {
   private String listener = "";

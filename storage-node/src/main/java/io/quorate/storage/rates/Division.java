@@ -3,9 +3,9 @@ package io.quorate.storage.rates;
 import java.util.Arrays;
 
 /**
- * Divides a tenant's limit between gateways: each gets what it wants, unless that is too much
- * together; then those who want more than an even part get the same, and the others lose nothing.
- * What nobody wants is spread evenly, so that whoever is asked next can begin. Pure.
+ * Divides a tenant's rate limit between gateways by max-min fairness: each gets its demand, unless
+ * the sum exceeds the limit; then those above an even share get the same, and the others lose
+ * nothing. Spare capacity is spread evenly, so that any gateway can take new requests. Pure.
  */
 final class Division {
   /** More than what was wanted a second ago: a load that grows is not cut off at each step. */

@@ -16,12 +16,13 @@ import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * What the gateways told of their tenants lately, at the leader of {@code meta}, and the part of
- * each tenant's limits that a gateway gets for it.
+ * The rate limit coordinator, at the leader of {@code meta}: collects each gateway's demand per
+ * tenant and replies with its share of the tenant's limits. Silent gateways and idle tenants are
+ * evicted.
  *
- * <p>All of it is a few seconds old at most, so nothing is replicated: a new leader hears it anew.
- * Until all gateways must have told, it gives no parts, and they keep those that they have; the
- * first one would else get everything. Thread-safe.
+ * <p>The state is a few seconds old at most, so it is not replicated. A new leader gives no shares
+ * until all gateways must have reported, and they keep their current ones; otherwise the first to
+ * report would get everything. Thread-safe.
  */
 public final class RateShares {
   /** Gateways tell every second: one that misses some is gone, and its part is free. */
