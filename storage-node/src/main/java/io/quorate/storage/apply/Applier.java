@@ -342,7 +342,7 @@ final class Applier {
       byte[] storeKey = StoreKeys.ownKey(mutation.key());
       Version previous = writer.present(storeKey);
       if (!mutation.delete()) {
-        writer.put(storeKey, previous, mutation.value(), next);
+        writer.write(storeKey, previous, KeyWriter.next(previous, 0, 0, mutation.value(), next));
         revision = next;
       } else if (previous != null) {
         writer.delete(storeKey, previous, next);
@@ -367,7 +367,7 @@ final class Applier {
       if (ownership.isChangedBy(assign, shard)) {
         byte[] storeKey = OwnershipRecords.key(assign.tenantId(), shard);
         byte[] value = OwnershipRecords.value(assign.epoch(), assign.owned());
-        writer.put(storeKey, writer.present(storeKey), value, next);
+        writer.put(storeKey, value, next);
         revision = next;
       }
     }

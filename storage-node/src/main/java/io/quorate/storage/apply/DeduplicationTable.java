@@ -159,7 +159,7 @@ final class DeduplicationTable {
       for (List<AppliedRequest> requests : parts(entry.getValue())) {
         RequestRow.Key key = new RequestRow.Key(entry.getKey(), index, part++);
         RequestRow row = new RequestRow(key, stampMs, steadyMs, requests);
-        var unused = writer.put(key.storeKey(), null, row.value(), revision);
+        writer.write(key.storeKey(), null, KeyWriter.next(null, 0, 0, row.value(), revision));
         index(row(row));
         written++;
       }

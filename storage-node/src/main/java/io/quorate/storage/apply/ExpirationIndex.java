@@ -54,7 +54,7 @@ final class ExpirationIndex {
         isStale |= was == firstMs;
       }
       if (is != 0) {
-        add(row(is, storeKey), VALUE, revision);
+        writer.put(row(is, storeKey), VALUE, revision);
         isStale &= is > firstMs;
         firstMs = Math.min(firstMs, is);
       }
@@ -68,13 +68,9 @@ final class ExpirationIndex {
         writer.delete(LeaseRow.keyRow(tenantId, wasOf, place), revision);
       }
       if (isOf != 0) {
-        add(LeaseRow.keyRow(tenantId, isOf, place), LeaseRow.KEY_ROW_VALUE, revision);
+        writer.put(LeaseRow.keyRow(tenantId, isOf, place), LeaseRow.KEY_ROW_VALUE, revision);
       }
     }
-  }
-
-  private void add(byte[] row, byte[] value, long revision) {
-    var unused = writer.put(row, writer.present(row), value, revision);
   }
 
   /** The next expiration time, {@link #NEVER} when there is none. */

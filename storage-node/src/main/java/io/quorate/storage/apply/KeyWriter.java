@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes keys of a store and keeps what follows from each change: versions, the number of keys,
- * the checksum, what tenants have, and by which ends keys are found. On the apply thread.
+ * Writes keys to a store and maintains all derived state: versions, key count, checksum, tenants'
+ * usage and the expiration index. On the apply thread.
  */
 final class KeyWriter {
   private final MvccStore store;
@@ -56,15 +56,10 @@ final class KeyWriter {
     return ends;
   }
 
-  /**
-   * Writes a key that does not end, at a revision at which it was not written yet.
-   *
-   * @param previous what {@link #present} returned
-   */
-  Version put(byte[] storeKey, @Nullable Version previous, byte[] value, long revision) {
-    Version next = next(previous, 0, 0, value, revision);
-    write(storeKey, previous, next);
-    return next;
+  /** Writes a key that does not end, at a revision at which it was not written yet. */
+  void put(byte[] storeKey, byte[] value, long revision) {
+    Version previous = present(storeKey);
+    write(storeKey, previous, next(previous, 0, 0, value, revision));
   }
 
   /** The version after another one, which is null when the key is absent. */
@@ -81,7 +76,7 @@ final class KeyWriter {
             value);
   }
 
-  /** As {@link #put}, with the next version as it is to be. */
+  /** Writes the next version of a key; {@code previous} is what {@link #present} returned. */
   void write(byte[] storeKey, @Nullable Version previous, Version next) {
     store.put(storeKey, previous, next);
     if (previous == null) {

@@ -65,10 +65,6 @@ final class Leases {
     this.store = store;
     this.writer = writer;
     this.capacity = capacity;
-    load();
-  }
-
-  private void load() {
     StoreKeys.forEachOwn(
         store,
         StoreKeys.LEASES,
@@ -111,20 +107,16 @@ final class Leases {
    * @param revision the next one
    */
   Outcome apply(Operation.OfLease operation, long stampMs, long revision) {
-    return switch (operation.kind()) {
-      case GRANT_LEASE -> grant((Operation.GrantLease) operation, stampMs, revision);
-      case KEEP_LEASE, REVOKE_LEASE -> {
-        LeaseRow lease = live(operation.tenantId(), operation.leaseId());
-        if (lease == null) {
-          yield new Outcome.Refused(ErrorCode.LEASE_NOT_FOUND);
-        }
-        yield operation.kind() == Operation.Kind.KEEP_LEASE
-            ? begin(lease, stampMs, revision)
-            : revoke(lease, revision);
-      }
-      case PUT, DELETE, DELETE_RANGE, TRANSACT, ONCE ->
-          throw new IllegalArgumentException("not an operation of a lease: " + operation.kind());
-    };
+    if (operation instanceof Operation.GrantLease grant) {
+      return grant(grant, stampMs, revision);
+    }
+    LeaseRow lease = live(operation.tenantId(), operation.leaseId());
+    if (lease == null) {
+      return new Outcome.Refused(ErrorCode.LEASE_NOT_FOUND);
+    }
+    return operation instanceof Operation.KeepLease
+        ? begin(lease, stampMs, revision)
+        : revoke(lease, revision);
   }
 
   private Outcome revoke(LeaseRow lease, long revision) {
@@ -201,8 +193,7 @@ final class Leases {
   }
 
   private void write(LeaseRow lease, long revision) {
-    byte[] storeKey = lease.storeKey();
-    var unused = writer.put(storeKey, writer.present(storeKey), lease.value(), revision);
+    writer.put(lease.storeKey(), lease.value(), revision);
     index(lease);
   }
 

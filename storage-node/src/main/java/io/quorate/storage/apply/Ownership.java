@@ -22,8 +22,6 @@ public record Ownership(Map<Integer, long[]> epochs) {
 
   private static final long[] REMOVED = {};
 
-  static final Ownership NONE = new Ownership(Map.of());
-
   // Per tenant and shard: 0 never heard of, n owned since epoch n, -n given away at epoch n.
 
   /** Whether the group owns the shard, and did already when {@code epoch} was current. */
@@ -45,7 +43,7 @@ public record Ownership(Map<Integer, long[]> epochs) {
     long[] after = before == null ? new long[length] : Arrays.copyOf(before, length);
     for (int shard = assign.firstShard(); shard <= assign.lastShard(); shard++) {
       if (isChangedBy(assign, shard)) {
-        after[shard] = assign.owned() ? assign.epoch() : -assign.epoch();
+        after[shard] = signedEpoch(assign);
       }
     }
     Map<Integer, long[]> changed = new HashMap<>(epochs);
@@ -61,8 +59,18 @@ public record Ownership(Map<Integer, long[]> epochs) {
   /** Without any shard of a tenant, for good. */
   Ownership without(int tenantId, boolean done) {
     Map<Integer, long[]> changed = new HashMap<>(epochs);
-    changed.put(tenantId, done ? REMOVED : REMOVING);
+    changed.put(tenantId, removed(done));
     return new Ownership(changed);
+  }
+
+  /** The element of {@link #epochs} for a shard after that assignment. */
+  static long signedEpoch(AssignShards assign) {
+    return assign.owned() ? assign.epoch() : -assign.epoch();
+  }
+
+  /** The value in {@link #epochs} for a removed tenant. */
+  static long[] removed(boolean done) {
+    return done ? REMOVED : REMOVING;
   }
 
   private long epochOf(int tenantId, int shard) {

@@ -5,9 +5,10 @@ import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.storage.command.Command.AssignShards;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
-import java.util.ArrayList;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Ownership as it stands in the store, one record per shard under the group's own tenant:
@@ -45,71 +46,34 @@ final class OwnershipRecords {
     return new ByteWriter(2).u8(1).u8(done ? 1 : 0).toByteArray();
   }
 
-  private static boolean isRemoval(KeyVersion row) {
-    return row.key().length == StoreKeys.PREFIX_BYTES + Integer.BYTES;
-  }
-
-  private static Ownership withRemoval(Ownership before, KeyVersion row) {
-    int tenantId = new ByteReader(row.key(), StoreKeys.PREFIX_BYTES, Integer.BYTES).i32();
-    ByteReader value = new ByteReader(row.version().value());
-    int format = value.u8();
-    if (format != 1) {
-      throw new IllegalStateException("record of a removed tenant of format " + format);
-    }
-    Ownership after = before.without(tenantId, value.flag());
-    value.end();
-    return after;
-  }
-
   /** What all the records of a store say; on the apply thread. */
   static Ownership read(MvccStore store) {
-    Ownership ownership = Ownership.NONE;
-    // Shards in a row with the same epoch are taken over at once: each step copies the tenant's.
-    @Nullable AssignShards row = null;
-    List<KeyVersion> records = new ArrayList<>();
-    StoreKeys.forEachOwn(store, StoreKeys.OWNERSHIP, records::add);
+    // Descending, so that a tenant's highest shard comes first and sizes its array.
+    Deque<KeyVersion> records = new ArrayDeque<>();
+    StoreKeys.forEachOwn(store, StoreKeys.OWNERSHIP, records::addFirst);
+    Map<Integer, long[]> epochs = new HashMap<>();
     for (KeyVersion record : records) {
-      if (isRemoval(record)) {
-        ownership = withRemoval(ownership, record);
-        continue;
+      ByteReader key = new ByteReader(StoreKeys.keyOf(record.key()));
+      ByteReader value = new ByteReader(record.version().value());
+      int tenantId = key.i32();
+      int format = value.u8();
+      if (format != 1) {
+        throw new IllegalStateException(
+            "ownership record of format " + format + ", tenant " + tenantId);
       }
-      AssignShards next = assignment(record);
-      AssignShards joined = row == null ? next : join(row, next);
-      if (row != null && joined == null) {
-        ownership = ownership.with(row);
+
+      if (key.remaining() == 0) {
+        epochs.put(tenantId, Ownership.removed(value.flag()));
+      } else {
+        int shard = key.i32();
+        boolean owned = value.flag();
+        AssignShards assign = new AssignShards(tenantId, shard, shard, value.i64(), owned);
+        epochs.computeIfAbsent(tenantId, id -> new long[shard + 1])[shard] =
+            Ownership.signedEpoch(assign);
       }
-      row = joined == null ? next : joined;
+      key.end();
+      value.end();
     }
-    return row == null ? ownership : ownership.with(row);
-  }
-
-  private static @Nullable AssignShards join(AssignShards row, AssignShards next) {
-    boolean follows =
-        next.tenantId() == row.tenantId()
-            && next.firstShard() == row.lastShard() + 1
-            && next.epoch() == row.epoch()
-            && next.owned() == row.owned();
-    return follows
-        ? new AssignShards(
-            row.tenantId(), row.firstShard(), next.lastShard(), row.epoch(), row.owned())
-        : null;
-  }
-
-  private static AssignShards assignment(KeyVersion row) {
-    ByteReader key =
-        new ByteReader(
-            row.key(), StoreKeys.PREFIX_BYTES, row.key().length - StoreKeys.PREFIX_BYTES);
-    ByteReader value = new ByteReader(row.version().value());
-    int tenantId = key.i32();
-    int shard = key.i32();
-    key.end();
-    int format = value.u8();
-    boolean owned = value.flag();
-    AssignShards assign = new AssignShards(tenantId, shard, shard, value.i64(), owned);
-    value.end();
-    if (format != 1) {
-      throw new IllegalStateException("ownership record of format " + format);
-    }
-    return assign;
+    return new Ownership(epochs);
   }
 }

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -23,14 +22,12 @@ record StoreDirectories(Path parent) {
   List<Path> newestFirst() {
     try {
       Files.createDirectories(parent);
-      List<Path> found = new ArrayList<>();
       try (Stream<Path> children = Files.list(parent)) {
-        children
+        return children
             .filter(path -> NAME.matcher(path.getFileName().toString()).matches())
-            .forEach(found::add);
+            .sorted(Comparator.comparingLong(StoreDirectories::number).reversed())
+            .toList();
       }
-      found.sort(Comparator.comparingLong(StoreDirectories::number).reversed());
-      return found;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A store with what tenants have in it, and those who use it at this moment. An installed snapshot
- * replaces a store while readers are in it; it is closed by whoever leaves it last. Thread-safe.
+ * A reference-counted store with its tenants' usage. An installed snapshot replaces a store while
+ * readers still use it; the last release closes it. Thread-safe.
  */
 final class StoreHandle {
   private final MvccStore store;
@@ -39,14 +39,7 @@ final class StoreHandle {
 
   /** False when the store is closed or about to be. */
   boolean acquire() {
-    int present = users.get();
-    while (present > 0) {
-      if (users.compareAndSet(present, present + 1)) {
-        return true;
-      }
-      present = users.get();
-    }
-    return false;
+    return users.getAndUpdate(present -> present > 0 ? present + 1 : present) > 0;
   }
 
   void release() {

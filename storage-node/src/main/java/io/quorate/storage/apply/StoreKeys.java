@@ -85,7 +85,7 @@ public final class StoreKeys {
 
   /** Whether a key is one of the group's own and not of a tenant. */
   static boolean isOwn(byte[] storeKey) {
-    return (int) INT.get(storeKey, 0) == OWN_TENANT;
+    return tenantOf(storeKey) == OWN_TENANT;
   }
 
   public static int tenantOf(byte[] storeKey) {

@@ -6,9 +6,9 @@ import io.quorate.storage.mvcc.MvccStore;
 import java.util.List;
 
 /**
- * Deletes what a tenant has in a group, in steps of a bounded size. What stays is one small record
- * that says so: tenants' numbers are never given again, and whoever still has an old catalog can't
- * bring it back. On the apply thread.
+ * Purges a tenant's data from a group, in steps of a bounded size. A small tombstone stays: tenant
+ * ids are never reused, and a process with a stale catalog can't bring the tenant back. On the
+ * apply thread.
  */
 record TenantRemoval(
     MvccStore store, KeyWriter writer, Leases leases, DeduplicationTable requests) {
@@ -28,9 +28,8 @@ record TenantRemoval(
     left -= leases.endAll(tenantId, left, revision);
     left -= requests.removeTenant(tenantId, left, revision);
     boolean isDone = left > 0 && !requests.has(tenantId);
-    byte[] record = OwnershipRecords.removalKey(tenantId);
-    var unused =
-        writer.put(record, writer.present(record), OwnershipRecords.removalValue(isDone), revision);
+    writer.put(
+        OwnershipRecords.removalKey(tenantId), OwnershipRecords.removalValue(isDone), revision);
     return ownership.without(tenantId, isDone);
   }
 

@@ -36,7 +36,6 @@ final class TxnRun {
   private final NavigableMap<byte[], Change> changes = new TreeMap<>(Arrays::compareUnsigned);
   private int readBytes;
   private int rangeDeletions;
-  private boolean changing;
 
   /**
    * What a key will hold; null when it will be absent. What it holds now is read when it is
@@ -100,7 +99,7 @@ final class TxnRun {
         return new Outcome.StepRefused(succeeded, results.size(), e.code);
       }
     }
-    return new Outcome.Committed(succeeded, changing ? revision : revision - 1, results);
+    return new Outcome.Committed(succeeded, changes.isEmpty() ? revision - 1 : revision, results);
   }
 
   /** Writes the changes of the evaluated steps. */
@@ -175,9 +174,6 @@ final class TxnRun {
 
   private StepResult put(TxnStep.Put put) throws StepRejected {
     Lifetime lifetime = put.lifetime();
-    if (lifetime.isForever()) {
-      return written(put(put.key(), put.value(), 0, 0));
-    }
     ErrorCode refusal = leases.refusal(operation.tenantId(), operation.shard(), lifetime);
     if (refusal != null) {
       throw new StepRejected(refusal);
@@ -276,7 +272,6 @@ final class TxnRun {
   }
 
   private void change(byte[] storeKey, @Nullable Version after) {
-    changing = true;
     changes.put(storeKey, new Change(after));
   }
 
