@@ -28,7 +28,16 @@ public sealed interface Reply<T> {
    *
    * @param leaderId the node that leads the group as far as this one knows, or empty
    */
-  record Failed<T>(ErrorCode code, String detail, String leaderId) implements Reply<T> {}
+  record Failed<T>(ErrorCode code, String detail, String leaderId) implements Reply<T> {
+    public Failed(ErrorCode code, String detail) {
+      this(code, detail, "");
+    }
+  }
+
+  /** The reply to a frame of one operation. */
+  static <T> Reply<T> of(T result) {
+    return new Results<>(List.of(result));
+  }
 
   /** With how long the node had the frame. */
   default Reply<T> within(long totalMicros) {

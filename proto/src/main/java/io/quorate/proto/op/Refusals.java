@@ -4,7 +4,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.PreconditionFailedException;
 import io.quorate.proto.error.QuorateException;
 
-/** Results of a group that are errors for the caller. */
+/** Maps a group's unsuccessful results to the caller's errors. */
 public final class Refusals {
   private Refusals() {}
 
@@ -36,12 +36,17 @@ public final class Refusals {
     return unexpected(result);
   }
 
+  /** The outcome, if it is of the type that success has; throws the error otherwise. */
+  public static <T extends Outcome> T expect(Class<T> success, Outcome outcome) {
+    if (!success.isInstance(outcome)) {
+      throw of(outcome);
+    }
+    return success.cast(outcome);
+  }
+
   /** What a transaction did; throws why it did nothing. */
   public static Outcome.Committed committed(Outcome outcome) {
-    if (outcome instanceof Outcome.Committed committed) {
-      return committed;
-    }
-    throw of(outcome);
+    return expect(Outcome.Committed.class, outcome);
   }
 
   private static QuorateException unexpected(Object result) {

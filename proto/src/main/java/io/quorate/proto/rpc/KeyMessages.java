@@ -54,10 +54,8 @@ public final class KeyMessages {
 
   /** Of a put; throws why it was not applied. */
   public static PutResponse put(Outcome outcome) {
-    if (outcome instanceof Outcome.Written written) {
-      return put(written.modRevision(), written.createRevision(), written.version());
-    }
-    throw Refusals.of(outcome);
+    Outcome.Written written = Refusals.expect(Outcome.Written.class, outcome);
+    return put(written.modRevision(), written.createRevision(), written.version());
   }
 
   static PutResponse put(long modRevision, long createRevision, long version) {
@@ -70,13 +68,11 @@ public final class KeyMessages {
 
   /** Of a deletion; throws why it was not applied. */
   public static DeleteResponse delete(Outcome outcome) {
-    if (outcome instanceof Outcome.Deleted deleted) {
-      return DeleteResponse.newBuilder()
-          .setRevision(deleted.revision())
-          .setDeleted(deleted.count() > 0)
-          .build();
-    }
-    throw Refusals.of(outcome);
+    Outcome.Deleted deleted = Refusals.expect(Outcome.Deleted.class, outcome);
+    return DeleteResponse.newBuilder()
+        .setRevision(deleted.revision())
+        .setDeleted(deleted.count() > 0)
+        .build();
   }
 
   /**

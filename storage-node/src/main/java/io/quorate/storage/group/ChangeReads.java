@@ -10,33 +10,31 @@ import io.quorate.storage.raft.RaftReplica;
 import io.quorate.storage.watch.ChangePages;
 import io.quorate.storage.watch.Watches;
 import java.util.Arrays;
-import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Lets questions for changes in: at the leader, and about revisions that it has. What was told to a
- * watcher by an earlier leader is committed, so this one has it after a leadership round. Thread-
- * safe.
+ * Admits long polls for changes: only at the leader, and only for revisions that it has. A revision
+ * that a watcher received from an earlier leader is committed, so this leader has it after a
+ * read-index round. Thread-safe.
  */
 record ChangeReads(
     RaftReplica replica, GroupStateMachine machine, ReadService reads, Watches watches) {
 
   void ask(ReadOperation.Changes asked, Consumer<Reply<ReadResult>> done) {
+    ErrorCode refused = reads.refusal();
     if (Arrays.stream(asked.shards()).distinct().count() != asked.shards().length) {
-      fail(done, ErrorCode.INVALID_ARGUMENT, "a shard stands twice");
-    } else if (machine.failure() != null) {
-      fail(done, ErrorCode.REPLICA_FAILED, ErrorCode.REPLICA_FAILED.title());
-    } else if (!replica.isLeader()) {
-      fail(done, ErrorCode.NOT_LEADER, ErrorCode.NOT_LEADER.title());
+      done.accept(new Reply.Failed<>(ErrorCode.INVALID_ARGUMENT, "a shard stands twice"));
+    } else if (refused != null) {
+      done.accept(new Reply.Failed<>(refused, refused.title()));
     } else if (asked.fromNow() || isAhead(asked)) {
       reads
           .linearizable(view -> ChangePages.present(view, asked))
           .whenComplete(
               (present, error) -> {
                 if (error instanceof QuorateException failure) {
-                  fail(done, failure.code(), failure.detail());
+                  done.accept(new Reply.Failed<>(failure.code(), failure.detail()));
                 } else if (asked.fromNow() || !(present instanceof ReadResult.Changed)) {
-                  done.accept(new Reply.Results<>(List.of(present)));
+                  done.accept(Reply.of(present));
                 } else {
                   enter(asked, done);
                 }
@@ -52,8 +50,7 @@ record ChangeReads(
 
   private void enter(ReadOperation.Changes asked, Consumer<Reply<ReadResult>> done) {
     if (isAhead(asked)) {
-      done.accept(
-          new Reply.Results<>(List.of(ChangePages.inFuture(asked.after(), machine.position()))));
+      done.accept(Reply.of(ChangePages.inFuture(asked.after(), machine.position())));
       return;
     }
     watches.ask(asked, done);
@@ -66,9 +63,5 @@ record ChangeReads(
   /** This replica does not lead any more. */
   void end() {
     watches.end(ErrorCode.NOT_LEADER, ErrorCode.NOT_LEADER.title());
-  }
-
-  private static void fail(Consumer<Reply<ReadResult>> done, ErrorCode code, String detail) {
-    done.accept(new Reply.Failed<>(code, detail, ""));
   }
 }

@@ -128,12 +128,12 @@ public final class Group implements AutoCloseable {
       done.accept(new Reply.Results<>(List.of()));
       return;
     }
-    ErrorCode refused = refusal();
+    ErrorCode refused = reads.refusal();
     if (refused == null && operations.size() > Limits.MAX_FRAME_OPERATIONS) {
       refused = ErrorCode.INVALID_ARGUMENT;
     }
     if (refused != null) {
-      done.accept(new Reply.Failed<>(refused, refused.title(), ""));
+      done.accept(new Reply.Failed<>(refused, refused.title()));
       return;
     }
     PendingWrite write;
@@ -141,7 +141,7 @@ public final class Group implements AutoCloseable {
       write = new PendingWrite(operations, refusals(rules), clock.nanoTime(), done);
     } catch (MalformedException e) {
       String detail = "malformed operation: " + e.getMessage();
-      done.accept(new Reply.Failed<>(ErrorCode.INVALID_ARGUMENT, detail, ""));
+      done.accept(new Reply.Failed<>(ErrorCode.INVALID_ARGUMENT, detail));
       return;
     }
     if (write.operations() == 0) {
@@ -191,30 +191,30 @@ public final class Group implements AutoCloseable {
       if (refused == null) {
         changeReads.ask(asked, done);
       } else {
-        done.accept(new Reply.Results<>(List.of(new ReadResult.Refused(refused, ""))));
+        done.accept(Reply.of(new ReadResult.Refused(refused, "")));
       }
     } else {
       reads.read(request, done);
     }
   }
 
-  /** Answers questions for changes that have waited long enough; to be called now and then. */
+  /** Times out long polls for changes; to be called periodically. */
   public void endLongWaits() {
     watches.endLongWaits();
   }
 
-  /** Questions for changes that wait, for metrics. */
+  /** Pending long polls for changes. */
   public int waitingWatches() {
     return watches.waiting();
   }
 
   /** Proposes a command of the node's own; fails with a {@link QuorateException}. */
   public CompletionStage<CommandResult> propose(Command command) {
-    ErrorCode refused = refusal();
+    ErrorCode refused = reads.refusal();
     if (refused != null) {
       return CompletableFuture.failedFuture(refused.error(refused.title()));
     }
-    PendingCommand pending = new PendingCommand(command);
+    PendingCommand pending = new PendingCommand(command, new CompletableFuture<>());
     proposer.submit(pending);
     return pending.result();
   }
@@ -304,13 +304,6 @@ public final class Group implements AutoCloseable {
   /** Operations that wait for a log entry, for metrics. */
   public int queuedOperations() {
     return proposer.queuedOperations();
-  }
-
-  private @Nullable ErrorCode refusal() {
-    if (machine.failure() != null) {
-      return ErrorCode.REPLICA_FAILED;
-    }
-    return replica.isLeader() ? null : ErrorCode.NOT_LEADER;
   }
 
   /** Answers all that waits, stops the replica, and closes the state cleanly; blocks. */

@@ -8,20 +8,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** A command of the node's own. */
-final class PendingCommand implements Pending {
+record PendingCommand(Command command, CompletableFuture<CommandResult> result) implements Pending {
   // Commands of the node are few, but for those that write the catalog.
   private static final long OVERHEAD_BYTES = 32;
-
-  private final Command command;
-  private final CompletableFuture<CommandResult> result = new CompletableFuture<>();
-
-  PendingCommand(Command command) {
-    this.command = command;
-  }
-
-  CompletableFuture<CommandResult> result() {
-    return result;
-  }
 
   @Override
   public int operations() {

@@ -126,7 +126,7 @@ final class PendingWrite implements Pending {
 
   @Override
   public void failed(ErrorCode code, String detail) {
-    done.accept(new Reply.Failed<>(code, detail, ""));
+    done.accept(new Reply.Failed<>(code, detail));
   }
 
   /** Answers when there is nothing for the log. */

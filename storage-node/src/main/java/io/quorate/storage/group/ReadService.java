@@ -20,13 +20,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets reads wait for a leadership round, and decides where they run: the few point reads of a thin
- * round right on the thread that ends it, since a hand-over costs more than they do; everything
- * else on the read executor. Thread-safe.
+ * Queues reads for a read-index round and chooses their thread. A few point reads run inline on the
+ * thread that ends the round, since a hand-over costs more than they do; all others run on the read
+ * executor. Thread-safe.
  */
 final class ReadService {
   private static final Logger LOG = LoggerFactory.getLogger(ReadService.class);
@@ -79,11 +80,18 @@ final class ReadService {
     rounds.end(code, detail);
   }
 
-  private void submit(Waiting waiting) {
+  /** Why this replica can't serve what needs the leader; null when it can. */
+  @Nullable ErrorCode refusal() {
     if (machine.failure() != null) {
-      waiting.failed(ErrorCode.REPLICA_FAILED, ErrorCode.REPLICA_FAILED.title());
-    } else if (!replica.isLeader()) {
-      waiting.failed(ErrorCode.NOT_LEADER, ErrorCode.NOT_LEADER.title());
+      return ErrorCode.REPLICA_FAILED;
+    }
+    return replica.isLeader() ? null : ErrorCode.NOT_LEADER;
+  }
+
+  private void submit(Waiting waiting) {
+    ErrorCode refused = refusal();
+    if (refused != null) {
+      waiting.failed(refused, refused.title());
     } else {
       rounds.submit(waiting);
     }
@@ -202,14 +210,14 @@ final class ReadService {
         reply = new Reply.Results<>(reader.read(operations));
       } catch (Throwable e) {
         ErrorCode code = codeOf(e);
-        reply = new Reply.Failed<>(code, code.title(), "");
+        reply = new Reply.Failed<>(code, code.title());
       }
       done.accept(reply);
     }
 
     @Override
     public void failed(ErrorCode code, String detail) {
-      done.accept(new Reply.Failed<>(code, detail, ""));
+      done.accept(new Reply.Failed<>(code, detail));
     }
   }
 

@@ -2,35 +2,25 @@ package io.quorate.storage.rpc;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Method;
-import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerRequest;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * One unary call under way. Groups answer on threads of their own, the caller's deadline passes on
- * the event loop, and the caller may go away: whoever comes first ends the call, once, and on its
- * event loop. {@link #reply} and {@link #fail} may be called from any thread.
+ * One unary call in flight. The group's reply, the caller's deadline and a disconnect race: the
+ * first ends the call, on its event loop. {@link #reply} and {@link #fail} may be called from any
+ * thread.
  *
  * @param <Q> the request's type
  * @param <R> the response's type
  */
-public final class Call<Q, R> {
-  private final GrpcServerRequest<Q, R> grpc;
-  private final ContextInternal context = (ContextInternal) Vertx.currentContext();
-  private long timer = -1;
-  private boolean received;
-  private boolean ended;
+public final class Call<Q, R> extends ServedCall<Q, R> {
+  private final Body<Q, R> body;
 
-  private Call(GrpcServerRequest<Q, R> grpc, ErrorCode onDeadline) {
-    this.grpc = grpc;
-    if (grpc.timeout() > 0) {
-      timer = context.owner().setTimer(grpc.timeout(), id -> deadlinePassed(onDeadline));
-    }
-    grpc.errorHandler(error -> end());
-    grpc.exceptionHandler(error -> end());
+  private Call(GrpcServerRequest<Q, R> grpc, Body<Q, R> body) {
+    super(grpc);
+    this.body = body;
   }
 
   /** What a unary method does with its request. */
@@ -42,6 +32,15 @@ public final class Call<Q, R> {
   static <Q, R> void serve(
       GrpcServer server, Method<Q, R> method, ErrorCode onDeadline, Body<Q, R> body) {
     server.callHandler(method.server(), grpc -> accept(grpc, onDeadline, body));
+  }
+
+  /** Serves a method that responds at once, on the event loop. */
+  static <Q, R> void serveInline(GrpcServer server, Method<Q, R> method, Function<Q, R> work) {
+    serve(
+        server,
+        method,
+        ErrorCode.DEADLINE_EXCEEDED,
+        (call, request) -> call.reply(work.apply(request)));
   }
 
   /** What a method does that blocks. */
@@ -85,25 +84,19 @@ public final class Call<Q, R> {
 
   /** Takes a call whose head was looked at, and whose request was not read yet. */
   static <Q, R> void accept(GrpcServerRequest<Q, R> grpc, ErrorCode onDeadline, Body<Q, R> body) {
-    Call<Q, R> call = new Call<>(grpc, onDeadline);
-    grpc.handler(request -> call.receive(request, body));
+    Call<Q, R> call = new Call<>(grpc, body);
+    call.failAtDeadline(onDeadline, "the caller's deadline passed");
+    call.openUnary();
     grpc.endHandler(end -> call.requestEnded());
   }
 
-  private void receive(Q request, Body<Q, R> body) {
-    if (received || ended) {
-      return; // a unary call has one message; more of them are ignored as gRPC servers do
-    }
-    received = true;
-    try {
-      body.handle(this, request);
-    } catch (RuntimeException e) {
-      fail(e);
-    }
+  @Override
+  void start(Q request) {
+    body.handle(this, request);
   }
 
   private void requestEnded() {
-    if (!received) {
+    if (!hasRequest()) {
       fail(Failure.of(ErrorCode.INVALID_ARGUMENT, "the call has no message"));
     }
   }
@@ -121,30 +114,8 @@ public final class Call<Q, R> {
         });
   }
 
-  void fail(Throwable error) {
-    fail(Failure.of(error, grpc.fullMethodName()));
-  }
-
+  @Override
   void fail(Failure failure) {
-    context.emit(
-        ignored -> {
-          if (end()) {
-            failure.end(grpc.response());
-          }
-        });
-  }
-
-  private void deadlinePassed(ErrorCode code) {
-    fail(Failure.of(code, "the caller's deadline passed"));
-  }
-
-  /** False when it had ended before. */
-  private boolean end() {
-    boolean isFirst = !ended;
-    ended = true;
-    if (isFirst && timer >= 0) {
-      context.owner().cancelTimer(timer);
-    }
-    return isFirst;
+    context.emit(ignored -> super.fail(failure));
   }
 }

@@ -17,16 +17,16 @@ import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the catalog at another node, for as long as this node can't read it from a replica of
- * {@code meta} of its own. Nodes are tried in turn: a silent connection is found by pings, and one
- * without news is left after a while, since the other node may know no more than this one. All of
- * it runs on one event loop.
+ * Watches the catalog at another node while this node can't read it from a local replica of {@code
+ * meta}. Each retry goes to the next node. Pings detect a dead connection, and a stream without
+ * updates is closed after a while, since the other node may be stale too. Runs on one event loop.
  */
 public final class CatalogFollower {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogFollower.class);
@@ -115,36 +115,28 @@ public final class CatalogFollower {
     unanswered = 0;
     withoutNews = 0;
     request.headers().set(ClusterKey.HEADER, secret);
-    request.response().onSuccess(response -> receive(address, request, response));
-    request.response().onFailure(error -> lost(address, request, error.getMessage()));
-    request.end(
-        WatchCatalogRequest.newBuilder()
-            .setKnownRevision(feed.current().map(CatalogView::getRevision).orElse(0L))
-            .build());
+    Consumer<String> ended =
+        why -> {
+          if (stream == request) {
+            stream = null;
+            lost(address, why);
+          }
+        };
+    request.response().onSuccess(response -> receive(response, ended));
+    request.response().onFailure(error -> ended.accept(String.valueOf(error.getMessage())));
+    long known = feed.current().map(CatalogView::getRevision).orElse(0L);
+    request.end(WatchCatalogRequest.newBuilder().setKnownRevision(known).build());
   }
 
-  private void receive(
-      SocketAddress address,
-      GrpcClientRequest<WatchCatalogRequest, CatalogView> request,
-      GrpcClientResponse<WatchCatalogRequest, CatalogView> response) {
+  private void receive(GrpcClientResponse<?, CatalogView> response, Consumer<String> ended) {
     response.handler(
         view -> {
           withoutNews = 0;
           feed.publish(view);
         });
-    response.errorHandler(error -> lost(address, request, error.toString()));
-    response.exceptionHandler(error -> lost(address, request, error.getMessage()));
-    response.endHandler(end -> lost(address, request, String.valueOf(response.status())));
-  }
-
-  private void lost(
-      SocketAddress address,
-      GrpcClientRequest<WatchCatalogRequest, CatalogView> request,
-      @Nullable String why) {
-    if (stream == request) {
-      stream = null;
-      lost(address, why);
-    }
+    response.errorHandler(error -> ended.accept(error.toString()));
+    response.exceptionHandler(error -> ended.accept(String.valueOf(error.getMessage())));
+    response.endHandler(end -> ended.accept(String.valueOf(response.status())));
   }
 
   private void lost(SocketAddress address, @Nullable String why) {

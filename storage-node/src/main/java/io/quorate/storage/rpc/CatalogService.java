@@ -56,9 +56,9 @@ public final class CatalogService implements Service {
   public void bind(GrpcServer server) {
     watchers.bind(server);
     ErrorCode readLate = ErrorCode.DEADLINE_EXCEEDED;
-    Call.serve(server, Methods.CATALOG_LOOKUP_USER, readLate, this::lookupUser);
-    Call.serve(server, Methods.CATALOG_LIST, readLate, this::list);
-    Call.serve(server, Methods.CATALOG_CHANGE, ErrorCode.OUTCOME_UNKNOWN, this::change);
+    Call.serveAsync(server, Methods.CATALOG_LOOKUP_USER, readLate, this::lookupUser);
+    Call.serveAsync(server, Methods.CATALOG_LIST, readLate, this::list);
+    Call.serveAsync(server, Methods.CATALOG_CHANGE, ErrorCode.OUTCOME_UNKNOWN, this::change);
   }
 
   /** Ends all watches, so that watchers go to another node. */
@@ -66,7 +66,7 @@ public final class CatalogService implements Service {
     watchers.close();
   }
 
-  private void lookupUser(Call<LookupUserRequest, UserRecord> call, LookupUserRequest request) {
+  private CompletionStage<UserRecord> lookupUser(LookupUserRequest request) {
     Leaders leaders = leaders();
     Optional<Integer> tenantId =
         leaders.view().getTenantsList().stream()
@@ -75,8 +75,7 @@ public final class CatalogService implements Service {
             .filter(tenant -> tenant.getRemoveAtMs() == 0)
             .map(TenantRecord::getTenantId)
             .findFirst();
-    atLeader(
-        call,
+    return atLeader(
         leaders,
         meta -> {
           if (tenantId.isEmpty() || request.getUsername().isEmpty()) {
@@ -92,25 +91,17 @@ public final class CatalogService implements Service {
     return changes.submit(meta, request.setActor(ITSELF).build());
   }
 
-  private void change(Call<CatalogChange, CatalogChanged> call, CatalogChange request) {
-    atLeader(call, leaders(), meta -> changes.submit(meta, request));
+  private CompletionStage<CatalogChanged> change(CatalogChange request) {
+    return atLeader(leaders(), meta -> changes.submit(meta, request));
   }
 
-  private void list(Call<ListCatalogRequest, ListCatalogResponse> call, ListCatalogRequest asked) {
+  private CompletionStage<ListCatalogResponse> list(ListCatalogRequest asked) {
+    return atLeader(leaders(), meta -> meta.readOwn(keys -> page(new StoredCatalog(keys), asked)));
+  }
+
+  private static ListCatalogResponse page(StoredCatalog catalog, ListCatalogRequest asked) {
     int limit = Math.max(1, Math.min(MAX_LISTED, asked.getLimit()));
-    atLeader(
-        call,
-        leaders(),
-        meta ->
-            meta.readOwn(
-                keys ->
-                    page(
-                        new StoredCatalog(keys)
-                            .list(asked.getPrefix(), asked.getAfter(), limit + 1),
-                        limit)));
-  }
-
-  private static ListCatalogResponse page(List<CatalogRecord> records, int limit) {
+    List<CatalogRecord> records = catalog.list(asked.getPrefix(), asked.getAfter(), limit + 1);
     ListCatalogResponse.Builder page =
         ListCatalogResponse.newBuilder().setMore(records.size() > limit);
     for (CatalogRecord record : records.subList(0, Math.min(limit, records.size()))) {
@@ -122,17 +113,13 @@ public final class CatalogService implements Service {
     return page.build();
   }
 
-  /** Answers a call with what comes of {@code meta}, or says who leads it. */
-  private static <R> void atLeader(
-      Call<?, R> call, Leaders leaders, Function<Group, CompletionStage<R>> work) {
-    work.apply(leaders.require(CatalogKeys.GROUP, false))
-        .whenComplete(
-            (answer, error) -> {
-              if (error == null) {
-                call.reply(answer);
-              } else {
-                call.fail(leaders.failure(CatalogKeys.GROUP, unwrap(error)));
-              }
+  /** Runs work on {@code meta}; a failure names the leader if this node is not it. */
+  private static <R> CompletionStage<R> atLeader(
+      Leaders leaders, Function<Group, CompletionStage<R>> work) {
+    return work.apply(leaders.require(CatalogKeys.GROUP, false))
+        .exceptionally(
+            error -> {
+              throw leaders.failure(CatalogKeys.GROUP, unwrap(error));
             });
   }
 

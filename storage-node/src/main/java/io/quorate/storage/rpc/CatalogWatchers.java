@@ -5,8 +5,6 @@ import io.quorate.internal.v1.WatchCatalogRequest;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.catalog.CatalogFeed;
-import io.vertx.core.Context;
-import io.vertx.core.Vertx;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerRequest;
 import java.util.Set;
@@ -14,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code Catalog/Watch}: sends the whole catalog, and again when it changes. A watcher that does
- * not read keeps one pending view at most, always the newest. Thread-safe.
+ * {@code Catalog/Watch}: sends the whole catalog, and again to notify watchers of each change. A
+ * slow watcher has at most one pending view, always the newest. Thread-safe.
  */
 final class CatalogWatchers {
   private final CatalogFeed feed;
@@ -26,7 +24,7 @@ final class CatalogWatchers {
   }
 
   void bind(GrpcServer server) {
-    server.callHandler(Methods.CATALOG_WATCH.server(), call -> new Watcher(call).open());
+    server.callHandler(Methods.CATALOG_WATCH.server(), call -> new Watcher(call).openStream());
   }
 
   /** Ends all streams, so that watchers go to another node. */
@@ -35,69 +33,53 @@ final class CatalogWatchers {
   }
 
   /** One stream; all its fields belong to its event loop. */
-  private final class Watcher {
-    private final Context context = Vertx.currentContext();
-    private final GrpcServerRequest<WatchCatalogRequest, CatalogView> call;
+  private final class Watcher extends ServedCall<WatchCatalogRequest, CatalogView> {
     private @Nullable Runnable unsubscribe;
     private @Nullable CatalogView pending;
     private long sentRevision;
-    private boolean ended;
 
     Watcher(GrpcServerRequest<WatchCatalogRequest, CatalogView> call) {
-      this.call = call;
+      super(call);
     }
 
-    void open() {
-      call.handler(this::start);
-      call.errorHandler(error -> end());
-      call.exceptionHandler(error -> end());
-      call.response().exceptionHandler(error -> end());
-      call.response().drainHandler(drained -> send());
-    }
-
-    private void start(WatchCatalogRequest request) {
-      if (unsubscribe != null || ended) {
-        return;
-      }
+    @Override
+    void start(WatchCatalogRequest request) {
       watchers.add(this);
       sentRevision = request.getKnownRevision();
       // The head goes out now, so that the caller knows of the connection before there is news.
-      call.response().writeHead();
+      grpc.response().writeHead();
       unsubscribe = feed.subscribe(view -> context.runOnContext(ignored -> offer(view)));
     }
 
     private void offer(CatalogView view) {
       pending = view;
-      send();
+      proceed();
     }
 
-    private void send() {
+    @Override
+    void proceed() {
       CatalogView view = pending;
-      if (ended || view == null || call.response().writeQueueFull()) {
+      if (hasEnded() || view == null || grpc.response().writeQueueFull()) {
         return;
       }
       pending = null;
       // After a recovery of "meta", a newer one may have a lower revision.
       if (view.getRevision() != sentRevision) {
         sentRevision = view.getRevision();
-        call.response().write(view);
+        grpc.response().write(view);
       }
     }
 
     private void shutDown() {
       context.runOnContext(
-          ignored -> {
-            if (end()) {
-              Failure.of(ErrorCode.UNAVAILABLE, "the node shuts down").end(call.response());
-            }
-          });
+          ignored -> fail(Failure.of(ErrorCode.UNAVAILABLE, "the node shuts down")));
     }
 
-    private boolean end() {
-      if (ended) {
+    @Override
+    boolean end() {
+      if (!super.end()) {
         return false;
       }
-      ended = true;
       watchers.remove(this);
       if (unsubscribe != null) {
         unsubscribe.run();

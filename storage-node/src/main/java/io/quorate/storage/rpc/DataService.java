@@ -135,15 +135,12 @@ public final class DataService implements Service {
       try {
         work.run();
       } catch (MalformedException e) {
-        send(
-            new Reply.Failed<>(
-                ErrorCode.INVALID_ARGUMENT, "malformed frame: " + e.getMessage(), ""));
+        send(new Reply.Failed<>(ErrorCode.INVALID_ARGUMENT, "malformed frame: " + e.getMessage()));
       } catch (QuorateException e) {
-        send(new Reply.Failed<>(e.code(), e.detail(), ""));
+        send(new Reply.Failed<>(e.code(), e.detail()));
       } catch (RuntimeException e) {
         LOG.error("a frame failed", e);
-        send(
-            new Reply.Failed<>(ErrorCode.INTERNAL, "internal error; the node's log says more", ""));
+        send(new Reply.Failed<>(ErrorCode.INTERNAL, "internal error; the node's log says more"));
       }
     }
 

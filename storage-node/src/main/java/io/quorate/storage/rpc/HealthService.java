@@ -6,11 +6,11 @@ import io.quorate.internal.v1.health.HealthCheckResponse.ServingStatus;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.health.Readiness;
-import io.vertx.core.Vertx;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerRequest;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** {@code grpc.health.v1}: the node's readiness, for probes that speak gRPC. */
 public record HealthService(Supplier<Readiness> readiness) implements Service {
@@ -19,38 +19,38 @@ public record HealthService(Supplier<Readiness> readiness) implements Service {
 
   @Override
   public void bind(GrpcServer server) {
-    Call.serve(server, Methods.HEALTH_CHECK, ErrorCode.DEADLINE_EXCEEDED, this::check);
-    server.callHandler(
-        Methods.HEALTH_WATCH.server(),
-        call -> call.handler(request -> watch(call, request.getService())));
+    Call.serveInline(server, Methods.HEALTH_CHECK, this::check);
+    server.callHandler(Methods.HEALTH_WATCH.server(), call -> new StatusWatch(call).openStream());
   }
 
-  private void check(Call<HealthCheckRequest, HealthCheckResponse> call, HealthCheckRequest asked) {
-    if (SERVICES.contains(asked.getService())) {
-      call.reply(response(status(asked.getService())));
-    } else {
-      call.fail(Failure.of(ErrorCode.NOT_FOUND, "no service " + asked.getService()));
+  private HealthCheckResponse check(HealthCheckRequest request) {
+    if (!SERVICES.contains(request.getService())) {
+      throw Failure.of(ErrorCode.NOT_FOUND, "no service " + request.getService());
     }
+    return response(status(request.getService()));
   }
 
-  private void watch(
-      GrpcServerRequest<HealthCheckRequest, HealthCheckResponse> call, String service) {
-    Vertx vertx = Vertx.currentContext().owner();
-    ServingStatus[] sent = {status(service)};
-    call.response().write(response(sent[0]));
-    long timer =
-        vertx.setPeriodic(
-            WATCH_INTERVAL_MS,
-            id -> {
-              ServingStatus now = status(service);
-              if (now != sent[0] && !call.response().writeQueueFull()) {
-                sent[0] = now;
-                call.response().write(response(now));
-              }
-            });
-    call.errorHandler(error -> vertx.cancelTimer(timer));
-    call.exceptionHandler(error -> vertx.cancelTimer(timer));
-    call.response().exceptionHandler(error -> vertx.cancelTimer(timer));
+  /** Sends the status at once, and again whenever it has changed. */
+  private final class StatusWatch extends ServedCall<HealthCheckRequest, HealthCheckResponse> {
+    private @Nullable ServingStatus sent;
+
+    StatusWatch(GrpcServerRequest<HealthCheckRequest, HealthCheckResponse> grpc) {
+      super(grpc);
+    }
+
+    @Override
+    void start(HealthCheckRequest request) {
+      send(request.getService());
+      timer = context.owner().setPeriodic(WATCH_INTERVAL_MS, id -> send(request.getService()));
+    }
+
+    private void send(String service) {
+      ServingStatus now = status(service);
+      if (sent == null || (now != sent && !grpc.response().writeQueueFull())) {
+        sent = now;
+        grpc.response().write(response(now));
+      }
+    }
   }
 
   private ServingStatus status(String service) {

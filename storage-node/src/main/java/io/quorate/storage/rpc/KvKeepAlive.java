@@ -5,6 +5,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.Refusals;
 import io.quorate.proto.rpc.Records;
 import io.quorate.storage.catalog.Routing;
 import io.quorate.v1.LeaseKeepAliveRequest;
@@ -28,17 +29,22 @@ final class KvKeepAlive extends KvStream<LeaseKeepAliveRequest, LeaseKeepAliveRe
   }
 
   @Override
-  void open() {
+  void openStream() {
     grpc.endHandler(
         ignored -> {
           hasCallerEnded = true;
           endIfDone();
         });
-    super.open();
+    super.openStream();
   }
 
   @Override
   void receive(LeaseKeepAliveRequest message) {
+    attempt(() -> start(message));
+  }
+
+  @Override
+  void start(LeaseKeepAliveRequest message) {
     long leaseId = message.getId();
     grpc.pause();
     isUnderWay = true;
@@ -51,27 +57,23 @@ final class KvKeepAlive extends KvStream<LeaseKeepAliveRequest, LeaseKeepAliveRe
         .require(route.groupId(), false)
         .write(
             List.of(KvMessages.encode(keep)),
-            reply -> context.runOnContext(ignored -> answer(leaseId, route.groupId(), reply)));
+            reply ->
+                context.runOnContext(
+                    ignored -> attempt(() -> answer(leaseId, route.groupId(), reply))));
   }
 
   private void answer(long leaseId, String groupId, Reply<Outcome> reply) {
-    if (reply instanceof Reply.Failed<Outcome> failed) {
-      fail(session.leaders().failure(groupId, failed));
-      return;
-    }
+    Outcome outcome = session.leaders().result(groupId, reply);
     LeaseKeepAliveResponse.Builder message = LeaseKeepAliveResponse.newBuilder().setId(leaseId);
     try {
-      Outcome outcome = ((Reply.Results<Outcome>) reply).results().get(0);
-      message.setTtlMs(KvLeases.leased(outcome).ttlMs());
+      message.setTtlMs(Refusals.expect(Outcome.Leased.class, outcome).ttlMs());
     } catch (QuorateException e) {
       message.setError(Records.message(e));
     }
-    if (!hasEnded()) {
-      grpc.response().write(message.build());
-      isUnderWay = false;
-      grpc.resume();
-      endIfDone();
-    }
+    grpc.response().write(message.build());
+    isUnderWay = false;
+    grpc.resume();
+    endIfDone();
   }
 
   private void endIfDone() {

@@ -57,7 +57,7 @@ final class KvLeases {
         outcome ->
             LeaseGrantResponse.newBuilder()
                 .setId(leaseId)
-                .setTtlMs(leased(outcome).ttlMs())
+                .setTtlMs(Refusals.expect(Outcome.Leased.class, outcome).ttlMs())
                 .build());
   }
 
@@ -84,10 +84,8 @@ final class KvLeases {
         request.getRequestId(),
         call,
         outcome -> {
-          if (outcome instanceof Outcome.Deleted deleted) {
-            return LeaseRevokeResponse.newBuilder().setDeleted(deleted.count()).build();
-          }
-          throw Refusals.of(outcome);
+          long deleted = Refusals.expect(Outcome.Deleted.class, outcome).count();
+          return LeaseRevokeResponse.newBuilder().setDeleted(deleted).build();
         });
   }
 
@@ -144,12 +142,5 @@ final class KvLeases {
               }
               return LeaseIds.shard(leaseId);
             });
-  }
-
-  static Outcome.Leased leased(Outcome outcome) {
-    if (outcome instanceof Outcome.Leased leased) {
-      return leased;
-    }
-    throw Refusals.of(outcome);
   }
 }

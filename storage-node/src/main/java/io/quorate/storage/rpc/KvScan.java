@@ -21,8 +21,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * One {@code Kv/Scan}: reads pages of all groups of the tenant, merges them in key order, and sends
- * as fast as the caller reads. Each group's pages are of the revision of its first one, so the
+ * One {@code Kv/Scan}: reads pages of all groups of the tenant, merges them in key order, and
+ * streams them with backpressure. Each group's pages are of the revision of its first one, so the
  * whole stream is of one state per group. Memory is bounded by a page per group and the stream's
  * write queue.
  *
@@ -40,8 +40,6 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
   private long rowsLeft;
   private int pagesUnderWay;
   private boolean revisionsSent;
-  private boolean started;
-  private long timer = -1;
 
   KvScan(KvSession session, GrpcServerRequest<ScanRequest, ScanResponse> grpc) {
     super(session, grpc);
@@ -92,25 +90,13 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
   }
 
   @Override
-  void open() {
-    grpc.response().drainHandler(drained -> attempt(this::proceed));
-    if (grpc.timeout() > 0) {
-      timer =
-          context
-              .owner()
-              .setTimer(
-                  grpc.timeout(),
-                  id -> fail(Failure.of(ErrorCode.DEADLINE_EXCEEDED, "the deadline passed")));
-    }
-    super.open();
+  void openStream() {
+    failAtDeadline(ErrorCode.DEADLINE_EXCEEDED, "the deadline passed");
+    super.openStream();
   }
 
   @Override
-  void receive(ScanRequest message) {
-    if (started) {
-      return;
-    }
-    started = true;
+  void start(ScanRequest message) {
     request = message;
     rowsLeft =
         message.getLimit() == 0 ? Long.MAX_VALUE : Integer.toUnsignedLong(message.getLimit());
@@ -137,17 +123,16 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
   }
 
   /** Reads what is missing, or sends what can be sent, until one of both must wait. */
-  private void proceed() {
-    while (started && !hasEnded() && pagesUnderWay == 0 && !grpc.response().writeQueueFull()) {
+  @Override
+  void proceed() {
+    while (hasRequest() && !hasEnded() && pagesUnderWay == 0 && !grpc.response().writeQueueFull()) {
       if (rowsLeft > 0 && readMissing()) {
         return;
       }
       sendChunk();
       boolean rowsRemain = cursors.stream().anyMatch(c -> c.more || !c.rows.isEmpty());
-      if (rowsLeft == 0 || !rowsRemain) {
-        if (end()) {
-          grpc.response().end();
-        }
+      if ((rowsLeft == 0 || !rowsRemain) && end()) {
+        grpc.response().end();
       }
     }
   }
@@ -164,12 +149,8 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
 
   private void take(Cursor cursor, Reply<ReadResult> reply) {
     pagesUnderWay--;
-    if (reply instanceof Reply.Failed<ReadResult> failed) {
-      fail(session.leaders().failure(cursor.groupId, failed));
-      return;
-    }
+    ReadResult result = session.leaders().result(cursor.groupId, reply);
     Authorizer.requireRead(session.callerNow().get(), range.start(), range.end());
-    ReadResult result = ((Reply.Results<ReadResult>) reply).results().get(0);
     if (result instanceof ReadResult.Page page) {
       cursor.take(page);
       if (pagesUnderWay == 0) {
@@ -215,13 +196,5 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
   private boolean isBefore(Cursor a, Cursor b) {
     int order = Arrays.compareUnsigned(a.rows.getFirst().key(), b.rows.getFirst().key());
     return request.getReverse() ? order > 0 : order < 0;
-  }
-
-  @Override
-  boolean end() {
-    if (timer >= 0) {
-      context.owner().cancelTimer(timer);
-    }
-    return super.end();
   }
 }

@@ -47,41 +47,40 @@ public record KvService(CatalogFeed feed, Groups groups, Counter calls) implemen
 
   @Override
   public void bind(GrpcServer server) {
-    new Loop().bind(server);
+    new Loop(server).bind();
   }
 
   /** One event loop's service: its verifier and routing table are its own. */
   private final class Loop {
     private final TokenVerifier verifier =
         new TokenVerifier(feed::require, () -> System.currentTimeMillis() / 1_000, check -> {});
+    private final GrpcServer server;
     private long routedRevision;
     private @Nullable Routing routing;
 
-    void bind(GrpcServer server) {
+    Loop(GrpcServer server) {
+      this.server = server;
+    }
+
+    void bind() {
       ErrorCode readLate = ErrorCode.DEADLINE_EXCEEDED;
       ErrorCode writeLate = ErrorCode.OUTCOME_UNKNOWN;
-      unary(server, Methods.KV_GET, Permission.DATA_READ, readLate, KvService::get);
-      unary(server, Methods.KV_PUT, Permission.DATA_WRITE, writeLate, KvService::put);
-      unary(server, Methods.KV_DELETE, Permission.DATA_WRITE, writeLate, KvService::delete);
-      unary(server, Methods.KV_BATCH, Permission.DATA_USE, writeLate, KvBatch::run);
-      unary(server, Methods.KV_TXN, Permission.DATA_USE, writeLate, KvService::txn);
-      unary(server, Methods.LEASE_GRANT, Permission.DATA_WRITE, writeLate, KvLeases::grant);
-      unary(server, Methods.LEASE_REVOKE, Permission.DATA_WRITE, writeLate, KvLeases::revoke);
-      unary(
-          server, Methods.LEASE_TIME_TO_LIVE, Permission.DATA_READ, readLate, KvLeases::timeToLive);
-      stream(server, Methods.LEASE_KEEP_ALIVE, Permission.DATA_WRITE, KvKeepAlive::new);
-      stream(server, Methods.KV_SCAN, Permission.DATA_READ, KvScan::new);
-      stream(server, Methods.WATCH, Permission.DATA_READ, KvWatch::new);
+      unary(Methods.KV_GET, Permission.DATA_READ, readLate, KvService::get);
+      unary(Methods.KV_PUT, Permission.DATA_WRITE, writeLate, KvService::put);
+      unary(Methods.KV_DELETE, Permission.DATA_WRITE, writeLate, KvService::delete);
+      unary(Methods.KV_BATCH, Permission.DATA_USE, writeLate, KvBatch::run);
+      unary(Methods.KV_TXN, Permission.DATA_USE, writeLate, KvService::txn);
+      unary(Methods.LEASE_GRANT, Permission.DATA_WRITE, writeLate, KvLeases::grant);
+      unary(Methods.LEASE_REVOKE, Permission.DATA_WRITE, writeLate, KvLeases::revoke);
+      unary(Methods.LEASE_TIME_TO_LIVE, Permission.DATA_READ, readLate, KvLeases::timeToLive);
+      stream(Methods.LEASE_KEEP_ALIVE, Permission.DATA_WRITE, KvKeepAlive::new);
+      stream(Methods.KV_SCAN, Permission.DATA_READ, KvScan::new);
+      stream(Methods.WATCH, Permission.DATA_READ, KvWatch::new);
     }
 
     private <Q, R> void unary(
-        GrpcServer server,
-        Method<Q, R> method,
-        Permission permission,
-        ErrorCode onDeadline,
-        Body<Q, R> body) {
+        Method<Q, R> method, Permission permission, ErrorCode onDeadline, Body<Q, R> body) {
       authenticated(
-          server,
           method,
           permission,
           (session, grpc) ->
@@ -90,16 +89,14 @@ public record KvService(CatalogFeed feed, Groups groups, Counter calls) implemen
     }
 
     private <Q, R> void stream(
-        GrpcServer server,
         Method<Q, R> method,
         Permission permission,
         BiFunction<KvSession, GrpcServerRequest<Q, R>, KvStream<Q, R>> stream) {
       authenticated(
-          server, method, permission, (session, grpc) -> stream.apply(session, grpc).open());
+          method, permission, (session, grpc) -> stream.apply(session, grpc).openStream());
     }
 
     private <Q, R> void authenticated(
-        GrpcServer server,
         Method<Q, R> method,
         Permission permission,
         BiConsumer<KvSession, GrpcServerRequest<Q, R>> next) {

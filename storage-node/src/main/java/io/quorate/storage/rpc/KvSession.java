@@ -74,14 +74,10 @@ record KvSession(
   private <T, R> Consumer<Reply<T>> answer(
       String groupId, Call<?, R> call, Function<T, R> response) {
     return reply -> {
-      if (reply instanceof Reply.Results<T> results) {
-        try {
-          call.reply(response.apply(results.results().get(0)));
-        } catch (QuorateException e) {
-          call.fail(leaders.failure(groupId, e));
-        }
-      } else if (reply instanceof Reply.Failed<T> failed) {
-        call.fail(leaders.failure(groupId, failed));
+      try {
+        call.reply(response.apply(leaders.result(groupId, reply)));
+      } catch (Failure | QuorateException e) {
+        call.fail(leaders.failure(groupId, e));
       }
     };
   }

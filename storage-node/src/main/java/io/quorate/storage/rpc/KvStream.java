@@ -5,52 +5,26 @@ import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
-import io.vertx.core.Context;
-import io.vertx.core.Vertx;
 import io.vertx.grpc.server.GrpcServerRequest;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * One stream of an authenticated caller, which ends once.
+ * A streaming call of an authenticated caller.
  *
  * <p>All fields belong to the call's event loop.
  *
  * @param <Q> the request's type
  * @param <R> the response's type
  */
-abstract class KvStream<Q, R> {
-  final Context context = Vertx.currentContext();
+abstract class KvStream<Q, R> extends ServedCall<Q, R> {
   final KvSession session;
-  final GrpcServerRequest<Q, R> grpc;
-  private boolean ended;
 
   KvStream(KvSession session, GrpcServerRequest<Q, R> grpc) {
+    super(grpc);
     this.session = session;
-    this.grpc = grpc;
   }
-
-  void open() {
-    grpc.errorHandler(error -> end());
-    grpc.exceptionHandler(error -> end());
-    grpc.response().exceptionHandler(error -> end());
-    grpc.handler(message -> attempt(() -> receive(message)));
-  }
-
-  /** Runs a step unless the stream has ended; what it throws fails the stream. */
-  void attempt(Runnable step) {
-    if (!ended) {
-      try {
-        step.run();
-      } catch (RuntimeException e) {
-        fail(Failure.of(e, grpc.fullMethodName()));
-      }
-    }
-  }
-
-  /** A message of the caller; what this throws fails the stream. */
-  abstract void receive(Q message);
 
   /**
    * Passes on the groups that may hold keys of a range, with the shards; fails when the caller may
@@ -78,22 +52,5 @@ abstract class KvStream<Q, R> {
         .read(
             new ReadFrames.Request(groupId, stale, List.of(operation)),
             reply -> context.runOnContext(ignored -> attempt(() -> step.accept(reply))));
-  }
-
-  boolean hasEnded() {
-    return ended;
-  }
-
-  void fail(Failure failure) {
-    if (end()) {
-      failure.end(grpc.response());
-    }
-  }
-
-  /** False when it had ended before. */
-  boolean end() {
-    boolean isFirst = !ended;
-    ended = true;
-    return isFirst;
   }
 }

@@ -19,9 +19,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One {@code Watch/Watch} at a node that leads all groups of the range: asks each group what came
- * after what was told, and asks on when the caller has read that. Memory is bounded by a page per
- * group and the stream's write queue.
+ * One {@code Watch/Watch} at a node that leads all groups of the range: runs a long poll at each
+ * group to notify the caller of changes. Under backpressure the next poll waits until the stream's
+ * write queue drains, so memory is bounded by that queue and a page per group.
  *
  * <p>All fields belong to the call's event loop.
  */
@@ -36,7 +36,6 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
   private KeyRange range = new KeyRange(new byte[0], new byte[0]);
   private Positions at = Positions.of(List.of(), new long[0]);
   private int opening;
-  private boolean started;
 
   /** One group's share of the watch. */
   private static final class Part {
@@ -57,17 +56,7 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
   }
 
   @Override
-  void open() {
-    grpc.response().drainHandler(drained -> attempt(this::proceed));
-    super.open();
-  }
-
-  @Override
-  void receive(WatchRequest message) {
-    if (started) {
-      return;
-    }
-    started = true;
+  void start(WatchRequest message) {
     request = message;
     range = WatchMessages.range(message);
     forEachGroup(
@@ -93,7 +82,8 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
     proceed();
   }
 
-  private void proceed() {
+  @Override
+  void proceed() {
     for (Part part : parts) {
       if (!hasEnded() && opening == 0 && !part.asking && !grpc.response().writeQueueFull()) {
         ask(part, false);
@@ -121,11 +111,7 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
   private void take(Part part, Reply<ReadResult> reply) {
     part.asking = false;
     requireRight();
-    if (reply instanceof Reply.Failed<ReadResult> failed) {
-      fail(session.leaders().failure(part.groupId, failed));
-      return;
-    }
-    ReadResult result = ((Reply.Results<ReadResult>) reply).results().get(0);
+    ReadResult result = session.leaders().result(part.groupId, reply);
     if (result instanceof ReadResult.Changed changed) {
       Positions before = at;
       at = before.with(part.index, changed.upTo());

@@ -9,8 +9,7 @@ import io.quorate.storage.catalog.Placement;
 import io.quorate.storage.group.Group;
 
 /**
- * Who leads a group, as far as this node knows, and how to send a caller there. Belongs to one view
- * of the catalog.
+ * Leader lookup by one view of the catalog, and the errors that redirect a caller to the leader.
  */
 record Leaders(CatalogView view, Groups groups) {
 
@@ -34,17 +33,24 @@ record Leaders(CatalogView view, Groups groups) {
     return group;
   }
 
-  /** What a group answered, with where to go when that was not leading. */
-  Failure failure(String groupId, ErrorCode code, String detail, String leaderId) {
+  /** The only result of a group's reply; throws a {@link Failure} when the reply is one. */
+  <T> T result(String groupId, Reply<T> reply) {
+    if (reply instanceof Reply.Failed<T> failed) {
+      throw failure(groupId, failed.code(), failed.detail(), failed.leaderId());
+    }
+    return ((Reply.Results<T>) reply).results().get(0);
+  }
+
+  /** A group's error, with the leader's address when this node is not the leader. */
+  private Failure failure(String groupId, ErrorCode code, String detail, String leaderId) {
     if (code != ErrorCode.NOT_LEADER) {
       return new Failure(code, detail, "", view.getEpoch(), -1);
     }
-    String known = leaderId.isEmpty() ? groups.serving(groupId).map(this::leader).orElse("") : "";
-    return notLeader(detail, leaderId.isEmpty() ? known : address(leaderId));
-  }
-
-  Failure failure(String groupId, Reply.Failed<?> reply) {
-    return failure(groupId, reply.code(), reply.detail(), reply.leaderId());
+    return notLeader(
+        detail,
+        leaderId.isEmpty()
+            ? groups.serving(groupId).map(this::leader).orElse("")
+            : address(leaderId));
   }
 
   Failure failure(String groupId, Throwable error) {

@@ -1,7 +1,6 @@
 package io.quorate.storage.rpc;
 
 import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.catalog.CatalogFeed;
@@ -18,13 +17,12 @@ public record RatesService(CatalogFeed feed, Groups groups, RateShares shares) i
   }
 
   private <Q, R> void serve(GrpcServer server, Method<Q, R> method, Function<Q, R> answer) {
-    Call.serve(
+    Call.serveInline(
         server,
         method,
-        ErrorCode.DEADLINE_EXCEEDED,
-        (call, request) -> {
+        request -> {
           var unused = new Leaders(feed.require(), groups).require(CatalogKeys.GROUP, false);
-          call.reply(answer.apply(request));
+          return answer.apply(request);
         });
   }
 }

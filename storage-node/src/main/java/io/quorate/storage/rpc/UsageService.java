@@ -5,7 +5,6 @@ import io.quorate.internal.v1.TenantUsageRequest;
 import io.quorate.internal.v1.UsageReport;
 import io.quorate.internal.v1.UsageTotals;
 import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.health.NodeStates;
@@ -23,12 +22,11 @@ public record UsageService(CatalogFeed feed, Groups groups, ClusterUsage usage, 
 
   @Override
   public void bind(GrpcServer server) {
-    ErrorCode onDeadline = ErrorCode.DEADLINE_EXCEEDED;
-    Call.serve(server, Methods.USAGE_REPORT, onDeadline, this::report);
-    Call.serve(server, Methods.USAGE_GET, onDeadline, this::get);
+    Call.serveInline(server, Methods.USAGE_REPORT, this::report);
+    Call.serveInline(server, Methods.USAGE_GET, this::get);
   }
 
-  private void report(Call<UsageReport, UsageTotals> call, UsageReport report) {
+  private UsageTotals report(UsageReport report) {
     CatalogView view = feed.require();
     long term = leaderTerm(view);
     long nowMs = nowMs();
@@ -36,12 +34,12 @@ public record UsageService(CatalogFeed feed, Groups groups, ClusterUsage usage, 
       states.report(term, report.getState(), nowMs);
     }
     UsageTotals totals = usage.report(term, report, view, nowMs);
-    call.reply(totals.toBuilder().putAllCatalogEpochs(states.catalogEpochs()).build());
+    return totals.toBuilder().putAllCatalogEpochs(states.catalogEpochs()).build();
   }
 
-  private void get(Call<TenantUsageRequest, UsageTotals> call, TenantUsageRequest request) {
+  private UsageTotals get(TenantUsageRequest request) {
     CatalogView view = feed.require();
-    call.reply(usage.of(leaderTerm(view), request.getTenantId(), view, nowMs()));
+    return usage.of(leaderTerm(view), request.getTenantId(), view, nowMs());
   }
 
   /** Fails with where to go when this node does not lead {@code meta}. */

@@ -25,7 +25,8 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Long polls for changes that wait for an answer, of one group at its leader.
+ * Pending long polls for changes, at the leader of one group: they notify watchers when a key in
+ * their range changes.
  *
  * <p>There are no subscriptions: who watches asks what came after the revision that it knows, and
  * gets the answer when there is one. So a new leader has nothing to take over, a slow watcher holds
@@ -94,7 +95,7 @@ public final class Watches {
     if (waiting.size() >= MAX_WAITING) {
       done.accept(
           new Reply.Failed<>(
-              ErrorCode.OVERLOADED, "too many pending watches at this node; retry later", ""));
+              ErrorCode.OVERLOADED, "too many pending watches at this node; retry later"));
       return;
     }
     Question question = new Question(asked, done);
@@ -154,17 +155,13 @@ public final class Watches {
   /** Refuses all that wait: this replica does not lead any more, or is closed. */
   public void end(ErrorCode code, String detail) {
     for (Question question : waiting.values()) {
-      question.finish(new Reply.Failed<>(code, detail, ""));
+      question.finish(new Reply.Failed<>(code, detail));
     }
   }
 
   /** How many questions wait. */
   public int waiting() {
     return waiting.size();
-  }
-
-  private static Reply<ReadResult> reply(ReadResult result) {
-    return new Reply.Results<>(List.of(result));
   }
 
   /** One question on its way to one answer. */
@@ -229,7 +226,7 @@ public final class Watches {
     }
 
     private void refuse() {
-      finish(new Reply.Failed<>(ErrorCode.OVERLOADED, "too many reads run", ""));
+      finish(new Reply.Failed<>(ErrorCode.OVERLOADED, "too many reads run"));
     }
 
     private void read() {
@@ -239,7 +236,7 @@ public final class Watches {
         } while (mustLookAgain());
       } catch (Throwable e) {
         ErrorCode code = codeOf.apply(e);
-        finish(new Reply.Failed<>(code, code.title(), ""));
+        finish(new Reply.Failed<>(code, code.title()));
       }
     }
 
@@ -252,7 +249,7 @@ public final class Watches {
           if (!(result instanceof ReadResult.Changed changed)
               || !changed.changes().isEmpty()
               || asked.waitMs() == 0) {
-            finish(reply(result));
+            finish(Reply.of(result));
             return;
           }
           known = changed.upTo();
@@ -279,7 +276,7 @@ public final class Watches {
         }
         upTo = Math.max(known, lookedUp);
       }
-      finish(reply(new ReadResult.Changed(upTo, List.of())));
+      finish(Reply.of(new ReadResult.Changed(upTo, List.of())));
     }
 
     void finish(Reply<ReadResult> reply) {

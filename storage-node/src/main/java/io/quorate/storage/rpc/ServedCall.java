@@ -1,0 +1,109 @@
+package io.quorate.storage.rpc;
+
+import io.quorate.proto.error.ErrorCode;
+import io.vertx.core.Vertx;
+import io.vertx.core.internal.ContextInternal;
+import io.vertx.grpc.server.GrpcServerRequest;
+
+/**
+ * Lifecycle of one gRPC call at this server, unary or streaming. The call ends exactly once: with
+ * its response, a failure, its deadline, or when the caller disconnects.
+ *
+ * <p>All fields belong to the call's event loop.
+ *
+ * @param <Q> the request's type
+ * @param <R> the response's type
+ */
+abstract class ServedCall<Q, R> {
+  final ContextInternal context = (ContextInternal) Vertx.currentContext();
+  final GrpcServerRequest<Q, R> grpc;
+
+  /** Cancelled when the call ends; -1 for none. */
+  long timer = -1;
+
+  private boolean received;
+  private boolean ended;
+
+  ServedCall(GrpcServerRequest<Q, R> grpc) {
+    this.grpc = grpc;
+  }
+
+  /** Handles the request; an exception fails the call. */
+  abstract void start(Q request);
+
+  /** Continues a stream after backpressure: its write queue has drained. */
+  void proceed() {}
+
+  /** Starts to read the request of a unary call. */
+  final void openUnary() {
+    grpc.errorHandler(error -> end());
+    grpc.exceptionHandler(error -> end());
+    grpc.handler(this::receive);
+  }
+
+  /** Starts to read the request of a call with a stream of responses. */
+  void openStream() {
+    grpc.response().exceptionHandler(error -> end());
+    grpc.response().drainHandler(drained -> attempt(this::proceed));
+    openUnary();
+  }
+
+  /** Fails the call when the caller's deadline passes, if it has one. */
+  final void failAtDeadline(ErrorCode code, String detail) {
+    if (grpc.timeout() > 0) {
+      timer = context.owner().setTimer(grpc.timeout(), id -> fail(Failure.of(code, detail)));
+    }
+  }
+
+  /** A call has one request; further messages are ignored, as gRPC servers do. */
+  void receive(Q message) {
+    if (received || ended) {
+      return;
+    }
+    received = true;
+    try {
+      start(message);
+    } catch (RuntimeException e) {
+      fail(e);
+    }
+  }
+
+  /** Runs a step unless the call has ended; an exception fails the call. */
+  final void attempt(Runnable step) {
+    if (!ended) {
+      try {
+        step.run();
+      } catch (RuntimeException e) {
+        fail(e);
+      }
+    }
+  }
+
+  final boolean hasRequest() {
+    return received;
+  }
+
+  final boolean hasEnded() {
+    return ended;
+  }
+
+  final void fail(Throwable error) {
+    fail(Failure.of(error, grpc.fullMethodName()));
+  }
+
+  void fail(Failure failure) {
+    if (end()) {
+      failure.end(grpc.response());
+    }
+  }
+
+  /** False when it had ended before. */
+  boolean end() {
+    boolean isFirst = !ended;
+    ended = true;
+    if (isFirst && timer >= 0) {
+      context.owner().cancelTimer(timer);
+    }
+    return isFirst;
+  }
+}
