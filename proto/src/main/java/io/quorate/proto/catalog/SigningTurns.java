@@ -4,8 +4,8 @@ import io.quorate.internal.v1.SigningKeyRecord;
 import java.util.Collection;
 
 /**
- * Whose turn it is among keys that sign tokens: each signs from its moment on until that of the
- * next. Gateways choose by this, and nodes remove what is over. Pure.
+ * Rotation schedule of the keys that sign tokens: each signs from its start until that of the next.
+ * Gateways choose the key by it, and nodes remove expired keys. Pure.
  */
 public final class SigningTurns {
   private SigningTurns() {}

@@ -10,8 +10,8 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue in which each tenant has its own line, and the lines take turns: deficit round robin by
- * cost (Shreedhar and Varghese, 1995). Within a line the order is kept.
+ * Fair queueing between tenants: one FIFO line per tenant, served by deficit round robin by cost
+ * (Shreedhar and Varghese, 1995).
  *
  * <p>A turn is worth a quantum of cost. What a line did not use of it, because its next item costs
  * more, it has for its next turn; a line that ends loses it. So over time lines that compete get

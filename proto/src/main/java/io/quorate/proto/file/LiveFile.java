@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a small file says, read again when it has changed: for what is asked for rarely, since each
- * time costs a look at the file's time. Content that can't be used changes nothing. Thread-safe.
+ * A small parsed file that is reloaded when it changes. Each access reads the file's modification
+ * time, so it suits rare access. Invalid content leaves the old value in use. Thread-safe.
  */
 public final class LiveFile<T> implements Supplier<T> {
   private static final Logger log = LoggerFactory.getLogger(LiveFile.class);

@@ -8,7 +8,7 @@ import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
 
 /**
- * The bytes of an {@link Outcome}: in replies, and where a group remembers what it answered.
+ * Encoding of an {@link Outcome}, in replies and in a group's deduplication table.
  *
  * <pre>
  * outcome  = 0 mod:varint create:varint version:varint | 1 revision:varint count:varint more:u8

@@ -162,7 +162,7 @@ public sealed interface Operation {
   }
 
   /**
-   * An idempotent write: the group applies it once and returns the same outcome on retries.
+   * A write with deduplication: the group applies it once and returns that outcome on a retry.
    *
    * @param fingerprint hash of the operation: a retry must have the same one
    */

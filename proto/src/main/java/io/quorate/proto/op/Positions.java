@@ -10,10 +10,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * How far a watch has come: for each of its groups the last revision whose changes were told. Its
- * text, {@code g1:120,g2:77}, is what clients resume by; it is made of what they were told anyway,
- * reads nothing that its bearer may not read, and can be composed from a scan's revisions.
- * Immutable.
+ * Progress of a watch: for each of its groups, the last revision whose changes were delivered. Its
+ * text, {@code g1:120,g2:77}, is the resume token. It holds only what the client received anyway,
+ * grants no access, and can be composed from a scan's revisions. Immutable.
  */
 public record Positions(List<String> groups, long[] revisions) {
   private static final int MAX_TEXT = 64 << 10;

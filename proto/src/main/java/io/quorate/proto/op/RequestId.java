@@ -7,10 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
 /**
- * What a write is known by when it is sent again: 128 bits of a hash of the tenant, of the key that
- * a user chose (an {@code Idempotency-Key}, a gRPC {@code request_id}) and of which part of that
- * request this write is. Two different ones can't be found that are equal, nor can anyone make one
- * of another tenant.
+ * Deduplication id of a write, the same on every retry: 128 bits of a hash of the tenant, the
+ * user's idempotency key (an {@code Idempotency-Key}, a gRPC {@code request_id}) and the write's
+ * position in the request. Collisions can't be found, nor can the id of another tenant be forged.
  */
 public record RequestId(long high, long low) {
 

@@ -6,9 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who holds a lock and who waits for it, as of one revision: the first holds, and everybody else
- * waits for the one just before to leave. So one departure wakes one, and the order is that of
- * coming. Immutable.
+ * The holder of a lock and its waiters in FIFO order, as of one revision. Each waiter waits for its
+ * predecessor to leave, so a release wakes only one. Immutable.
  *
  * @param places in that order
  */

@@ -6,7 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom to ask for a group: the leader as far as answers told, else its replicas in turn.
+ * Leader cache of one group: the leader that replies last named, else its replicas in turn.
  *
  * <p>The tension: a hint is the fastest way to a new leader, yet right after a leader's death its
  * followers still name it. So a node that just failed us is suspect for a while, and hints to

@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What Vert.x leaves out: a look at calls before their messages are read, and a limit for opening
- * one.
+ * What Vert.x gRPC lacks: checks of a call's headers before its messages are read, and a timeout
+ * for opening a call.
  */
 public final class GrpcRequests {
   private static final String CONTENT_TYPE = "application/grpc";

@@ -7,7 +7,7 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.impl.ConnectionBase;
 
 /**
- * Has all that many calls write on one HTTP/2 connection at a time leave by one system call.
+ * Coalesces the flushes of all calls on one HTTP/2 connection into one system call.
  *
  * <p>Vert.x flushes each frame of an answer by itself, unless the answer is written while its own
  * connection is being read. Ours are written when the answer of another server is read: headers,

@@ -4,7 +4,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A task that goes on although it failed once: a scheduler never runs one again that has thrown.
+ * A periodic task that logs a failure and gets a retry at its next period: a scheduler never runs a
+ * task again that has thrown.
  *
  * @param name for the log
  */

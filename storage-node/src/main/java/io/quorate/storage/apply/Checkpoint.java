@@ -1,7 +1,7 @@
 package io.quorate.storage.apply;
 
 /**
- * A replica's note of its state at a checkpoint entry.
+ * A replica's state checksum at a checkpoint entry.
  *
  * @param index the entry's
  * @param checksum of the whole state, {@link StateChecksum#ofState}

@@ -6,7 +6,8 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this replica's state was at the last checkpoints, for comparison with what the leader's was.
+ * This replica's checksums at the last checkpoints, compared with the leader's to detect
+ * divergence.
  *
  * <p>Notes are in memory only, on purpose: after a restart or an installed snapshot a replica
  * compares what it noted since, and is silent about what it never computed itself. On the apply

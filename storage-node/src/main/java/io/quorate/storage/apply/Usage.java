@@ -1,7 +1,7 @@
 package io.quorate.storage.apply;
 
 /**
- * What a tenant has in a group.
+ * A tenant's storage usage in a group.
  *
  * @param keys that are present
  * @param bytes of these keys and their present values; older versions are not counted

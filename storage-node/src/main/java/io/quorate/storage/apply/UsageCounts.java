@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What each tenant has in a group, kept with each change.
+ * Storage usage of each tenant in a group, updated with each change.
  *
  * <p>The tension: quotas need exact figures at any time, and a figure that is written with each
  * entry would cost another key per write. But these figures follow from the present keys, which the

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What tenants have in a store, as it was closed, so that the next start need not count it.
+ * The tenants' usage in a store at its clean close, so that the next start need not count it.
  *
  * <pre>
  *   i64 magic with the format version | i64 appliedIndex | i64 revision | i64 checksum

@@ -9,9 +9,9 @@ import java.util.Iterator;
 import java.util.Locale;
 
 /**
- * The rows of a snapshot on their way into a store, counted, also by tenant, and hashed: at the end
- * they must add up to the position that came with them. Block checksums find bytes that changed;
- * this finds a file that is whole and wrong.
+ * Counts and hashes the rows of a snapshot while they are loaded: the totals must match the
+ * snapshot's position. Block checksums detect corrupted bytes; this detects an intact file with
+ * wrong content.
  */
 final class VerifyingRows implements Iterator<Row> {
   private final Position position;

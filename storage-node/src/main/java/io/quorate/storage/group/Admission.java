@@ -6,9 +6,8 @@ import io.quorate.storage.apply.GroupStateMachine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may read and write at the moment, asked before anything is done: what is refused here never
- * reaches the log, so replicas need not agree on it. Asked for each operation, by any thread; must
- * not block.
+ * Admission control for reads and writes. A rejected operation never reaches the log, so replicas
+ * need not agree on the decision. Called for each operation, by any thread; must not block.
  */
 public interface Admission {
   /** Lets everybody in. */

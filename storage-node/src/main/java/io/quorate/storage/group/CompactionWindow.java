@@ -4,8 +4,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * How far back history is kept: for a time, and for a number of revisions, whichever ends first;
- * and which revision was the present one some time ago.
+ * Retention of history, by time and by number of revisions, whichever ends first. Also maps a past
+ * time to its revision.
  *
  * <p>It learns when revisions were from samples, a bounded number of them over the window, so times
  * are exact to a fraction of it, or to a minute, and history lives a little longer rather than

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * A proposed entry and those who wait for it. Raft promises one answer, and a replica's failure may
- * bring another: the first one counts. Thread-safe.
+ * A log entry in flight, with the requests that wait for it. Raft calls back once, and a replica's
+ * failure may add a second call: the first one counts. Thread-safe.
  */
 final class EntryUnderWay implements AppliedProposal {
   private final List<Pending> waiting;

@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends keys and leases of a group that this replica leads, when their time is over.
+ * Expires keys and leases at the end of their TTL, while this replica leads the group.
  *
  * <p>The tension: many may end at once, and other writes must not wait for them. So it proposes
  * steps of a bounded size, one after the other, and each finds its place among the writes that come
@@ -77,7 +77,7 @@ public final class Expirer implements AutoCloseable {
         propose();
       }
     } catch (RuntimeException e) {
-      LOG.error("group {}: what is due was not ended", group.groupId(), e);
+      LOG.error("group {}: expiry of keys and leases failed, will retry", group.groupId(), e);
       retry();
     }
   }

@@ -3,7 +3,8 @@ package io.quorate.storage.group;
 import io.quorate.proto.op.Limits;
 
 /**
- * The bounds of one group's queues and answers.
+ * Bounds of one group's queues and replies, which apply backpressure: a request that finds its
+ * queue full is rejected as overloaded.
  *
  * @param entriesUnderWay log entries proposed and not answered yet, at most; the second and later
  *     ones only when they are large

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What replicas do by themselves: give disk space back, and answer watches that have waited long
- * enough; and a leader moves the compact revision and has all of them compare their states.
+ * Periodic maintenance of a group. Every replica reclaims disk space and times out long polls; the
+ * leader also proposes compactions and checksum checkpoints.
  *
  * <p>Every replica samples revisions, so that a new leader knows the window at once, and so that
  * each can refuse reads that are older than a tenant's own window; the leader alone proposes. A

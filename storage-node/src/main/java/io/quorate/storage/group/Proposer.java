@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes log entries out of what waits.
+ * Group commit: batches pending writes into log entries and proposes them.
  *
  * <p>An entry costs a hand-over through several threads on every replica, whatever it carries: as
  * much as a dozen operations. An operation that waits costs latency. So one entry is under way and

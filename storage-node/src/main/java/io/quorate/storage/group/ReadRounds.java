@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shares leadership rounds among reads: while one is in flight the next one's reads gather. A read
- * is only ever answered by a round that began after it came, which is what makes it linearizable.
- * Thread-safe; reads are started on the thread that ends their round.
+ * Batches linearizable reads into read-index rounds: while one round is in flight, new reads queue
+ * for the next. A read is only served by a round that began after it arrived, which makes it
+ * linearizable. Thread-safe; reads are started on the thread that ends their round.
  */
 final class ReadRounds {
   private static final Logger LOG = LoggerFactory.getLogger(ReadRounds.class);

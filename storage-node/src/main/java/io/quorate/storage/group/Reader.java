@@ -18,7 +18,9 @@ import java.util.Set;
 import java.util.function.IntToLongFunction;
 import java.util.function.LongUnaryOperator;
 
-/** Answers reads from the published state. Thread-safe; who calls it has made sure of freshness. */
+/**
+ * Executes reads on the published state. Thread-safe; the caller ensures that the state is fresh.
+ */
 final class Reader {
   private static final int ATTEMPTS = 3;
 

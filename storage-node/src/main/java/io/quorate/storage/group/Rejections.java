@@ -3,7 +3,7 @@ package io.quorate.storage.group;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.raft.RaftReplica.Rejection;
 
-/** What Raft's refusals are to a client. */
+/** Maps Raft's rejections to error codes. */
 final class Rejections {
   private Rejections() {}
 

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * What waits for a log entry, and who goes first when it is more than one entry takes.
+ * Queue of writes that wait for a log entry, with fair queueing between tenants and load shedding.
  *
  * <p>The tension: a frame of a gateway has operations of many tenants and is answered as a whole,
  * so it can't be divided between them. So tenants have no lines here; a frame has a place by

@@ -6,9 +6,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * Lets tenants take turns on the threads that read, for all groups of a node: one who scans much
- * does not keep others from scanning a little. When too many wait, the newest of who has the most
- * waiting is refused.
+ * Fair queueing between tenants for the read threads of a node, so that heavy scans of one tenant
+ * do not starve the others. When the queue is full, it sheds the newest task of the tenant with the
+ * largest backlog.
  *
  * <p>The threads' own queue holds nothing but as many invitations as there are tasks here: who
  * takes one takes the task whose turn it is then. Thread-safe.

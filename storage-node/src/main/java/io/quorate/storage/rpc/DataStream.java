@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One accepted {@code Data/Exchange} stream: a gateway's frames come in, replies go out as they
- * come, several in one message when they come together.
+ * Server side of one {@code Data/Exchange} stream: reads a gateway's frames and batches the
+ * replies, in any order. Backpressure from the gateway buffers replies up to a bound; beyond it the
+ * stream is aborted.
  *
  * <p>It ends for one of three reasons: the gateway is gone; something broke, and then the gateway
  * must take what it has not heard of for unknown; or this node shuts down, and then the gateway is
@@ -143,7 +144,7 @@ final class DataStream {
   /** From any thread. */
   private void answer(long call, AtomicInteger open, ByteWriter reply) {
     if (!writer.offer(DataFrame.REPLY.frame(call, reply)) && !closed.get()) {
-      abort("its replies pile up");
+      abort("its reply queue is full");
     }
     // Read in the opposite order of leave(): one of the two sees that nothing is left.
     if (open.decrementAndGet() == 0 && open == unanswered && leaving) {

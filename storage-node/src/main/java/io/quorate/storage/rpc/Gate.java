@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first look at every request, before a byte of its message is read. Services of the cluster's
- * own ({@code quorate.internal.*}) are for who comes with a certificate of the cluster's ({@link
- * ClusterCertificate}), since users of the public service may hold certificates too; without TLS,
- * for who shows the cluster's secret. The public services get nothing from either.
+ * Authenticates and routes each request by its headers, before its message is read. Internal
+ * services ({@code quorate.internal.*}) require a {@link ClusterCertificate}, since users of the
+ * public services may hold certificates too; without TLS they require the cluster's secret. Neither
+ * grants anything in the public services.
  *
  * <p>Thread-safe.
  */

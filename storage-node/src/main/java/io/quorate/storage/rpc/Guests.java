@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connections of clients on a port that the cluster needs for itself: they are so many at most, and
- * each has so many calls under way. Who belongs to the cluster is told by the certificate; without
- * TLS nobody can be told apart, and all are treated as of the cluster. Thread-safe.
+ * Limits client connections, and the concurrent calls on each, on the port that the cluster's own
+ * processes need too. The certificate identifies those; without TLS all connections count as the
+ * cluster's. Thread-safe.
  */
 final class Guests {
   private static final Logger LOG = LoggerFactory.getLogger(Guests.class);

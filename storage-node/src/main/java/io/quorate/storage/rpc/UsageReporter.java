@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the leader of {@code meta} how this node is and what tenants have in the groups that it
- * leads, and hears what they have in all. One report is under way at a time; whoever does not lead,
- * or does not answer, is followed by the next candidate at the next tick. Thread-safe.
+ * Reports this node's state, and the tenants' usage in the groups that it leads, to the leader of
+ * {@code meta}, which responds with the cluster's totals. One report is in flight at a time; after
+ * a failure, the retry at the next tick goes to the next candidate. Thread-safe.
  */
 public final class UsageReporter {
   private static final Logger LOG = LoggerFactory.getLogger(UsageReporter.class);
@@ -131,7 +131,7 @@ public final class UsageReporter {
   }
 
   private synchronized void failed(SocketAddress to, Throwable error) {
-    LOG.debug("{} took no report of usage", to, error);
+    LOG.debug("usage report failed, trying the next candidate to={}", to, error);
     underWay = false;
     turn++;
     ledger.unanswered();

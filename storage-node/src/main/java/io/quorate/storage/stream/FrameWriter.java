@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The frames that wait for one stream. Threads of many groups offer; whatever waits when the event
- * loop comes around leaves as one message in one write.
+ * Outbound frame queue of one stream, with batching and backpressure. Threads of many groups offer
+ * frames; all that are pending when the event loop runs are written as one message.
  *
  * <p>Latency and cost pull in different directions here, and no timer decides: an idle stream sends
  * at once, and a busy one gathers for as long as its event loop is busy anyway. The queue is
