@@ -22,6 +22,7 @@ import io.quorate.proto.op.RequestId;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.routing.GroupLeader;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -203,13 +204,10 @@ public final class Dispatcher {
         tenantId,
         (table, tenant) -> {
           int shard = Shards.shardOf(key, tenant.shards());
-          return submit(
-              tenant.groupOf(shard),
-              ReadBatches.ofGet(stale, withoutValue ? 0 : values.expected(tenantId)),
-              tenantId,
-              new ReadOperation.Get(tenantId, shard, table.epoch(), revision, withoutValue, key),
-              deadlineNanos,
-              isWanted);
+          ReadBatches type = ReadBatches.ofGet(stale, withoutValue ? 0 : values.expected(tenantId));
+          ReadOperation get =
+              new ReadOperation.Get(tenantId, shard, table.epoch(), revision, withoutValue, key);
+          return submit(tenant.groupOf(shard), type, tenantId, get, deadlineNanos, isWanted);
         });
   }
 
@@ -221,12 +219,8 @@ public final class Dispatcher {
   /** Reads a range in the given group; a stale epoch is the caller's to handle. */
   public Future<ReadResult> scan(
       GroupRoute group, ReadOperation.Scan scan, boolean stale, long deadlineNanos) {
-    return submit(
-        group,
-        stale ? ReadBatches.STALE_SCANS : ReadBatches.SCANS,
-        scan.tenantId(),
-        scan,
-        deadlineNanos);
+    ReadBatches type = stale ? ReadBatches.STALE_SCANS : ReadBatches.SCANS;
+    return submit(group, type, scan.tenantId(), scan, deadlineNanos);
   }
 
   /** Reads changes in the given group without waiting for any; as {@link #scan}. */
@@ -282,14 +276,11 @@ public final class Dispatcher {
               if (!isStale || deadlineNanos - timer().nanoTime() < pauseMs * 1_000_000L) {
                 return Future.failedFuture(failure);
               }
-              return Future.future(
-                  later ->
-                      timer()
-                          .schedule(
-                              pauseMs,
-                              () ->
-                                  retryStale(deadlineNanos, request, attempt + 1)
-                                      .onComplete(later)));
+              Promise<Void> paused = Promise.promise();
+              timer().schedule(pauseMs, paused::complete);
+              return paused
+                  .future()
+                  .compose(now -> retryStale(deadlineNanos, request, attempt + 1));
             });
   }
 
@@ -402,8 +393,8 @@ public final class Dispatcher {
     }
     try {
       RoutingTable table = routing().table();
-      GroupRoute route = table.tenant(pending.tenantId).groupOf(type.shardOf(pending.operation()));
-      pending.replace(type.withEpoch(pending.operation(), table.epoch()));
+      GroupRoute route = table.tenant(pending.tenantId).groupOf(type.shardOf(pending.operation));
+      pending.operation = type.withEpoch(pending.operation, table.epoch());
       batcher(route, type).submit(route, pending);
     } catch (QuorateException e) {
       pending.fail(e.code(), e.detail());

@@ -23,15 +23,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the operations of one kind that one event loop has for one group, in batches: while some
- * are under way, the others queue for the next. Batches size themselves by this; {@link
- * BatchCoalescer} tells when a short pause makes the next one larger. Tenants take turns in it, so
- * whoever has little waiting goes with the next frame, however much others have.
+ * Batches the operations of one kind that one event loop has for one group. Batches in flight are
+ * bounded, which is the backpressure: meanwhile operations queue for the next batch, so batches
+ * size themselves. {@link BatchCoalescer} decides when to linger for a larger one. The queue is
+ * fair between tenants: one with little pending goes with the next frame.
  *
- * <p>Retries: a frame that was certainly not applied goes back to the front, in order, and after a
- * backoff to whoever may lead now; one that may have been applied ends its writes as unknown, since
- * this gateway can't tell and must not guess. Nothing waits past its deadline, so a group without a
- * leader costs its callers that long and the others nothing.
+ * <p>Retries: a frame that was certainly not applied returns to the front of the queue, in order,
+ * and goes to the presumed leader after a backoff. If it may have been applied, its writes without
+ * a request id fail with an unknown outcome. Nothing waits past its deadline, so a group without a
+ * leader delays only its own callers.
  *
  * <p>On its event loop only.
  */
@@ -73,6 +73,7 @@ final class GroupBatcher<O, R> {
   private final BatchType<O, R> type;
   private final BatchType.Traits traits;
   private final Shared shared;
+  private final LoopTimer timer;
   private final GroupLeader leader;
   private final AnswerSizes answers;
   private final Rerouter<O, R> rerouter;
@@ -99,6 +100,7 @@ final class GroupBatcher<O, R> {
     this.type = type;
     this.traits = type.traits();
     this.shared = shared;
+    this.timer = shared.timer();
     this.leader = leader;
     this.answers = answers;
     this.rerouter = rerouter;
@@ -109,7 +111,7 @@ final class GroupBatcher<O, R> {
   /** Adds an operation that the group, as the newest table has it, should get. */
   void submit(GroupRoute route, Pending<O, R> pending) {
     group = route;
-    pending.queuedNanos = shared.timer().nanoTime();
+    pending.queuedNanos = timer.nanoTime();
     for (Pending<O, R> shed : queue.add(pending)) {
       shared.metrics().queueRefused(traits.queueKind());
       shed.fail(ErrorCode.OVERLOADED, "too many requests wait for group " + group.groupId());
@@ -152,7 +154,7 @@ final class GroupBatcher<O, R> {
   private void pumpSoon() {
     if (!pumpDue && maySend()) {
       pumpDue = true;
-      shared.timer().soon(this::pump);
+      timer.soon(this::pump);
     }
   }
 
@@ -179,23 +181,21 @@ final class GroupBatcher<O, R> {
 
   /** Whether to send later; a timer then sees to it. */
   private boolean pause() {
-    long nanos = traits.isAlone() ? 0 : coalescer.pauseNanos(shared.timer().nanoTime());
+    long nanos = traits.isAlone() ? 0 : coalescer.pauseNanos(timer.nanoTime());
     if (nanos > 0 && !pausing) {
       pausing = true;
-      shared
-          .timer()
-          .scheduleNanos(
-              nanos,
-              () -> {
-                pausing = false;
-                pumpSoon();
-              });
+      timer.scheduleNanos(
+          nanos,
+          () -> {
+            pausing = false;
+            pumpSoon();
+          });
     }
     return nanos > 0;
   }
 
   private void send(List<Pending<O, R>> operations) {
-    long now = shared.timer().nanoTime();
+    long now = timer.nanoTime();
     long since = operations.get(0).sinceNanos;
     long queued = operations.get(0).queuedNanos;
     long latest = operations.get(0).deadlineNanos;
@@ -227,7 +227,7 @@ final class GroupBatcher<O, R> {
 
   private void answered(Frame<O, R> frame, @Nullable Buffer answer, @Nullable Throwable failure) {
     inFlight.remove(frame);
-    long now = shared.timer().nanoTime();
+    long now = timer.nanoTime();
     coalescer.answered(frame.operations().size(), now - frame.sentNanos(), now);
     if (answer != null) {
       read(frame, answer);
@@ -271,7 +271,7 @@ final class GroupBatcher<O, R> {
             frame.sinceNanos(),
             frame.queuedNanos(),
             frame.sentNanos(),
-            shared.timer().nanoTime(),
+            timer.nanoTime(),
             error,
             times);
     shared.slow().batch(batch);
@@ -304,7 +304,7 @@ final class GroupBatcher<O, R> {
       } else if (refusal == ErrorCode.OVERLOADED && !traits.writes()) {
         // There was no room in a reply; the first of each has some.
         leftOut.add(pending);
-      } else if (refusal != null && refusal.retryable() && pending.isSentInVain()) {
+      } else if (refusal != null && refusal.retryable() && pending.maybeApplied) {
         // That this attempt did nothing tells nothing of the one before.
         pending.fail(refusal, refusal.title());
       } else {
@@ -320,7 +320,7 @@ final class GroupBatcher<O, R> {
   }
 
   private void failed(Frame<O, R> frame, ErrorCode code, String detail, String hint) {
-    long now = shared.timer().nanoTime();
+    long now = timer.nanoTime();
     tell(frame, code, null);
     lastFailure = code.error(detail);
     switch (code) {
@@ -354,10 +354,10 @@ final class GroupBatcher<O, R> {
   /** What may be sent again is; of the rest nobody knows. */
   private void repeat(Frame<O, R> frame, String detail) {
     for (Pending<O, R> pending : frame.operations()) {
-      if (!type.repeatable(pending.operation())) {
+      if (!type.repeatable(pending.operation)) {
         pending.fail(ErrorCode.OUTCOME_UNKNOWN, detail);
       } else if (traits.writes()) {
-        pending.sentInVain();
+        pending.maybeApplied = true;
       }
     }
     retry(frame, false);
@@ -370,7 +370,7 @@ final class GroupBatcher<O, R> {
   }
 
   private void putBack(List<Pending<O, R>> operations) {
-    long now = shared.timer().nanoTime();
+    long now = timer.nanoTime();
     operations.forEach(pending -> pending.queuedNanos = now);
     queue.putBack(operations);
   }
@@ -378,24 +378,21 @@ final class GroupBatcher<O, R> {
   /** For operations that were certainly not applied. */
   private void retry(Frame<O, R> frame, boolean atOnce) {
     putBack(frame.operations());
-    if (!atOnce) {
-      backOff();
+    if (atOnce) {
+      return;
     }
-  }
-
-  private void backOff() {
     if (attempt >= 3) {
       shared.routing().suspectStale();
     }
     if (!backingOff) {
       backingOff = true;
-      shared.timer().schedule(shared.timer().backoffMs(attempt++), this::resume);
+      timer.schedule(timer.backoffMs(attempt++), this::resume);
     }
   }
 
   private void resume() {
     backingOff = false;
-    long now = shared.timer().nanoTime();
+    long now = timer.nanoTime();
     sweep(now);
     // A write that is sent just before its deadline has an unknown outcome; now it is known.
     queue.takeOverdue(now + LEAST_ATTEMPT_NANOS).forEach(this::expire);

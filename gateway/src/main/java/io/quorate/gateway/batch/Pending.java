@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An operation that waits for its answer, which it gets once: later ones are dropped, as when a
- * reply comes after the deadline was reported.
+ * An operation that waits for its result. Only the first result counts: a reply that arrives after
+ * the deadline was reported is dropped.
  *
  * @param <O> the operation's type
  * @param <R> its answer's
@@ -41,12 +41,16 @@ final class Pending<O, R> {
   /** When {@link TenantLoad} let a large write into the window. */
   OptionalLong admittedNanos = OptionalLong.empty();
 
+  /** Replaced by the same operation under a newer epoch when it is rerouted. */
+  O operation;
+
+  /** A write that was sent and got no reply: however it ends now, it may have been applied. */
+  boolean maybeApplied;
+
   private final TenantLoad load;
   private final BooleanSupplier isWanted;
   private final Promise<R> promise = Promise.promise();
-  private O operation;
   private boolean done;
-  private boolean maybeApplied;
 
   Pending(
       O operation,
@@ -67,15 +71,6 @@ final class Pending<O, R> {
     this.traced = traced;
     this.load = load;
     this.isWanted = isWanted;
-  }
-
-  O operation() {
-    return operation;
-  }
-
-  /** Takes the same operation under a newer epoch. */
-  void replace(O rerouted) {
-    operation = rerouted;
   }
 
   Future<R> future() {
@@ -109,15 +104,6 @@ final class Pending<O, R> {
     }
   }
 
-  /** A write that was sent and not answered: whatever becomes of it now, it may be applied. */
-  void sentInVain() {
-    maybeApplied = true;
-  }
-
-  boolean isSentInVain() {
-    return maybeApplied;
-  }
-
   void fail(ErrorCode code, String detail) {
     if (!done) {
       done = true;
@@ -137,7 +123,7 @@ final class Pending<O, R> {
         traced.context().dispatch(delivery);
       }
     } catch (RuntimeException e) {
-      log.error("the receiver of an answer failed", e);
+      log.error("completion handler of an operation failed", e);
     }
   }
 }

@@ -16,8 +16,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads, which may be sent as often as it takes. Frames of gets are short enough for an answer of
- * that many of the largest values, if nobody expected them; a scan has a frame of its own.
+ * Batches of reads, which are safe to retry. A frame of gets is short enough that its reply can
+ * hold the largest value for each; a scan has a frame of its own.
  */
 enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
   GETS(false, false, 64, 4),
@@ -79,7 +79,7 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
     List<ReadOperation> reads = new ArrayList<>(operations.size());
     int bytes = OVERHEAD_BYTES;
     for (Pending<ReadOperation, ReadResult> pending : operations) {
-      reads.add(pending.operation());
+      reads.add(pending.operation);
       bytes += pending.bytes;
     }
     return encode(groupId, traits.anyReplica(), reads, bytes);

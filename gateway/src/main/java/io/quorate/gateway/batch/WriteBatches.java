@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes: one frame under way per group. Without a request id none is sent twice unless it was
- * certainly not applied.
+ * Batches of writes: one frame in flight per group. A write without a request id is resent only if
+ * it was certainly not applied.
  */
 final class WriteBatches implements BatchType<Operation, Outcome> {
   static final int OVERHEAD_BYTES = 64;
@@ -53,7 +53,7 @@ final class WriteBatches implements BatchType<Operation, Outcome> {
     ByteWriter out = new ByteWriter(bytes);
     WriteFrames.beginRequest(groupId, operations.size(), out);
     for (Pending<Operation, Outcome> pending : operations) {
-      out.sized(pending.bytes, operation -> OperationCodec.write(pending.operation(), operation));
+      out.sized(pending.bytes, operation -> OperationCodec.write(pending.operation, operation));
     }
     return BufferInternal.buffer(Unpooled.wrappedBuffer(out.array(), 0, out.size()));
   }

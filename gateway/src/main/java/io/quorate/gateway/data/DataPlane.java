@@ -6,7 +6,6 @@ import io.quorate.gateway.http.Bodies;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.MediaTypes;
-import io.quorate.gateway.http.RawQuery;
 import io.quorate.gateway.json.JsonWriter;
 import io.quorate.gateway.quota.TenantMeters;
 import io.quorate.proto.auth.Authorizer;
@@ -146,9 +145,9 @@ public record DataPlane(
   public void post(
       Exchange exchange, Permission permission, String what, int maxBytes, Posted posted) {
     Principal caller = require(exchange, permission);
-    RawQuery.parse(exchange.request().uri(), Set.of());
+    exchange.query(Set.of());
     MediaTypes.requireJson(exchange.request(), what);
-    RequestKey requestKey = RequestKey.of(caller.tenantId(), exchange.request().headers());
+    RequestKey requestKey = RequestKey.of(caller, exchange);
     read(exchange, maxBytes, body -> posted.handle(caller, requestKey, body));
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.Method;
 import io.vertx.core.Future;
 import io.vertx.grpc.server.GrpcServer;
+import java.util.function.BiConsumer;
 
 /**
  * Binds gRPC methods on one event loop: the caller is verified before a message is taken, and what
@@ -18,12 +19,6 @@ public record GrpcMethods(DataPlane plane, GrpcServer server) {
   @FunctionalInterface
   public interface Unary<Q, R> {
     Future<R> run(Principal caller, Q request, long deadlineNanos);
-  }
-
-  /** The same for a method that replies by itself, such as a stream. */
-  @FunctionalInterface
-  public interface Streaming<Q, R> {
-    void run(GrpcCall<Q, R> call, Q request);
   }
 
   public <Q, R extends MessageLite> void unary(
@@ -50,8 +45,9 @@ public record GrpcMethods(DataPlane plane, GrpcServer server) {
     }
   }
 
+  /** Binds a method that replies by itself, such as a stream. */
   public <Q, R> void streaming(
-      Method<Q, R> method, Permission permission, Streaming<Q, R> streaming) {
+      Method<Q, R> method, Permission permission, BiConsumer<GrpcCall<Q, R>, Q> streaming) {
     server.callHandler(
         method.server(),
         request -> {
@@ -60,7 +56,7 @@ public record GrpcMethods(DataPlane plane, GrpcServer server) {
             Principal caller = plane.require(request, permission);
             long deadline = plane.nanoTime() + GrpcCall.timeoutNanos(request, plane.timeoutMs());
             GrpcCall<Q, R> call = new GrpcCall<>(plane, request, reply, caller, deadline);
-            reply.onMessage(message -> streaming.run(call, message));
+            reply.onMessage(message -> streaming.accept(call, message));
           } catch (QuorateException e) {
             reply.fail(e);
           }

@@ -3,6 +3,8 @@ package io.quorate.gateway.data;
 import static io.quorate.proto.error.QuorateException.invalid;
 
 import io.quorate.gateway.batch.Origin;
+import io.quorate.gateway.http.Exchange;
+import io.quorate.proto.auth.Principal;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.RequestId;
 import io.vertx.core.MultiMap;
@@ -11,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deduplication of writes: what a caller named a request by, so that its retry is not applied
- * twice. It is an {@code Idempotency-Key}, or a {@code request_id} over gRPC.
+ * Idempotency key of a request, for the deduplication of its retries: the header {@code
+ * Idempotency-Key}, or {@code request_id} over gRPC.
  */
 public record RequestKey(int tenantId, @Nullable String key) {
   private static final CharSequence HEADER = HttpHeaders.createOptimized("Idempotency-Key");
@@ -22,7 +24,9 @@ public record RequestKey(int tenantId, @Nullable String key) {
    *
    * @throws QuorateException INVALID_ARGUMENT
    */
-  public static RequestKey of(int tenantId, MultiMap headers) {
+  public static RequestKey of(Principal caller, Exchange exchange) {
+    int tenantId = caller.tenantId();
+    MultiMap headers = exchange.request().headers();
     if (!headers.contains(HEADER)) {
       return new RequestKey(tenantId, null);
     }

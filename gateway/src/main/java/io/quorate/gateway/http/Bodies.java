@@ -16,9 +16,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Reads request bodies into memory within bounds: of one body, before more than that is held,
- * whether its length was announced or not; of all bodies of this event loop together; and of the
- * time that a client takes to send it.
+ * Reads request bodies into memory, with three bounds: the size of one body, whether it was
+ * announced or not; the size of all bodies of this event loop, as backpressure; and the time that a
+ * client takes to send one.
  *
  * <p>One per event loop, used there only.
  */
@@ -40,19 +40,15 @@ public final class Bodies {
    * Reads the whole body; to be called while the request's head is being handled. Once it is whole
    * the budget of its operation, in the group's queue, takes over. What the consumer throws is the
    * response.
+   *
+   * @throws QuorateException when the headers announce a body that is encoded or too large
    */
   public void read(Exchange exchange, int maxBytes, Consumer<byte[]> body) {
     HttpServerRequest request = exchange.request();
-    try {
-      requirePlain(request.headers());
-    } catch (QuorateException e) {
-      exchange.fail(e);
-      return;
-    }
+    requirePlain(request.headers());
     String announced = request.headers().get(HttpHeaders.CONTENT_LENGTH);
     if (announced != null && announcedTooMuch(announced, maxBytes)) {
-      exchange.fail(tooLarge(maxBytes));
-      return;
+      throw tooLarge(maxBytes);
     }
     String expect = request.headers().get(HttpHeaders.EXPECT);
     if (expect != null && expect.equalsIgnoreCase("100-continue")) {
@@ -95,13 +91,9 @@ public final class Bodies {
 
   private void sweep() {
     long now = System.nanoTime();
-    List<Upload> overdue = new ArrayList<>();
-    for (Upload upload : uploads) {
-      if (now - upload.deadlineNanos < 0) {
-        break; // They are in the order of their deadlines.
-      }
-      overdue.add(upload);
-    }
+    // They are in the order of their deadlines.
+    List<Upload> overdue =
+        uploads.stream().takeWhile(upload -> now - upload.deadlineNanos >= 0).toList();
     overdue.forEach(upload -> upload.refuse(invalid("timeout while reading the request body")));
   }
 

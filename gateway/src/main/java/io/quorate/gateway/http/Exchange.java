@@ -15,6 +15,7 @@ import io.vertx.core.http.HttpVersion;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.core.streams.WriteStream;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +46,11 @@ public final class Exchange {
 
   public String requestId() {
     return requestId;
+  }
+
+  /** Parses the query string, which may have these parameters and no others. */
+  public RawQuery query(Set<String> known) {
+    return RawQuery.parse(request.uri(), known);
   }
 
   /** Whose request it is, once it was let in; else 0. */
@@ -127,6 +133,13 @@ public final class Exchange {
         ErrorCode.METHOD_NOT_ALLOWED,
         "this route takes " + allow + ", not " + request.method().name(),
         new JsonObject());
+  }
+
+  /** Ends without a body, unless the client has gone. */
+  public void end() {
+    if (open()) {
+      request.response().end();
+    }
   }
 
   /** Ends with 204, unless the client has gone. */

@@ -23,8 +23,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The run of one batch: writes leave at once, in their order; gets a few at a time, since each may
- * bring a value of the largest size and the answer is held in memory until it is whole.
+ * Runs one batch request. Writes are sent at once, in order. Gets are sent a few at a time, since
+ * each may return a value of the largest size and the response is buffered until it is complete.
  */
 public final class Batch {
   /** Values beyond this are not read any more; their gets are refused, and may be repeated. */
@@ -74,17 +74,12 @@ public final class Batch {
       long deadlineNanos) {
     operations.forEach(operation -> operation.requireRights(caller));
     plane.rateLimit().more(caller.tenantId(), operations.size() - 1);
+    BufferBudget.Share room = plane.answers().of(caller.tenantId());
+    Batch batch = new Batch(plane.dispatcher(), room, requestKey, operations, deadlineNanos);
     return plane
         .leases()
         .requireAll(caller, BatchOperation.leaseIds(operations), deadlineNanos)
-        .compose(
-            may ->
-                run(
-                    plane.dispatcher(),
-                    plane.answers().of(caller.tenantId()),
-                    requestKey,
-                    operations,
-                    deadlineNanos));
+        .compose(may -> batch.start());
   }
 
   /**
@@ -98,24 +93,17 @@ public final class Batch {
       RequestKey requestKey,
       List<BatchOperation> operations,
       long deadlineNanos) {
-    BufferBudget unlimited = new BufferBudget(Long.MAX_VALUE);
-    return run(
-        dispatcher, unlimited.of(requestKey.tenantId()), requestKey, operations, deadlineNanos);
+    BufferBudget.Share unlimited = new BufferBudget(Long.MAX_VALUE).of(requestKey.tenantId());
+    return new Batch(dispatcher, unlimited, requestKey, operations, deadlineNanos).start();
   }
 
-  private static Future<List<Object>> run(
-      Dispatcher dispatcher,
-      BufferBudget.Share room,
-      RequestKey requestKey,
-      List<BatchOperation> operations,
-      long deadlineNanos) {
+  private Future<List<Object>> start() {
     if (operations.isEmpty()) {
       return Future.succeededFuture(List.of());
     }
-    Batch batch = new Batch(dispatcher, room, requestKey, operations, deadlineNanos);
-    batch.write();
-    batch.readMore();
-    return batch.promise.future();
+    write();
+    readMore();
+    return promise.future();
   }
 
   /** While a large write waits for backpressure, later ones of its key would pass it. */

@@ -88,25 +88,24 @@ public record GrpcKv(DataPlane plane) {
   }
 
   private static BatchOperation operation(io.quorate.v1.BatchOperation operation) {
-    switch (operation.getOperationCase()) {
+    return switch (operation.getOperationCase()) {
       case GET -> {
         GetRequest get = operation.getGet();
         if (get.getRevision() != 0 || get.getStale() || get.getKeysOnly()) {
           throw invalid("a get in a batch has a key and nothing else");
         }
-        return new BatchOperation.Get(Keys.check(get.getKey().toByteArray()));
+        yield new BatchOperation.Get(Keys.check(get.getKey().toByteArray()));
       }
       case PUT -> {
         requireNone(operation.getPut().getRequestId());
-        return put(operation.getPut());
+        yield put(operation.getPut());
       }
       case DELETE -> {
         requireNone(operation.getDelete().getRequestId());
-        return delete(operation.getDelete());
+        yield delete(operation.getDelete());
       }
       case OPERATION_NOT_SET -> throw invalid("an operation is empty");
-    }
-    throw new IllegalStateException("protobuf made a case that it does not have");
+    };
   }
 
   private static void requireNone(String requestId) {

@@ -26,51 +26,57 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code POST /v1/kv/{key}}: changes that start from the present value, made where the value is, so
- * that nobody has to read, change and compare in a loop. Each is a transaction of one step.
+ * {@code POST /v1/kv/{key}}: atomic increments and appends, which spare clients a compare-and-set
+ * loop. Each is a transaction of one step.
  */
-final class KeyUpdates {
+public record KeyUpdates(DataPlane plane) {
   private static final Set<String> PARAMETERS = Set.of("op", "by");
 
-  private KeyUpdates() {}
-
-  static void handle(DataPlane plane, Exchange exchange, byte[] key) {
+  public void handle(Exchange exchange) {
+    byte[] key = KvRoutes.key(exchange);
     Principal caller = plane.require(exchange, Permission.DATA_WRITE);
     Authorizer.requireWrite(caller, key);
-    RawQuery query = RawQuery.parse(exchange.request().uri(), PARAMETERS);
-    Condition condition = Preconditions.ofWrite(exchange.request().headers());
-    List<Compare> compares = compares(condition, key);
-    Origin origin = RequestKey.of(caller.tenantId(), exchange.request().headers()).only();
+    RawQuery query = exchange.query(PARAMETERS);
+    List<Compare> compares = compares(Preconditions.ofWrite(exchange.request().headers()), key);
+    Origin origin = RequestKey.of(caller, exchange).only();
+    Function<byte[], TxnStep> step = step(caller, query, key);
+    plane.read(
+        exchange,
+        Limits.MAX_VALUE_BYTES,
+        body -> {
+          Txn txn =
+              new Txn(compares, List.of(step.apply(body)), List.of(new TxnStep.Get(key, true)));
+          plane
+              .dispatcher()
+              .transact(origin, txn, plane.deadline())
+              .onComplete(outcome -> answer(exchange, outcome), exchange::fail);
+        });
+  }
+
+  /** Validates the query before the body is read; the result makes the step from the body. */
+  private static Function<byte[], TxnStep> step(Principal caller, RawQuery query, byte[] key) {
     String op = query.text("op");
     if ("increment".equals(op)) {
-      Authorizer.requireRead(caller, key); // the answer is the value
+      Authorizer.requireRead(caller, key); // the response is the value
       TxnStep step = new TxnStep.Increment(key, by(query.text("by")));
-      plane.read(
-          exchange,
-          Limits.MAX_VALUE_BYTES,
-          body -> {
-            if (body.length > 0) {
-              throw invalid("an increment has no body; 'by' says how much");
-            }
-            run(plane, exchange, origin, compares, key, step);
-          });
-    } else if ("append".equals(op)) {
-      if (query.text("by") != null) {
-        throw invalid("'by' is for increments");
-      }
-      plane.read(
-          exchange,
-          Limits.MAX_VALUE_BYTES,
-          body -> {
-            TxnStep step = new TxnStep.Append(key, body);
-            run(plane, exchange, origin, compares, key, step);
-          });
-    } else {
+      return body -> {
+        if (body.length > 0) {
+          throw invalid("an increment has no body; 'by' says how much");
+        }
+        return step;
+      };
+    }
+    if (!"append".equals(op)) {
       throw ErrorCode.OPERATION_UNKNOWN.error("'op' must be increment or append");
     }
+    if (query.text("by") != null) {
+      throw invalid("'by' is for increments");
+    }
+    return body -> new TxnStep.Append(key, body);
   }
 
   private static long by(@Nullable String text) {
@@ -102,20 +108,6 @@ final class KeyUpdates {
     return List.of();
   }
 
-  private static void run(
-      DataPlane plane,
-      Exchange exchange,
-      Origin origin,
-      List<Compare> compares,
-      byte[] key,
-      TxnStep step) {
-    Txn txn = new Txn(compares, List.of(step), List.of(new TxnStep.Get(key, true)));
-    plane
-        .dispatcher()
-        .transact(origin, txn, plane.deadline())
-        .onComplete(outcome -> answer(exchange, outcome), exchange::fail);
-  }
-
   private static void answer(Exchange exchange, Outcome outcome) {
     if (!(outcome instanceof Outcome.Committed committed)) {
       exchange.fail(
@@ -134,7 +126,7 @@ final class KeyUpdates {
       }
     } else if (result instanceof StepResult.Written written) {
       head(response, committed.revision(), written.createRevision(), written.version());
-      KvRoutes.end(exchange);
+      exchange.end();
     } else if (result instanceof StepResult.Got got) {
       Entry entry = got.entry();
       Preconditions.refuse(

@@ -13,7 +13,6 @@ import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.bytes.PercentDecoder;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Keys;
@@ -22,7 +21,6 @@ import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Refusals;
-import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerResponse;
@@ -47,33 +45,14 @@ public record KvRoutes(DataPlane plane) {
       HttpHeaders.createOptimized("application/octet-stream");
   private static final CharSequence NO_CACHE = HttpHeaders.createOptimized("no-cache");
 
-  /**
-   * Handles a request by one of the methods GET, HEAD, PUT, POST and DELETE.
-   *
-   * @throws QuorateException for what is wrong with the request's head
-   */
-  public void handle(Exchange exchange) {
-    HttpMethod method = exchange.request().method();
-    if (HttpMethod.GET.equals(method) || HttpMethod.HEAD.equals(method)) {
-      get(exchange);
-    } else if (HttpMethod.PUT.equals(method)) {
-      put(exchange);
-    } else if (HttpMethod.DELETE.equals(method)) {
-      delete(exchange);
-    } else {
-      KeyUpdates.handle(plane, exchange, key(exchange));
-    }
-  }
-
-  private void put(Exchange exchange) {
+  public void put(Exchange exchange) {
     Principal caller = plane.require(exchange, Permission.DATA_WRITE);
-    RawQuery query = RawQuery.parse(exchange.request().uri(), PUT_PARAMETERS);
+    RawQuery query = exchange.query(PUT_PARAMETERS);
     Lifetime lifetime = Lifetimes.of(query.text("ttl"), query.text("lease"));
-    MultiMap headers = exchange.request().headers();
     byte[] key = key(exchange);
     Authorizer.requireWrite(caller, key);
-    Condition condition = Preconditions.ofWrite(headers);
-    Origin origin = RequestKey.of(caller.tenantId(), headers).only();
+    Condition condition = Preconditions.ofWrite(exchange.request().headers());
+    Origin origin = RequestKey.of(caller, exchange).only();
     plane.read(
         exchange,
         Limits.MAX_VALUE_BYTES,
@@ -83,22 +62,21 @@ public record KvRoutes(DataPlane plane) {
                 .onComplete(outcome -> written(exchange, outcome), exchange::fail));
   }
 
-  private void delete(Exchange exchange) {
+  public void delete(Exchange exchange) {
     Principal caller = plane.require(exchange, Permission.DATA_WRITE);
-    RawQuery.parse(exchange.request().uri(), NO_PARAMETERS);
-    MultiMap headers = exchange.request().headers();
-    Condition condition = Preconditions.ofWrite(headers);
+    exchange.query(NO_PARAMETERS);
+    Condition condition = Preconditions.ofWrite(exchange.request().headers());
     byte[] key = key(exchange);
     Authorizer.requireWrite(caller, key);
     plane
         .dispatcher()
-        .delete(RequestKey.of(caller.tenantId(), headers).only(), condition, key, plane.deadline())
+        .delete(RequestKey.of(caller, exchange).only(), condition, key, plane.deadline())
         .onComplete(outcome -> deleted(exchange, outcome), exchange::fail);
   }
 
-  private void get(Exchange exchange) {
+  public void get(Exchange exchange) {
     Principal caller = plane.require(exchange, Permission.DATA_READ);
-    RawQuery query = RawQuery.parse(exchange.request().uri(), READ_PARAMETERS);
+    RawQuery query = exchange.query(READ_PARAMETERS);
     long revision = query.number("revision", 1, Long.MAX_VALUE, 0);
     boolean stale = stale(query);
     Preconditions.checkRead(exchange.request().headers());
@@ -121,7 +99,7 @@ public record KvRoutes(DataPlane plane) {
       HttpServerResponse response = exchange.response();
       response.setStatusCode(written.created() ? 201 : 200);
       version(response, written.modRevision(), written.createRevision(), written.version());
-      end(exchange);
+      exchange.end();
     } else {
       refused(exchange, outcome);
     }
@@ -129,8 +107,7 @@ public record KvRoutes(DataPlane plane) {
 
   private static void deleted(Exchange exchange, Outcome outcome) {
     if (outcome instanceof Outcome.Deleted deleted && deleted.count() > 0) {
-      exchange.response().setStatusCode(204);
-      end(exchange);
+      exchange.noContent();
     } else if (outcome instanceof Outcome.Deleted) {
       exchange.problem(ErrorCode.NOT_FOUND, "there is no such key", new JsonObject());
     } else {
@@ -158,7 +135,7 @@ public record KvRoutes(DataPlane plane) {
       case NOT_MODIFIED -> {
         exchange.response().setStatusCode(304);
         tags(exchange.response(), entry);
-        end(exchange);
+        exchange.end();
       }
       case SEND -> send(exchange, entry);
     }
@@ -170,7 +147,7 @@ public record KvRoutes(DataPlane plane) {
       record(response, entry);
       // The value was read for this: what HEAD tells is what GET would send.
       response.headers().set(HttpHeaders.CONTENT_LENGTH, Integer.toString(entry.value().length));
-      end(exchange);
+      exchange.end();
       return;
     }
     if (!exchange.open()) {
@@ -214,12 +191,6 @@ public record KvRoutes(DataPlane plane) {
     response.headers().set(VERSION, Long.toString(version));
   }
 
-  static void end(Exchange exchange) {
-    if (exchange.open()) {
-      exchange.response().end();
-    }
-  }
-
   private static boolean stale(RawQuery query) {
     String consistency = query.text("consistency");
     if (consistency == null || consistency.equals("linearizable")) {
@@ -231,7 +202,7 @@ public record KvRoutes(DataPlane plane) {
     throw invalid("'consistency' must be linearizable or stale");
   }
 
-  private static byte[] key(Exchange exchange) {
+  static byte[] key(Exchange exchange) {
     String path = exchange.request().path();
     return Keys.check(PercentDecoder.decode(path, ROOT.length(), path.length()));
   }

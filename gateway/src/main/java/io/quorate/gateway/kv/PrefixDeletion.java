@@ -22,9 +22,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code DELETE /v1/kv?prefix=P&confirm=P}: shard by shard, in steps that are small for the log, so
- * that other writes go on between them. When it can't finish it says how many keys are known to be
- * gone; sending it again goes on from there.
+ * {@code DELETE /v1/kv?prefix=P&confirm=P}: deletes shard by shard, in small log entries, so that
+ * other writes proceed between them. A failure reports how many keys are known to be deleted; a
+ * retry deletes the rest.
  */
 public record PrefixDeletion(DataPlane plane, int timeoutMs) {
   private static final Set<String> PARAMETERS = Set.of("prefix", "confirm");
@@ -42,7 +42,7 @@ public record PrefixDeletion(DataPlane plane, int timeoutMs) {
    */
   public void handle(Exchange exchange) {
     Principal caller = plane.require(exchange, Permission.DATA_WRITE);
-    RawQuery query = RawQuery.parse(exchange.request().uri(), PARAMETERS);
+    RawQuery query = exchange.query(PARAMETERS);
     byte[] prefix = query.bytes("prefix");
     if (prefix == null) {
       throw invalid("name a key in the path, or a prefix in the query");
@@ -51,7 +51,7 @@ public record PrefixDeletion(DataPlane plane, int timeoutMs) {
     KeyRange range = KeyRange.ofPrefix(prefix, true, false);
     Authorizer.requireWrite(caller, range.start(), range.end());
     int shards = plane.dispatcher().routing().table().tenant(caller.tenantId()).shards();
-    RequestKey requestKey = RequestKey.of(caller.tenantId(), exchange.request().headers());
+    RequestKey requestKey = RequestKey.of(caller, exchange);
     new Run(exchange, requestKey, range, shards).start();
   }
 

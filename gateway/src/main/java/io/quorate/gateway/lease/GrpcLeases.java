@@ -5,13 +5,11 @@ import static io.quorate.proto.error.QuorateException.invalid;
 import com.google.protobuf.ByteString;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.GrpcMethods;
-import io.quorate.gateway.data.GrpcReply;
 import io.quorate.gateway.data.RequestKey;
 import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.LeaseState;
 import io.quorate.proto.op.Lifetime;
@@ -19,8 +17,6 @@ import io.quorate.proto.op.Limits;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.v1.LeaseGrantRequest;
 import io.quorate.v1.LeaseGrantResponse;
-import io.quorate.v1.LeaseKeepAliveRequest;
-import io.quorate.v1.LeaseKeepAliveResponse;
 import io.quorate.v1.LeaseListRequest;
 import io.quorate.v1.LeaseListResponse;
 import io.quorate.v1.LeaseRevokeRequest;
@@ -28,8 +24,6 @@ import io.quorate.v1.LeaseRevokeResponse;
 import io.quorate.v1.LeaseTimeToLiveRequest;
 import io.quorate.v1.LeaseTimeToLiveResponse;
 import io.vertx.core.Future;
-import io.vertx.grpc.server.GrpcServerRequest;
-import java.util.function.LongFunction;
 
 /** {@code quorate.v1.Lease}, by the same rules as the HTTP routes. */
 public record GrpcLeases(Leases leases, DataPlane plane) {
@@ -41,7 +35,11 @@ public record GrpcLeases(Leases leases, DataPlane plane) {
     methods.unary(Methods.LEASE_REVOKE, Permission.DATA_WRITE, this::revoke);
     methods.unary(Methods.LEASE_TIME_TO_LIVE, Permission.DATA_READ, this::timeToLive);
     methods.unary(Methods.LEASE_LIST, Permission.DATA_READ, this::list);
-    methods.server().callHandler(Methods.LEASE_KEEP_ALIVE.server(), this::keepAlive);
+    methods
+        .server()
+        .callHandler(
+            Methods.LEASE_KEEP_ALIVE.server(),
+            request -> new KeepAliveStream(leases, plane, request).open());
   }
 
   private Future<LeaseGrantResponse> grant(
@@ -105,28 +103,7 @@ public record GrpcLeases(Leases leases, DataPlane plane) {
         .setRemainingMs(lease.remainingMs());
   }
 
-  private void keepAlive(GrpcServerRequest<LeaseKeepAliveRequest, LeaseKeepAliveResponse> request) {
-    GrpcReply<LeaseKeepAliveRequest, LeaseKeepAliveResponse> reply = new GrpcReply<>(request);
-    try {
-      var unused = plane.require(request, Permission.DATA_WRITE);
-    } catch (QuorateException e) {
-      reply.fail(e);
-      return;
-    }
-    LongFunction<Future<Long>> renewal =
-        leaseId -> {
-          // The stream may outlive its token: who has lost the right keeps nothing alive.
-          Principal caller = plane.require(request, Permission.DATA_WRITE);
-          plane.rateLimit().more(caller.tenantId(), 1);
-          long deadline = plane.deadline();
-          return leases
-              .requireRights(caller, checked(leaseId), deadline)
-              .compose(may -> leases.keepAlive(caller.tenantId(), leaseId, deadline));
-        };
-    new KeepAliveStream(request, reply, renewal).open();
-  }
-
-  private static long checked(long leaseId) {
+  static long checked(long leaseId) {
     if (leaseId < 1) {
       throw ErrorCode.LEASE_NOT_FOUND.error("a lease's id is a positive number of 63 bits");
     }

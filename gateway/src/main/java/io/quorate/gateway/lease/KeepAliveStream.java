@@ -1,46 +1,52 @@
 package io.quorate.gateway.lease;
 
+import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.GrpcReply;
 import io.quorate.gateway.problem.Problems;
+import io.quorate.proto.auth.Permission;
+import io.quorate.proto.auth.Principal;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.Records;
 import io.quorate.v1.LeaseKeepAliveRequest;
 import io.quorate.v1.LeaseKeepAliveResponse;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.grpc.server.GrpcServerRequest;
-import java.util.function.LongFunction;
 
 /**
- * One stream of keep-alives: many leases of one caller. Requests are under way together, answers
- * leave in their order; a caller that sends more than may wait is not read until some are answered.
- * On its event loop.
+ * One stream of keep-alives for many leases of one caller. Renewals run concurrently, and responses
+ * keep their order. Backpressure: the stream is paused while too many are in flight. On its event
+ * loop only.
  */
 final class KeepAliveStream {
   private static final int MAX_UNDER_WAY = 256;
 
   private final GrpcServerRequest<LeaseKeepAliveRequest, LeaseKeepAliveResponse> request;
   private final GrpcReply<LeaseKeepAliveRequest, LeaseKeepAliveResponse> reply;
-  private final LongFunction<Future<Long>> renewal;
+  private final Leases leases;
+  private final DataPlane plane;
   private int underWay;
 
   /** Completes when all so far were answered, and the caller has taken all answers but one. */
   private Future<Void> answered = Future.succeededFuture();
 
-  /**
-   * A stream that is not read yet.
-   *
-   * @param renewal keeps a lease alive; gives the time that it has from now on
-   */
   KeepAliveStream(
-      GrpcServerRequest<LeaseKeepAliveRequest, LeaseKeepAliveResponse> request,
-      GrpcReply<LeaseKeepAliveRequest, LeaseKeepAliveResponse> reply,
-      LongFunction<Future<Long>> renewal) {
+      Leases leases,
+      DataPlane plane,
+      GrpcServerRequest<LeaseKeepAliveRequest, LeaseKeepAliveResponse> request) {
+    this.leases = leases;
+    this.plane = plane;
     this.request = request;
-    this.reply = reply;
-    this.renewal = renewal;
+    this.reply = new GrpcReply<>(request);
   }
 
   void open() {
+    try {
+      var unused = plane.require(request, Permission.DATA_WRITE);
+    } catch (QuorateException e) {
+      reply.fail(e);
+      return;
+    }
     request.handler(message -> take(message.getId()));
     request.endHandler(ignored -> answered.onComplete(all -> reply.end()));
   }
@@ -52,7 +58,7 @@ final class KeepAliveStream {
     if (++underWay == MAX_UNDER_WAY) {
       request.pause();
     }
-    Future<Long> ttlMs = Future.succeededFuture(leaseId).compose(renewal::apply);
+    Future<Long> ttlMs = Future.succeededFuture(leaseId).compose(this::renew);
     answered =
         answered
             .compose(before -> ttlMs.transform(ended -> reply.write(message(leaseId, ended))))
@@ -62,6 +68,17 @@ final class KeepAliveStream {
                     request.resume();
                   }
                 });
+  }
+
+  /** Renews a lease, and returns its TTL in milliseconds. */
+  private Future<Long> renew(long leaseId) {
+    // The stream may outlive its token: a caller that has lost the permission renews nothing.
+    Principal caller = plane.require(request, Permission.DATA_WRITE);
+    plane.rateLimit().more(caller.tenantId(), 1);
+    long deadline = plane.deadline();
+    return leases
+        .requireRights(caller, GrpcLeases.checked(leaseId), deadline)
+        .compose(may -> leases.keepAlive(caller.tenantId(), leaseId, deadline));
   }
 
   private static LeaseKeepAliveResponse message(long leaseId, AsyncResult<Long> ttlMs) {

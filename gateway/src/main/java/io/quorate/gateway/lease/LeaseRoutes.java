@@ -11,7 +11,6 @@ import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.op.LeaseState;
 import io.quorate.proto.op.Limits;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
@@ -25,36 +24,7 @@ public record LeaseRoutes(Leases leases, DataPlane plane) {
   private static final int USUAL_PAGE = 100;
   private static final byte[] NO_BOUND = {};
 
-  /**
-   * Handles GET, HEAD and POST of {@link #ROOT} itself.
-   *
-   * @throws io.quorate.proto.error.QuorateException for what is wrong with the request's head
-   */
-  public void handleAll(Exchange exchange) {
-    if (HttpMethod.POST.equals(exchange.request().method())) {
-      grant(exchange);
-    } else {
-      list(exchange);
-    }
-  }
-
-  /**
-   * Handles GET, HEAD, PUT and DELETE of one lease.
-   *
-   * @throws io.quorate.proto.error.QuorateException for what is wrong with the request's head
-   */
-  public void handle(Exchange exchange) {
-    HttpMethod method = exchange.request().method();
-    if (HttpMethod.PUT.equals(method)) {
-      keepAlive(exchange);
-    } else if (HttpMethod.DELETE.equals(method)) {
-      revoke(exchange);
-    } else {
-      show(exchange);
-    }
-  }
-
-  private void grant(Exchange exchange) {
+  public void grant(Exchange exchange) {
     plane.post(
         exchange,
         Permission.DATA_WRITE,
@@ -73,9 +43,9 @@ public record LeaseRoutes(Leases leases, DataPlane plane) {
         });
   }
 
-  private void keepAlive(Exchange exchange) {
+  public void keepAlive(Exchange exchange) {
     Principal caller = plane.require(exchange, Permission.DATA_WRITE);
-    RawQuery.parse(exchange.request().uri(), Set.of());
+    exchange.query(Set.of());
     long leaseId = leaseId(exchange);
     leases
         .requireRights(caller, leaseId, plane.deadline())
@@ -83,10 +53,10 @@ public record LeaseRoutes(Leases leases, DataPlane plane) {
         .onComplete(ttlMs -> granted(exchange, 200, leaseId, ttlMs), exchange::fail);
   }
 
-  private void revoke(Exchange exchange) {
+  public void revoke(Exchange exchange) {
     Principal caller = plane.require(exchange, Permission.DATA_WRITE);
-    RawQuery.parse(exchange.request().uri(), Set.of());
-    RequestKey requestKey = RequestKey.of(caller.tenantId(), exchange.request().headers());
+    exchange.query(Set.of());
+    RequestKey requestKey = RequestKey.of(caller, exchange);
     long leaseId = leaseId(exchange);
     leases
         .requireRights(caller, leaseId, plane.deadline())
@@ -94,17 +64,17 @@ public record LeaseRoutes(Leases leases, DataPlane plane) {
         .onComplete(keys -> exchange.noContent(), exchange::fail);
   }
 
-  private void show(Exchange exchange) {
+  public void show(Exchange exchange) {
     Principal caller = plane.require(exchange, Permission.DATA_READ);
-    boolean withKeys = RawQuery.parse(exchange.request().uri(), Set.of("keys")).flag("keys");
+    boolean withKeys = exchange.query(Set.of("keys")).flag("keys");
     leases
         .info(caller, leaseId(exchange), withKeys, plane.deadline())
         .onComplete(info -> shown(exchange, info, withKeys), exchange::fail);
   }
 
-  private void list(Exchange exchange) {
+  public void list(Exchange exchange) {
     Principal caller = plane.require(exchange, Permission.DATA_READ);
-    RawQuery query = RawQuery.parse(exchange.request().uri(), Set.of("limit", "page_token"));
+    RawQuery query = exchange.query(Set.of("limit", "page_token"));
     int limit = (int) query.number("limit", 1, Limits.MAX_LEASE_PAGE, USUAL_PAGE);
     Authorizer.requireRead(caller, NO_BOUND, NO_BOUND);
     // The last lease of the page before: leases stand still, so their order needs no more.
@@ -119,7 +89,7 @@ public record LeaseRoutes(Leases leases, DataPlane plane) {
     exchange.json(new JsonObject().put("id", Long.toString(leaseId)).put("ttl_ms", ttlMs));
   }
 
-  private static void shown(Exchange exchange, LeaseInfo info, boolean withKeys) {
+  private static void shown(Exchange exchange, Leases.Info info, boolean withKeys) {
     JsonObject lease = json(info.state());
     if (withKeys) {
       lease

@@ -31,18 +31,27 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leases of a tenant: each of its groups has its own record of a lease, with its own deadline, and
- * this asks all of them. A lease of one shard stands in one group.
+ * Grants, renews, revokes and reads leases. Each group of a tenant has its own record of a lease,
+ * with its own deadline, so requests go to all of them. A lease with a scope is in one group.
  *
- * <p>The tension: several groups can't agree without a protocol, and a lease needs none. What is
- * granted in some groups only ends by itself there. A lease that one group has ended is lost: a
- * keep-alive that finds this out ends it in the others, and says so.
+ * <p>The groups need no atomic commit. A lease that was granted in some groups only expires there.
+ * A lease that has expired in one group is lost: the keep-alive that detects this revokes it in the
+ * others, and fails.
  *
- * <p>On one event loop.
+ * <p>On its event loop only.
  *
  * @param random chooses the numbers of leases; what can't be guessed
  */
 public record Leases(Dispatcher dispatcher, LongSupplier random) {
+  /**
+   * A lease over all its groups.
+   *
+   * @param state with the least time that remains in any group
+   * @param keys sorted, if they were requested
+   * @param moreKeys whether there are more than these
+   */
+  public record Info(LeaseState state, List<byte[]> keys, boolean moreKeys) {}
+
   /** The page of a list. */
   record Page(List<LeaseState> leases, boolean more) {}
 
@@ -176,7 +185,7 @@ public record Leases(Dispatcher dispatcher, LongSupplier random) {
    *
    * @param keys how many of its keys at most
    */
-  public Future<LeaseInfo> info(int tenantId, long leaseId, int keys, long deadlineNanos) {
+  public Future<Info> info(int tenantId, long leaseId, int keys, long deadlineNanos) {
     return ask(
             () -> places(tenantId, leaseId),
             shard ->
@@ -191,7 +200,7 @@ public record Leases(Dispatcher dispatcher, LongSupplier random) {
   }
 
   /** A lease, and if wanted its keys, all of which the caller may read then. */
-  Future<LeaseInfo> info(Principal caller, long leaseId, boolean withKeys, long deadlineNanos) {
+  Future<Info> info(Principal caller, long leaseId, boolean withKeys, long deadlineNanos) {
     return info(caller.tenantId(), leaseId, withKeys ? Limits.MAX_LEASE_PAGE : 0, deadlineNanos)
         .map(
             lease -> {
@@ -216,7 +225,7 @@ public record Leases(Dispatcher dispatcher, LongSupplier random) {
             });
   }
 
-  private static LeaseInfo info(List<Future<ReadResult>> answers, int limit) {
+  private static Info info(List<Future<ReadResult>> answers, int limit) {
     LeaseState least = null;
     List<byte[]> keys = new ArrayList<>();
     boolean more = false;
@@ -237,7 +246,7 @@ public record Leases(Dispatcher dispatcher, LongSupplier random) {
     }
     keys.sort(Arrays::compareUnsigned);
     int count = Math.min(limit, keys.size());
-    return new LeaseInfo(least, keys.subList(0, count), more || keys.size() > count);
+    return new Info(least, keys.subList(0, count), more || keys.size() > count);
   }
 
   /** Reads the tenant's leases in the order of their numbers. */

@@ -51,13 +51,10 @@ public record GrpcElections(Queues queues) {
     methods.unary(
         Methods.LEADER,
         Permission.DATA_READ,
-        (caller, request, deadline) -> {
-          QueueName name = calls.name(request.getName());
-          Authorizer.requireRead(caller, name);
-          return queues
-              .leader(caller.tenantId(), name)
-              .map(led -> message(led.leader()).setCandidates(led.candidates()).build());
-        });
+        (caller, request, deadline) ->
+            queues
+                .leader(caller, calls.name(request.getName()))
+                .map(led -> message(led.leader()).setCandidates(led.candidates()).build()));
     methods.streaming(
         Methods.OBSERVE,
         Permission.DATA_READ,

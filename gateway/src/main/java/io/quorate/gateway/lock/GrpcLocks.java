@@ -2,7 +2,6 @@ package io.quorate.gateway.lock;
 
 import com.google.protobuf.ByteString;
 import io.quorate.gateway.data.GrpcMethods;
-import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.queue.Place;
 import io.quorate.proto.queue.QueueName;
@@ -39,23 +38,15 @@ public record GrpcLocks(Queues queues) {
     methods.unary(
         Methods.LOCK_GET,
         Permission.DATA_READ,
-        (caller, request, deadline) -> {
-          QueueName name = calls.name(request.getName());
-          Authorizer.requireRead(caller, name);
-          return queues
-              .read(caller.tenantId(), name)
-              .map(snapshot -> message(snapshot.queue().places()));
-        });
+        (caller, request, deadline) ->
+            queues.places(caller, calls.name(request.getName())).map(GrpcLocks::message));
   }
 
   private static LockGetResponse message(List<Place> places) {
     LockGetResponse.Builder response = LockGetResponse.newBuilder();
     if (!places.isEmpty()) {
       response.setHolder(GrpcQueueCalls.message(places.get(0)));
-      places.stream()
-          .skip(1)
-          .limit(LockRoutes.MAX_SHOWN)
-          .forEach(place -> response.addQueue(GrpcQueueCalls.message(place)));
+      Queues.waiters(places).forEach(place -> response.addQueue(GrpcQueueCalls.message(place)));
       response.setWaiting(places.size() - 1);
     }
     return response.build();

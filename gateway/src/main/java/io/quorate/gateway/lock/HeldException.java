@@ -7,7 +7,7 @@ import io.quorate.proto.queue.Place;
 import io.quorate.proto.queue.QueueName;
 import io.vertx.core.json.JsonObject;
 
-/** Somebody else holds the lock, or leads. */
+/** Another lease holds the lock, or leads the election. */
 final class HeldException extends ProblemException {
   /**
    * Of a caller who would have to wait.
@@ -22,7 +22,7 @@ final class HeldException extends ProblemException {
             + holder.leaseId()
             + " since revision "
             + holder.fencingToken(),
-        new JsonObject().put("holder", QueueCalls.json(holder)).put("ahead", ahead));
+        new JsonObject().put("holder", QueueRoutes.json(holder)).put("ahead", ahead));
   }
 
   /** A lease without a place in the queue. */

@@ -1,6 +1,8 @@
 package io.quorate.gateway.lock;
 
+import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.batch.LoopTimer;
+import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -16,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One call that acquires a lock, or campaigns in an election.
+ * One call that acquires a lock, or campaigns in an election: a long poll for its turn.
  *
  * <p>It writes its key, reads the queue, and returns if it is first; else it watches its
  * predecessor's key and reads the queue again when that is deleted. It renews the lease that was
@@ -35,6 +37,9 @@ final class LockAcquisition {
 
   private final AcquireOptions options;
   private final Queues queues;
+  private final DataPlane plane;
+  private final Dispatcher dispatcher;
+  private final int tenantId;
   private final Runnable access;
   private final long waitUntilNanos;
   private final Promise<Place> promise = Promise.promise();
@@ -71,10 +76,13 @@ final class LockAcquisition {
   LockAcquisition(AcquireOptions options, Queues queues, Runnable access) {
     this.options = options;
     this.queues = queues;
+    this.plane = queues.plane();
+    this.dispatcher = queues.dispatcher();
+    this.tenantId = options.tenantId();
     this.access = access;
     this.leaseId = options.leaseId();
     this.mayHold = !options.isOwnLease() || isNamed();
-    this.accessCheckedAtNanos = queues.plane().nanoTime();
+    this.accessCheckedAtNanos = plane.nanoTime();
     this.waitUntilNanos = accessCheckedAtNanos + options.waitMs() * 1_000_000;
   }
 
@@ -106,7 +114,7 @@ final class LockAcquisition {
    */
   private void lookFirst() {
     queues
-        .read(options)
+        .read(tenantId, options.name())
         .onComplete(
             snapshot -> {
               Place holder = snapshot.queue().holder();
@@ -132,14 +140,11 @@ final class LockAcquisition {
     queues
         .leases()
         .grantOrRenew(
-            options.requestKey(),
-            options.ttlMs(),
-            options.name().prefix(),
-            queues.plane().deadline())
+            options.requestKey(), options.ttlMs(), options.name().prefix(), plane.deadline())
         .onComplete(
             granted -> {
               leaseId = granted;
-              renewAtNanos = queues.plane().nanoTime() + renewalNanos();
+              renewAtNanos = plane.nanoTime() + renewalNanos();
               if (isNamed()) {
                 lookFirst();
               } else {
@@ -154,15 +159,14 @@ final class LockAcquisition {
       abandon();
       return;
     }
-    queues
-        .dispatcher()
+    dispatcher
         .put(
-            queues.once(options.tenantId()),
+            queues.once(tenantId),
             Condition.ALWAYS,
             options.name().key(leaseId),
             options.value(),
             Lifetime.ofLease(leaseId),
-            queues.plane().deadline())
+            plane.deadline())
         .onComplete(this::placed, this::giveUp);
   }
 
@@ -181,7 +185,7 @@ final class LockAcquisition {
 
   private void look() {
     if (!over) {
-      queues.read(options).onComplete(this::decide, this::failed);
+      queues.read(tenantId, options.name()).onComplete(this::decide, this::failed);
     }
   }
 
@@ -213,29 +217,26 @@ final class LockAcquisition {
       complete(own);
       return;
     }
-    queues
-        .leases()
-        .keepAlive(options.tenantId(), leaseId, queues.plane().deadline())
-        .onComplete(alive -> complete(own), this::giveUp);
+    keepAlive().onComplete(alive -> complete(own), this::giveUp);
   }
 
   /** Its key is gone: with its lease, or somebody has released it. */
   private void lost() {
     queues
         .leases()
-        .info(options.tenantId(), leaseId, 0, queues.plane().deadline())
+        .info(tenantId, leaseId, 0, plane.deadline())
         .onComplete(
             lives -> giveUp(HeldException.absent(options.name().kind(), leaseId)), this::giveUp);
   }
 
   private boolean isTimeUp() {
-    return queues.plane().nanoTime() - waitUntilNanos >= 0;
+    return plane.nanoTime() - waitUntilNanos >= 0;
   }
 
   /** Until the place before its own is left; all others say nothing about its turn. */
   private void follow(Place before, long revision) {
     queues
-        .awaitDeletion(options.tenantId(), before.key(), revision)
+        .awaitDeletion(tenantId, before.key(), revision)
         .onComplete(
             result -> {
               if (result instanceof ReadResult.Changed changed) {
@@ -261,15 +262,8 @@ final class LockAcquisition {
 
   /** Nothing else tells that its own place is gone, as only the one before is followed. */
   private void checkOwnPlace(Place before, long revision) {
-    queues
-        .dispatcher()
-        .get(
-            options.tenantId(),
-            options.name().key(leaseId),
-            0,
-            true,
-            false,
-            queues.plane().deadline())
+    dispatcher
+        .get(tenantId, options.name().key(leaseId), 0, true, false, plane.deadline())
         .onComplete(
             result -> {
               if (result.result() instanceof ReadResult.Absent && stopWaiting()) {
@@ -296,7 +290,7 @@ final class LockAcquisition {
   }
 
   private void later(Runnable step) {
-    LoopTimer timer = queues.dispatcher().timer();
+    LoopTimer timer = dispatcher.timer();
     timer.schedule(timer.backoffMs(failures++), step);
   }
 
@@ -323,10 +317,12 @@ final class LockAcquisition {
     return options.ttlMs() * 1_000_000 / 3;
   }
 
+  private Future<Long> keepAlive() {
+    return queues.leases().keepAlive(tenantId, leaseId, plane.deadline());
+  }
+
   private void renew() {
-    queues
-        .leases()
-        .keepAlive(options.tenantId(), leaseId, queues.plane().deadline())
+    keepAlive()
         .onFailure(
             failure -> {
               if (Problems.codeOf(failure) == ErrorCode.LEASE_NOT_FOUND) {
@@ -365,7 +361,7 @@ final class LockAcquisition {
 
   private void abandon() {
     leave(false)
-        .onFailure(failure -> log.debug("a place was not given up: {}", failure.getMessage()));
+        .onFailure(failure -> log.debug("leaving a queue failed error={}", failure.getMessage()));
   }
 
   /**
@@ -379,18 +375,16 @@ final class LockAcquisition {
       return Future.succeededFuture();
     }
     if (options.isOwnLease() && (isAnswered || !isNamed())) {
-      return queues.revoke(options.tenantId(), leaseId);
+      return queues.revoke(tenantId, leaseId);
     }
     if (claimedRevision == 0) {
       return Future.succeededFuture();
     }
-    return queues
-        .dispatcher()
-        .delete(
-            queues.once(options.tenantId()),
-            new Condition.Revisions(new long[] {claimedRevision}),
-            options.name().key(leaseId),
-            queues.plane().deadline());
+    return dispatcher.delete(
+        queues.once(tenantId),
+        new Condition.Revisions(new long[] {claimedRevision}),
+        options.name().key(leaseId),
+        plane.deadline());
   }
 
   private void complete(Place own) {

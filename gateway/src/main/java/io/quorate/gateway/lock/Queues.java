@@ -36,11 +36,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locks and elections of one event loop: what they do to their queues, and the calls that wait. All
- * of a queue is in its keys, so nothing here outlives a call. On that event loop only.
+ * Locks and elections of one event loop: the operations on their queues, and the calls that long
+ * poll for their turn. A queue's whole state is in its keys, so nothing here outlives a call. On
+ * its event loop only.
  */
 public final class Queues {
   /** Calls of one tenant that may be under way on an event loop, waiting ones mostly. */
@@ -48,6 +50,9 @@ public final class Queues {
 
   /** As long as proxies leave a connection alone on which nothing happens. */
   private static final long MAX_WAIT_MS = 60_000;
+
+  /** Waiters that a response lists; the others are only counted. */
+  private static final int MAX_SHOWN = 1_000;
 
   private static final int TICK_MS = 50;
   private static final int LEAST_POLL_MS = 12_000;
@@ -112,14 +117,12 @@ public final class Queues {
         options.isOwnLease()
             ? Future.succeededFuture()
             : leases.requireRights(caller, options.leaseId(), plane.deadline());
-    return may.map(
-        granted ->
-            claim(
-                options,
-                () -> {
-                  Authorizer.requireTurn(still.get(), options.name());
-                  dispatcher().routing().table().requireServed(options.tenantId());
-                }));
+    Runnable access =
+        () -> {
+          Authorizer.requireTurn(still.get(), options.name());
+          dispatcher().routing().table().requireServed(options.tenantId());
+        };
+    return may.map(granted -> claim(options, access));
   }
 
   private LockAcquisition claim(AcquireOptions options, Runnable access) {
@@ -170,8 +173,7 @@ public final class Queues {
    * @return the place, with the revision that it has since
    */
   Future<Leadership> proclaim(RequestKey requestKey, QueueName name, long leaseId, byte[] value) {
-    return reader
-        .read(requestKey.tenantId(), name, plane.deadline())
+    return read(requestKey.tenantId(), name)
         .compose(
             snapshot -> {
               Standing standing = snapshot.queue().standing(leaseId);
@@ -186,16 +188,11 @@ public final class Queues {
 
   private Future<Leadership> rewrite(
       RequestKey requestKey, QueueName name, Place own, byte[] value) {
-    Txn txn =
-        new Txn(
-            List.of(
-                new Compare.OfNumber(
-                    own.key(),
-                    Compare.Field.CREATE_REVISION,
-                    Compare.Relation.EQUAL,
-                    own.fencingToken())),
-            List.of(new TxnStep.Put(own.key(), value, Lifetime.ofLease(own.leaseId()))),
-            List.of());
+    Compare isSameKey =
+        new Compare.OfNumber(
+            own.key(), Compare.Field.CREATE_REVISION, Compare.Relation.EQUAL, own.fencingToken());
+    TxnStep put = new TxnStep.Put(own.key(), value, Lifetime.ofLease(own.leaseId()));
+    Txn txn = new Txn(List.of(isSameKey), List.of(put), List.of());
     return dispatcher()
         .transact(requestKey.only(), txn, plane.deadline())
         .map(
@@ -220,8 +217,21 @@ public final class Queues {
    */
   record Led(@Nullable Place leader, int candidates) {}
 
-  /** Reads who leads, and what it proclaims. */
-  Future<Led> leader(int tenantId, QueueName name) {
+  /** Reads a lock's holder and waiters, if the caller may. */
+  Future<List<Place>> places(Principal caller, QueueName name) {
+    Authorizer.requireRead(caller, name);
+    return read(caller.tenantId(), name).map(snapshot -> snapshot.queue().places());
+  }
+
+  /** The places behind the holder that a response lists. */
+  static Stream<Place> waiters(List<Place> places) {
+    return places.stream().skip(1).limit(MAX_SHOWN);
+  }
+
+  /** Reads an election's leader and its value, if the caller may. */
+  Future<Led> leader(Principal caller, QueueName name) {
+    Authorizer.requireRead(caller, name);
+    int tenantId = caller.tenantId();
     return read(tenantId, name)
         .compose(
             snapshot -> {
@@ -279,21 +289,14 @@ public final class Queues {
     return reader.read(tenantId, name, plane.deadline());
   }
 
-  Future<QueueReader.Snapshot> read(AcquireOptions options) {
-    return read(options.tenantId(), options.name());
-  }
-
   Future<Long> revoke(int tenantId, long leaseId) {
-    return leases.revoke(new RequestKey(tenantId, nonce()), leaseId, plane.deadline());
+    String nonce = Long.toHexString(random.getAsLong()) + Long.toHexString(random.getAsLong());
+    return leases.revoke(new RequestKey(tenantId, nonce), leaseId, plane.deadline());
   }
 
   /** A write that this gateway may send again until it is answered. */
   Origin once(int tenantId) {
     return new Origin(tenantId, new RequestId(random.getAsLong(), random.getAsLong()));
-  }
-
-  private String nonce() {
-    return Long.toHexString(random.getAsLong()) + Long.toHexString(random.getAsLong());
   }
 
   DataPlane plane() {

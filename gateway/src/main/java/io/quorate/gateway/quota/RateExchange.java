@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Divides tenants' rate limits between gateways: tells the leader of the catalog every second what
- * this gateway's tenants want, and takes up the parts that it answers with. While nobody answers,
- * the parts stay as they are. On one event loop of the process.
+ * Divides tenants' rate limits between gateways: reports this gateway's demand to the catalog's
+ * leader every second, and applies the shares in the reply. Without a reply the shares stay. On one
+ * event loop of the process.
  */
 public final class RateExchange {
   private static final Logger log = LoggerFactory.getLogger(RateExchange.class);
@@ -66,19 +66,17 @@ public final class RateExchange {
         .onComplete(
             reply -> {
               underWay--;
-              hear(true, "");
+              isHeard = true;
               meters.shares(demands, reply);
             },
             failure -> {
               underWay--;
-              hear(false, String.valueOf(failure.getMessage()));
+              if (isHeard) {
+                log.info(
+                    "rate-limit coordinator unreachable, keeping current limits error={}",
+                    failure.getMessage());
+              }
+              isHeard = false;
             });
-  }
-
-  private void hear(boolean isHeardNow, String why) {
-    if (isHeard && !isHeardNow) {
-      log.info("nobody divides tenants' rates at the moment, the last parts stay: {}", why);
-    }
-    isHeard = isHeardNow;
   }
 }

@@ -14,7 +14,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.grpc.client.GrpcClient;
-import io.vertx.grpc.client.GrpcClientOptions;
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
 import java.util.ArrayList;
@@ -27,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the catalog: one Catalog/Watch stream to any node, and when it ends, or is said to be
- * stale, one to the next node. The last catalog stays in use meanwhile; a gateway without any
- * contact still routes by it.
+ * Keeps the catalog current through one Catalog/Watch stream to any node. When the stream ends, it
+ * is retried at the next node after a backoff; when the catalog is suspected to be stale, at once.
+ * The last catalog stays in use meanwhile, so a gateway without any contact still routes.
  *
  * <p>One per process. Its streams live on one event loop; readers on all threads see what is
  * published through one volatile field.
@@ -77,11 +76,7 @@ public final class CatalogWatcher implements CatalogSource, Routing {
     this.services = new ServiceRecords(vertx);
     this.options = options;
     this.context = vertx.getOrCreateContext();
-    this.client =
-        GrpcClient.builder(vertx)
-            .with(new GrpcClientOptions().setMaxMessageSize(MAX_CATALOG_BYTES))
-            .with(options.toHttpClientOptions())
-            .build();
+    this.client = options.grpcClient(vertx, MAX_CATALOG_BYTES);
     this.next = seeds.size() < 2 ? 0 : ThreadLocalRandom.current().nextInt(seeds.size());
     this.suspectedAtNanos = System.nanoTime() - SUSPICION_NANOS;
   }
@@ -117,7 +112,7 @@ public final class CatalogWatcher implements CatalogSource, Routing {
           long now = System.nanoTime();
           if (!closed && now - suspectedAtNanos >= SUSPICION_NANOS) {
             suspectedAtNanos = now;
-            log.debug("the catalog may be stale: asking another node");
+            log.debug("catalog may be stale, connecting to another node");
             connect();
           }
         });
@@ -244,7 +239,7 @@ public final class CatalogWatcher implements CatalogSource, Routing {
       String ours = before.view().getCluster().getClusterId();
       if (!ours.equals(view.getCluster().getClusterId())) {
         log.error(
-            "node {} is of cluster {}, not {}: ignored",
+            "catalog of another cluster ignored node={} cluster={} expected={}",
             from,
             view.getCluster().getClusterId(),
             ours);

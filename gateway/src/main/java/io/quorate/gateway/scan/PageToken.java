@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where a scan goes on, as its client carries it: base64url without padding of
@@ -121,8 +122,7 @@ record PageToken(
     return new PageToken(tenantId, routeEpoch, fingerprint, lastKey, revisions);
   }
 
-  private static QuorateException invalid(
-      String why, @org.jspecify.annotations.Nullable Throwable e) {
+  private static QuorateException invalid(String why, @Nullable Throwable e) {
     return ErrorCode.PAGE_TOKEN_INVALID.error(
         "invalid page token: " + why + "; start the scan again without page_token", e);
   }

@@ -22,7 +22,6 @@ import io.quorate.proto.time.TimeSpan;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,9 +69,8 @@ public final class ScanRoute {
    * @throws QuorateException for what is wrong with the request
    */
   public void handle(Exchange exchange) {
-    HttpServerRequest request = exchange.request();
     Principal caller = plane.require(exchange, Permission.DATA_READ);
-    RawQuery query = RawQuery.parse(request.uri(), PARAMETERS);
+    RawQuery query = exchange.query(PARAMETERS);
     KeyRange range = KeyRange.of(query, query.flag("keys_only"), query.flag("reverse"));
     Authorizer.requireRead(caller, range.start(), range.end());
     String token = query.text("page_token");
@@ -85,7 +83,7 @@ public final class ScanRoute {
             token == null ? null : PageToken.decode(token, caller.tenantId(), range.fingerprint()),
             ageMs(query),
             plane.deadline());
-    if (MediaTypes.accepts(request, MediaTypes.NDJSON)) {
+    if (MediaTypes.accepts(exchange.request(), MediaTypes.NDJSON)) {
       Scanner scanner = scanner(page);
       Runnable stillMay =
           () -> plane.requireStillReads(caller, exchange, range.start(), range.end());
@@ -156,11 +154,9 @@ public final class ScanRoute {
       return Future.succeededFuture();
     }
     String next = chunk.more() && !chunk.rows().isEmpty() ? scanner.pageToken() : null;
+    exchange.response().putHeader(HttpHeaders.CACHE_CONTROL, "no-cache");
     return exchange
-        .response()
-        .putHeader(HttpHeaders.CONTENT_TYPE, "application/json")
-        .putHeader(HttpHeaders.CACHE_CONTROL, "no-cache")
-        .end(json(chunk.rows(), page.range().keysOnly(), next, scanner.revisions()))
+        .json(json(chunk.rows(), page.range().keysOnly(), next, scanner.revisions()))
         .otherwiseEmpty();
   }
 

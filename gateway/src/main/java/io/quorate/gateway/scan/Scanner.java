@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Merges a range of keys over a tenant's groups, in key order, in chunks of the caller's size.
  *
- * <p>The tension: each group may hold all of the next rows or none, and asking each for all of them
- * reads as many times too much as there are groups. Keys are spread by a hash, so each group is
- * asked for its share and a little more, and the one that runs dry first is asked again.
+ * <p>A group may hold all of the next rows or none, but fetching a whole chunk from each would
+ * multiply the reads by the number of groups. Keys are spread by a hash, so each fetch is for a
+ * group's share and a little more, and the group that runs out first is fetched from again.
  *
  * <p>Used on one event loop, one chunk at a time.
  */
@@ -136,9 +136,9 @@ public final class Scanner {
   }
 
   public Future<Chunk> next(Budget budget) {
-    Promise<Chunk> promise = Promise.promise();
-    new Run(budget, promise).step();
-    return promise.future();
+    Run run = new Run(budget);
+    run.step();
+    return run.promise.future();
   }
 
   boolean keysOnly() {
@@ -177,14 +177,13 @@ public final class Scanner {
   /** The making of one chunk: fetch what is missing, take in order, and again. */
   private final class Run {
     private final Budget budget;
-    private final Promise<Chunk> promise;
+    private final Promise<Chunk> promise = Promise.promise();
     private final List<Entry> rows = new ArrayList<>();
     private long bytes;
     private int underWay;
 
-    Run(Budget budget, Promise<Chunk> promise) {
+    Run(Budget budget) {
       this.budget = budget;
-      this.promise = promise;
     }
 
     void step() {

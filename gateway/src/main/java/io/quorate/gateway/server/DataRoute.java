@@ -3,52 +3,36 @@ package io.quorate.gateway.server;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.metrics.RouteClass;
 import io.vertx.core.http.HttpMethod;
-import java.util.Set;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * A route that {@link RequestRouter} matches by its raw path. Immutable.
+ * A route that {@link RequestRouter} matches by its raw path, with a handler for each method.
  *
  * @param path exact, or with a slash at the end: all paths below it
  * @param reads what GET and HEAD are counted as
  * @param writes what all other methods are counted as
- * @param allow as in the header
- * @param methods the same
- * @param handler of a request by one of the methods; what it throws is the response
+ * @param handlers in the order of the Allow header; what one throws is the response
  */
 record DataRoute(
     String path,
     RouteClass reads,
     RouteClass writes,
-    String allow,
-    Set<HttpMethod> methods,
-    Consumer<Exchange> handler) {
-
-  /**
-   * A route.
-   *
-   * @param methods without HEAD, which goes with GET, and OPTIONS, which all have
-   */
-  static DataRoute of(
-      String path,
-      RouteClass reads,
-      RouteClass writes,
-      String methods,
-      Consumer<Exchange> handler) {
-    String allow = methods.replace("GET", "GET, HEAD") + ", OPTIONS";
-    return new DataRoute(
-        path,
-        reads,
-        writes,
-        allow,
-        Stream.of(allow.split(", ", -1)).map(HttpMethod::valueOf).collect(Collectors.toSet()),
-        handler);
+    Map<HttpMethod, Consumer<Exchange>> handlers) {
+  static DataRoute of(String path, RouteClass reads, RouteClass writes) {
+    return new DataRoute(path, reads, writes, new LinkedHashMap<>());
   }
 
-  static DataRoute of(String path, RouteClass counted, String methods, Consumer<Exchange> handler) {
-    return of(path, counted, counted, methods, handler);
+  static DataRoute of(String path, RouteClass counted) {
+    return of(path, counted, counted);
+  }
+
+  /** Adds a method. The handler of GET also serves HEAD. */
+  DataRoute on(HttpMethod method, Consumer<Exchange> handler) {
+    handlers.put(method, handler);
+    return HttpMethod.GET.equals(method) ? on(HttpMethod.HEAD, handler) : this;
   }
 
   boolean matches(String target) {
@@ -61,12 +45,19 @@ record DataRoute(
 
   void handle(Exchange exchange) {
     HttpMethod method = exchange.request().method();
-    if (HttpMethod.OPTIONS.equals(method)) {
-      exchange.options(allow);
-    } else if (methods.contains(method)) {
+    Consumer<Exchange> handler = handlers.get(method);
+    if (handler != null) {
       handler.accept(exchange);
+    } else if (HttpMethod.OPTIONS.equals(method)) {
+      exchange.options(allow());
     } else {
-      exchange.methodNotAllowed(allow);
+      exchange.methodNotAllowed(allow());
     }
+  }
+
+  private String allow() {
+    return handlers.keySet().stream()
+        .map(HttpMethod::name)
+        .collect(Collectors.joining(", ", "", ", OPTIONS"));
   }
 }

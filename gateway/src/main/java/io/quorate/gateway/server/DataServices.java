@@ -10,6 +10,10 @@ import static io.quorate.gateway.metrics.RouteClass.OTHER;
 import static io.quorate.gateway.metrics.RouteClass.SCAN;
 import static io.quorate.gateway.metrics.RouteClass.TXN;
 import static io.quorate.gateway.metrics.RouteClass.WATCH;
+import static io.vertx.core.http.HttpMethod.DELETE;
+import static io.vertx.core.http.HttpMethod.GET;
+import static io.vertx.core.http.HttpMethod.POST;
+import static io.vertx.core.http.HttpMethod.PUT;
 
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.batch.Dispatcher;
@@ -21,16 +25,16 @@ import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.kv.BatchRoute;
 import io.quorate.gateway.kv.GrpcKv;
 import io.quorate.gateway.kv.GrpcScan;
+import io.quorate.gateway.kv.KeyUpdates;
 import io.quorate.gateway.kv.KvRoutes;
 import io.quorate.gateway.kv.PrefixDeletion;
 import io.quorate.gateway.kv.TxnRoute;
 import io.quorate.gateway.lease.GrpcLeases;
 import io.quorate.gateway.lease.LeaseRoutes;
 import io.quorate.gateway.lease.Leases;
-import io.quorate.gateway.lock.ElectionRoutes;
 import io.quorate.gateway.lock.GrpcElections;
 import io.quorate.gateway.lock.GrpcLocks;
-import io.quorate.gateway.lock.LockRoutes;
+import io.quorate.gateway.lock.QueueRoutes;
 import io.quorate.gateway.lock.Queues;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.quota.TenantMeters;
@@ -39,8 +43,8 @@ import io.quorate.gateway.watch.GrpcWatch;
 import io.quorate.gateway.watch.WatchHub;
 import io.quorate.gateway.watch.WatchRoute;
 import io.quorate.proto.op.Limits;
+import io.quorate.proto.queue.QueueName;
 import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpMethod;
 import io.vertx.grpc.server.GrpcProtocol;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerOptions;
@@ -93,35 +97,39 @@ final class DataServices {
   /** The hot ones first. */
   List<DataRoute> routes(Health health) {
     KvRoutes keys = new KvRoutes(plane);
-    ScanRoute scan = new ScanRoute(plane);
-    PrefixDeletion deletion = new PrefixDeletion(plane, limits.prefixDeleteTimeoutMs());
-    BatchRoute batch = new BatchRoute(plane);
-    TxnRoute txn = new TxnRoute(plane);
-    WatchRoute watch = new WatchRoute(plane, watches);
     LeaseRoutes lease = new LeaseRoutes(leases, plane);
-    LockRoutes lock = new LockRoutes(plane, queues);
-    ElectionRoutes election = new ElectionRoutes(plane, queues);
+    QueueRoutes locks = new QueueRoutes(plane, queues, QueueName.Kind.LOCK, "/v1/locks/");
+    QueueRoutes elections =
+        new QueueRoutes(plane, queues, QueueName.Kind.ELECTION, "/v1/elections/");
     Consumer<Exchange> probe = exchange -> health.handle(exchange.request());
-    Consumer<Exchange> collection =
-        exchange -> {
-          if (HttpMethod.DELETE.equals(exchange.request().method())) {
-            deletion.handle(exchange);
-          } else {
-            scan.handle(exchange);
-          }
-        };
     return List.of(
-        DataRoute.of(KvRoutes.ROOT, KV_READ, KV_WRITE, "GET, PUT, POST, DELETE", keys::handle),
-        DataRoute.of("/v1/kv", SCAN, KV_WRITE, "GET, DELETE", collection),
-        DataRoute.of("/v1/batch", BATCH, "POST", batch::handle),
-        DataRoute.of("/v1/txn", TXN, "POST", txn::handle),
-        DataRoute.of("/v1/watch", WATCH, "GET", watch::handle),
-        DataRoute.of(LeaseRoutes.ROOT, LEASE, "GET, POST", lease::handleAll),
-        DataRoute.of(LeaseRoutes.ROOT + '/', LEASE, "GET, PUT, DELETE", lease::handle),
-        DataRoute.of(LockRoutes.ROOT, LOCK, "GET, POST, DELETE", lock::handle),
-        DataRoute.of(ElectionRoutes.ROOT, ELECTION, "GET, POST, PUT, DELETE", election::handle),
-        DataRoute.of("/livez", OTHER, "GET", probe),
-        DataRoute.of("/readyz", OTHER, "GET", probe));
+        DataRoute.of(KvRoutes.ROOT, KV_READ, KV_WRITE)
+            .on(GET, keys::get)
+            .on(PUT, keys::put)
+            .on(POST, new KeyUpdates(plane)::handle)
+            .on(DELETE, keys::delete),
+        DataRoute.of("/v1/kv", SCAN, KV_WRITE)
+            .on(GET, new ScanRoute(plane)::handle)
+            .on(DELETE, new PrefixDeletion(plane, limits.prefixDeleteTimeoutMs())::handle),
+        DataRoute.of("/v1/batch", BATCH).on(POST, new BatchRoute(plane)::handle),
+        DataRoute.of("/v1/txn", TXN).on(POST, new TxnRoute(plane)::handle),
+        DataRoute.of("/v1/watch", WATCH).on(GET, new WatchRoute(plane, watches)::handle),
+        DataRoute.of(LeaseRoutes.ROOT, LEASE).on(GET, lease::list).on(POST, lease::grant),
+        DataRoute.of(LeaseRoutes.ROOT + '/', LEASE)
+            .on(GET, lease::show)
+            .on(PUT, lease::keepAlive)
+            .on(DELETE, lease::revoke),
+        DataRoute.of(locks.root(), LOCK)
+            .on(GET, locks::showLock)
+            .on(POST, locks::acquire)
+            .on(DELETE, locks::leave),
+        DataRoute.of(elections.root(), ELECTION)
+            .on(GET, elections::showElection)
+            .on(POST, elections::campaign)
+            .on(PUT, elections::proclaim)
+            .on(DELETE, elections::leave),
+        DataRoute.of("/livez", OTHER).on(GET, probe),
+        DataRoute.of("/readyz", OTHER).on(GET, probe));
   }
 
   GrpcServer grpc() {

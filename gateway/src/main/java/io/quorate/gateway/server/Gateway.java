@@ -79,7 +79,7 @@ public final class Gateway {
             new TenantMeters(catalog, config.limits().tenantRates()),
             new SlowLog(telemetry.slowMs()),
             traces);
-    this.operatorOptions = HttpOptions.metrics(config);
+    this.operatorOptions = HttpOptions.listening(config.metricsListen(), config);
     if (config.tls().metrics()) {
       certificates.secure(operatorOptions);
     }

@@ -1,10 +1,11 @@
 package io.quorate.gateway.server;
 
+import io.quorate.proto.config.HostPort;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpServerOptions;
 import java.util.concurrent.TimeUnit;
 
-/** How the edge listens, and what it refuses before any of our code sees it. */
+/** Options of the HTTP servers, with the limits that Vert.x enforces before any route runs. */
 final class HttpOptions {
   /** Two bounds of a scan, each byte of them three characters, and a page token. */
   static final int MAX_REQUEST_LINE_BYTES = 40 << 10;
@@ -17,13 +18,9 @@ final class HttpOptions {
   private HttpOptions() {}
 
   static HttpServerOptions edge(GatewayConfig config) {
-    return new HttpServerOptions()
-        .setHost(config.listen().host())
-        .setPort(config.listen().port())
+    return listening(config.listen(), config)
         .setMaxInitialLineLength(MAX_REQUEST_LINE_BYTES)
         .setMaxHeaderSize(MAX_HEADER_BYTES)
-        .setIdleTimeout(config.limits().idleTimeoutMs())
-        .setIdleTimeoutUnit(TimeUnit.MILLISECONDS)
         .setTcpNoDelay(true)
         .setTcpKeepAlive(true)
         .setHandle100ContinueAutomatically(false)
@@ -38,10 +35,10 @@ final class HttpOptions {
                 .setMaxHeaderListSize(MAX_REQUEST_LINE_BYTES + MAX_HEADER_BYTES));
   }
 
-  static HttpServerOptions metrics(GatewayConfig config) {
+  static HttpServerOptions listening(HostPort address, GatewayConfig config) {
     return new HttpServerOptions()
-        .setHost(config.metricsListen().host())
-        .setPort(config.metricsListen().port())
+        .setHost(address.host())
+        .setPort(address.port())
         .setIdleTimeout(config.limits().idleTimeoutMs())
         .setIdleTimeoutUnit(TimeUnit.MILLISECONDS);
   }

@@ -20,11 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One open {@code Data/Exchange} stream to a node, from our hello to its end, and the calls on it.
+ * One open {@code Data/Exchange} stream to a node, and the calls on it. Backpressure: it is not
+ * {@link #ready} while its write queue is full.
  *
- * <p>A call is certainly not sent before {@link #greeted}, and certainly not looked at when the
- * node has said that an earlier one was the last. In all other cases its only certain end is its
- * reply.
+ * <p>A call is certainly not sent before {@link #greeted}, and certainly not processed when the
+ * node has named an earlier one as its last. Otherwise its outcome is unknown without a reply.
  *
  * <p>On its event loop only.
  */
@@ -65,10 +65,8 @@ final class DataStream {
   /** Sends the hello. What fails at once ends the stream before this returns. */
   void open() {
     request.setWriteQueueMaxSize(WRITE_QUEUE_BYTES);
-    request.exceptionHandler(failure -> lost(String.valueOf(failure.getMessage())));
-    request
-        .response()
-        .onComplete(this::answered, failure -> lost(String.valueOf(failure.getMessage())));
+    request.exceptionHandler(this::failed);
+    request.response().onComplete(this::answered, this::failed);
     request.write(Buffer.buffer());
   }
 
@@ -93,7 +91,7 @@ final class DataStream {
     payload.getBytes(0, payload.length(), frame, CallFrames.HEADER_BYTES);
     Promise<Buffer> promise = Promise.promise();
     calls.put(id, new Call(promise, deadlineNanos));
-    // What several lanes send at the same time leaves as one message.
+    // What several batchers send at the same time leaves as one message.
     if (unsent.isEmpty()) {
       soon.accept(this::flush);
     }
@@ -111,7 +109,7 @@ final class DataStream {
 
   private void answered(GrpcClientResponse<Buffer, Buffer> response) {
     response.handler(this::receive);
-    response.exceptionHandler(failure -> lost(String.valueOf(failure.getMessage())));
+    response.exceptionHandler(this::failed);
     response.errorHandler(error -> lost("stream reset: " + error));
     response.endHandler(ignored -> cancel("ended with " + response.status()));
   }
@@ -168,6 +166,10 @@ final class DataStream {
     } catch (IllegalStateException e) {
       log.debug("stream to node {} was over already", nodeId, e);
     }
+  }
+
+  private void failed(Throwable failure) {
+    lost(String.valueOf(failure.getMessage()));
   }
 
   private void lost(String reason) {

@@ -10,7 +10,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.grpc.client.GrpcClient;
-import io.vertx.grpc.client.GrpcClientOptions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,11 +51,7 @@ public final class DataStreams implements NodeClient {
     this.directory = directory;
     this.options = options;
     this.context = vertx.getOrCreateContext();
-    this.client =
-        GrpcClient.builder(vertx)
-            .with(new GrpcClientOptions().setMaxMessageSize(MAX_MESSAGE_BYTES))
-            .with(options.toHttpClientOptions())
-            .build();
+    this.client = options.grpcClient(vertx, MAX_MESSAGE_BYTES);
     vertx.setPeriodic(SWEEP_MS, ignored -> sweep());
   }
 

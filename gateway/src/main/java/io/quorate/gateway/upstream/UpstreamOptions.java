@@ -1,9 +1,12 @@
 package io.quorate.gateway.upstream;
 
 import io.quorate.proto.tls.LiveCredentials;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpVersion;
+import io.vertx.grpc.client.GrpcClient;
+import io.vertx.grpc.client.GrpcClientOptions;
 import java.util.Optional;
 
 /**
@@ -43,6 +46,14 @@ public record UpstreamOptions(
                     .setPushEnabled(false));
     tls.ifPresent(credentials -> credentials.client(options));
     return options;
+  }
+
+  /** A client for streams to storage nodes. */
+  public GrpcClient grpcClient(Vertx vertx, long maxMessageBytes) {
+    return GrpcClient.builder(vertx)
+        .with(new GrpcClientOptions().setMaxMessageSize(maxMessageBytes))
+        .with(toHttpClientOptions())
+        .build();
   }
 
   public UpstreamOptions withTls(Optional<LiveCredentials> credentials) {

@@ -28,7 +28,7 @@ public record WatchRoute(DataPlane plane, WatchHub hub) {
    */
   public void handle(Exchange exchange) {
     Principal caller = plane.require(exchange, Permission.DATA_READ);
-    RawQuery query = RawQuery.parse(exchange.request().uri(), PARAMETERS);
+    RawQuery query = exchange.query(PARAMETERS);
     WatchedKeys keys = keys(caller.tenantId(), query);
     Authorizer.requireRead(caller, keys.start(), keys.end());
     Runnable access = () -> plane.requireStillReads(caller, exchange, keys.start(), keys.end());

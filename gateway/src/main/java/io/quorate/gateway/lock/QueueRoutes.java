@@ -1,0 +1,197 @@
+package io.quorate.gateway.lock;
+
+import static io.quorate.proto.error.QuorateException.invalid;
+
+import io.quorate.gateway.data.DataPlane;
+import io.quorate.gateway.data.RequestKey;
+import io.quorate.gateway.http.Exchange;
+import io.quorate.gateway.http.RawQuery;
+import io.quorate.gateway.json.JsonWriter;
+import io.quorate.gateway.kv.Lifetimes;
+import io.quorate.proto.auth.Authorizer;
+import io.quorate.proto.auth.Permission;
+import io.quorate.proto.auth.Principal;
+import io.quorate.proto.bytes.PercentDecoder;
+import io.quorate.proto.op.Limits;
+import io.quorate.proto.queue.Place;
+import io.quorate.proto.queue.QueueName;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * {@code /v1/locks/{name}} and {@code /v1/elections/{name}}: the routes of one kind of queue. A
+ * POST that waits for its turn is a long poll.
+ *
+ * @param root of the paths, which end with a name
+ */
+public record QueueRoutes(DataPlane plane, Queues queues, QueueName.Kind kind, String root) {
+  private static final Set<String> CLAIM_PARAMETERS = Set.of("ttl", "lease", "wait", "keep");
+  private static final byte[] NO_VALUE = {};
+
+  public void acquire(Exchange exchange) {
+    Principal caller = plane.require(exchange, Permission.DATA_WRITE);
+    claim(exchange, caller, options(exchange, caller));
+  }
+
+  public void campaign(Exchange exchange) {
+    Principal caller = plane.require(exchange, Permission.DATA_WRITE);
+    // An invalid request is rejected before its body is read.
+    AcquireOptions options = options(exchange, caller);
+    plane.read(
+        exchange, Limits.MAX_VALUE_BYTES, body -> claim(exchange, caller, options.withValue(body)));
+  }
+
+  public void proclaim(Exchange exchange) {
+    Principal caller = plane.require(exchange, Permission.DATA_WRITE);
+    long leaseId = leaseId(exchange);
+    RequestKey requestKey = RequestKey.of(caller, exchange);
+    QueueName name = name(exchange);
+    Authorizer.requireTurn(caller, name);
+    plane.read(
+        exchange,
+        Limits.MAX_VALUE_BYTES,
+        body ->
+            queues
+                .proclaim(requestKey, name, leaseId, body)
+                .map(led -> json(name, led.place()).put("mod_revision", led.modRevision()))
+                .onComplete(exchange::json, exchange::fail));
+  }
+
+  /** Releases a lock or resigns from an election, or stops waiting for either. */
+  public void leave(Exchange exchange) {
+    Principal caller = plane.require(exchange, Permission.DATA_WRITE);
+    long leaseId = leaseId(exchange);
+    QueueName name = name(exchange);
+    Authorizer.requireTurn(caller, name);
+    queues
+        .leave(RequestKey.of(caller, exchange), name, leaseId)
+        .onComplete(left -> exchange.noContent(), exchange::fail);
+  }
+
+  public void showLock(Exchange exchange) {
+    Principal caller = plane.require(exchange, Permission.DATA_READ);
+    boolean withQueue = exchange.query(Set.of("queue")).flag("queue");
+    QueueName name = name(exchange);
+    queues
+        .places(caller, name)
+        .onComplete(places -> exchange.json(lock(name, places, withQueue)), exchange::fail);
+  }
+
+  public void showElection(Exchange exchange) {
+    Principal caller = plane.require(exchange, Permission.DATA_READ);
+    exchange.query(Set.of());
+    QueueName name = name(exchange);
+    queues
+        .leader(caller, name)
+        .onComplete(led -> exchange.json(election(name, led)), exchange::fail);
+  }
+
+  /** The name that a raw path ends with, as keys are read from paths. */
+  private QueueName name(Exchange exchange) {
+    String path = exchange.request().path();
+    return new QueueName(kind, PercentDecoder.decode(path, root.length(), path.length()));
+  }
+
+  private static long leaseId(Exchange exchange) {
+    String lease = exchange.query(Set.of("lease")).text("lease");
+    if (lease == null) {
+      throw invalid("'lease' is missing");
+    }
+    return Lifetimes.leaseId(lease);
+  }
+
+  /** What a POST wants, but for the value. The caller may have it. */
+  private AcquireOptions options(Exchange exchange, Principal caller) {
+    RawQuery query = exchange.query(CLAIM_PARAMETERS);
+    String ttl = query.text("ttl");
+    String lease = query.text("lease");
+    String wait = query.text("wait");
+    QueueName name = name(exchange);
+    Authorizer.requireTurn(caller, name);
+    return new AcquireOptions(
+        RequestKey.of(caller, exchange),
+        name,
+        NO_VALUE,
+        lease == null ? 0 : Lifetimes.leaseId(lease),
+        ttl == null ? 0 : Lifetimes.ttlMs(ttl),
+        wait == null ? 0 : Lifetimes.waitMs(wait, queues.maxWaitMs()),
+        query.flag("keep"));
+  }
+
+  /** Waits for the caller's turn, and answers. */
+  private void claim(Exchange exchange, Principal caller, AcquireOptions options) {
+    queues
+        .claim(caller, options, () -> plane.requireStill(caller, exchange, Permission.DATA_WRITE))
+        .onComplete(claim -> answer(exchange, options, claim), exchange::fail);
+  }
+
+  private static void answer(Exchange exchange, AcquireOptions options, LockAcquisition claim) {
+    if (!exchange.open()) {
+      claim.gone(); // the caller went while its lease was looked at
+      return;
+    }
+    exchange.response().closeHandler(closed -> gone(exchange, claim));
+    exchange.response().exceptionHandler(broken -> gone(exchange, claim));
+    claim
+        .future()
+        .onComplete(
+            place -> {
+              if (exchange.open()) {
+                exchange.json(json(options.name(), place));
+              } else {
+                claim.gone();
+              }
+            },
+            exchange::fail);
+  }
+
+  /** A stream of HTTP/2 is closed after its answer too. */
+  private static void gone(Exchange exchange, LockAcquisition claim) {
+    if (!exchange.response().ended()) {
+      claim.gone();
+    }
+  }
+
+  private static JsonObject lock(QueueName name, List<Place> places, boolean withQueue) {
+    JsonObject lock =
+        new JsonObject()
+            .put("name", JsonWriter.value(name.name()))
+            .put("waiting", Math.max(0, places.size() - 1));
+    if (!places.isEmpty()) {
+      lock.put("holder", json(places.get(0)));
+    }
+    if (withQueue) {
+      lock.put("queue", new JsonArray(Queues.waiters(places).map(QueueRoutes::json).toList()));
+    }
+    return lock;
+  }
+
+  private static JsonObject election(QueueName name, Queues.Led led) {
+    JsonObject election =
+        new JsonObject()
+            .put("name", JsonWriter.value(name.name()))
+            .put("candidates", led.candidates());
+    Place leader = led.leader();
+    if (leader != null) {
+      election.put(
+          "leader",
+          json(leader)
+              .put("value", JsonWriter.value(leader.entry().value()))
+              .put("mod_revision", leader.entry().modRevision()));
+    }
+    return election;
+  }
+
+  private static JsonObject json(QueueName name, Place place) {
+    return json(place).put("name", JsonWriter.value(name.name()));
+  }
+
+  static JsonObject json(Place place) {
+    return new JsonObject()
+        .put("key", JsonWriter.value(place.key()))
+        .put("lease", Long.toString(place.leaseId()))
+        .put("fencing_token", place.fencingToken());
+  }
+}
