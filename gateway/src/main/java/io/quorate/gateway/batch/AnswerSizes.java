@@ -4,12 +4,11 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What each tenant's reads of one kind brought lately. How large an answer is shows when it is
- * there, so the next one is expected to be like those before: it has to be paid for when it is sent
- * for, or who reads megabytes has as many turns as who reads bytes.
+ * Moving average of each tenant's response sizes for one kind of read. Fair queueing charges a read
+ * when it is sent, before its size is known; without an estimate, a tenant that reads megabytes
+ * would get as many turns as one that reads bytes.
  *
- * <p>Expectations of small answers are not kept, so this holds the tenants that read much. On its
- * event loop only.
+ * <p>Only large averages are kept. On its event loop only.
  */
 final class AnswerSizes {
   /** From here on an answer costs more than the operation itself. */

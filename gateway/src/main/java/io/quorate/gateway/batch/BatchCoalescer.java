@@ -4,20 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides how long the batchers of one event loop wait for more operations, and for each other,
+ * Decides how long the batchers of one event loop linger for more operations, and for each other,
  * before they send.
  *
- * <p>A frame costs the same whatever it carries, on the gateway, on the leader and, as a log entry,
- * on every replica: as much as a dozen operations. When frames have been answered, those who got
- * the answers are about to ask again, and the first of them to do so must not leave alone while the
- * others wait for the frame after it. And frames to several groups that leave together meet again
- * on the nodes, which host many groups: there they share wake-ups, packets and syncs. So batchers
- * send together, once all frames are back and as many operations are there as were before.
+ * <p>A frame has a fixed cost on the gateway, on the leader and, as a log entry, on every replica:
+ * as much as a dozen operations. Clients that have just got their responses are about to send
+ * again, and the first of them should not get a frame to itself. Frames to several groups that
+ * leave together also share wake-ups, packets and syncs on the nodes, which host many groups. So
+ * batchers send together, once all frames are back and as many operations are pending as before.
  *
- * <p>A batcher never waits longer for that than its frames take anyway, counted from its last
- * answer: who comes to an idle one, or is alone, does not wait, and a group that is slow does not
- * slow down the others by more. Where waiting does not bring more operations, it is given up for a
- * while.
+ * <p>A batcher lingers at most one average round trip, counted from its last reply: a request to an
+ * idle batcher does not wait, and a slow group delays the others by no more than that. Lingering is
+ * suspended for a while when it brings no more operations.
  *
  * <p>On its event loop only.
  */

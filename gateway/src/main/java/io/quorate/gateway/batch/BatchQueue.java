@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Operations that wait for the next batch to a group: a fair queue between tenants, by cost. When
- * it is full it sheds load: the tenant with the most pending loses its newest. On its event loop
- * only.
+ * Operations pending for the next batch to a group: a fair queue between tenants, by cost. It is
+ * bounded for backpressure: when it is full it sheds load, and the tenant with the most pending
+ * loses its newest. On its event loop only.
  */
 final class BatchQueue<O, R> {
   /** What an operation costs besides its bytes, in bytes: what is small is not for nothing. */

@@ -13,9 +13,8 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 
 /**
- * Long polls: reads that wait at a node for something to happen. Each has a frame of its own, since
- * it must hold up no batch. Their failures teach where the leader is; asking again is the caller's.
- * On its event loop only.
+ * Long polls: reads that wait at a node for changes. Each has a frame of its own, so that it delays
+ * no batch. Failures update the presumed leader; the caller retries. On its event loop only.
  */
 record LongPolls(NodeClient nodes, LoopTimer timer) {
   /** What an answer may take beyond the wait. */

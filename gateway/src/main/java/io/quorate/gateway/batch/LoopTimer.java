@@ -6,7 +6,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** An event loop's clock, timers and dice; tests drive their own. */
+/** An event loop's clock, timers and random numbers; tests drive their own. */
 public interface LoopTimer {
   long nanoTime();
 

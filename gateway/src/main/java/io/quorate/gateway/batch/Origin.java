@@ -5,7 +5,7 @@ import io.quorate.proto.op.RequestId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose write it is, and the id by which its group deduplicates retries.
+ * A write's tenant, and its request id for the deduplication of retries.
  *
  * @param requestId null for a write that must not be sent again unless it certainly did not happen
  */

@@ -12,9 +12,10 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What each tenant has in flight on this event loop, and its large writes that wait for that. How
- * many bytes may be in flight follows from how fast they are stored: more would only run into their
- * deadlines. Small operations never wait behind large ones. Used on its event loop only.
+ * Backpressure per tenant: bounds its operations in flight on this event loop, and queues its large
+ * writes. The bytes in flight follow from how fast they are stored ({@link WriteWindow}): more
+ * would only miss their deadlines. Small operations never wait behind large ones. On its event loop
+ * only.
  */
 final class TenantLoad {
   /** Smaller operations are bounded by their number. */

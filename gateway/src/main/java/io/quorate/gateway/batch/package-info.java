@@ -1,2 +1,2 @@
-/** Gathers operations into frames for groups' leaders, and says truthfully what became of each. */
+/** Batching and retries of operations to groups' leaders. */
 package io.quorate.gateway.batch;

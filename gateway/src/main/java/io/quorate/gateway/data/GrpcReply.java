@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The answer to one gRPC call. Vert.x throws when a stream is written that its caller has
- * cancelled; here that is nothing. Errors have our code in the trailer {@code quorate-code}.
+ * The response to one gRPC call, with backpressure for streams. Writing to a call that its client
+ * has cancelled does nothing, where Vert.x would throw. Errors carry our code in the trailer {@code
+ * quorate-code}.
  */
 public final class GrpcReply<Q, R> {
   private static final Logger log = LoggerFactory.getLogger(GrpcReply.class);

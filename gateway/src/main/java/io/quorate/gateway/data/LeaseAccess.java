@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.LongStream;
 
 /**
- * Whether a caller may give a lease keys, which is a question to the groups when his roles grant
- * some keys only: see {@link Authorizer#requireLease}.
+ * Checks whether a caller may attach keys to a lease. If its roles grant only some keys, this reads
+ * the lease from its groups: see {@link Authorizer#requireLease}.
  */
 @FunctionalInterface
 public interface LeaseAccess {

@@ -5,13 +5,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Backpressure for clients, who may be as slow as they like: bounds the bytes of request bodies,
- * responses or events that one event loop holds for them, so that a thousand slow ones don't fill
- * the heap.
+ * Backpressure for slow clients: bounds the bytes of request bodies, responses or events that one
+ * event loop buffers for them, so that a thousand slow ones don't fill the heap.
  *
- * <p>Nor do they take all of it from others: a tenant may have as much as is still free. So one
- * alone gets half, two get a third each, and there is always something left for the next (dynamic
- * thresholds, Choudhury and Hahne, 1998). Used on its event loop only.
+ * <p>A tenant may hold as much as is still free. So one alone gets half, two get a third each, and
+ * something is always left for the next (dynamic thresholds, Choudhury and Hahne, 1998). On its
+ * event loop only.
  */
 public final class BufferBudget {
   private final long limitBytes;

@@ -7,7 +7,7 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
 import java.util.HexFormat;
 
-/** JSON as the answer to a request of a router. */
+/** Sends JSON responses from the routes of a Vert.x router. */
 public final class JsonAnswer {
   private static final int ETAG_BYTES = 16;
 

@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * NDJSON that is sent while it is read: a piece is asked for when the client has taken the one
- * before, so a slow client holds one piece and no more. A failure after the first one can't change
- * the status any more: the stream is cut off, so that nobody takes a part for the whole.
+ * A streamed NDJSON response with backpressure: the next piece is read when the client has taken
+ * the last, so a slow client holds one piece. A failure after the first piece can't change the
+ * status; the stream is aborted, so that the client does not take a part for the whole.
  *
  * <p>For one request, on its event loop.
  */
@@ -70,7 +70,8 @@ public final class LineResponse {
       exchange.fail(failure);
       return;
     }
-    log.warn("request {}: its lines are cut off: {}", exchange.requestId(), failure.toString());
+    log.warn(
+        "NDJSON response aborted request={} error={}", exchange.requestId(), failure.toString());
     if (exchange.open()) {
       Exchange.abort(exchange.response());
     }

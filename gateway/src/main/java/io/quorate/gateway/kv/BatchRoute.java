@@ -14,7 +14,7 @@ import io.quorate.proto.op.Refusals;
 import java.io.IOException;
 import java.util.List;
 
-/** {@code POST /v1/batch}: many operations, each for itself. */
+/** {@code POST /v1/batch}: many independent operations. */
 public record BatchRoute(DataPlane plane) {
 
   /**

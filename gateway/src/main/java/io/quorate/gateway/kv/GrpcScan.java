@@ -17,7 +17,7 @@ import io.quorate.v1.ScanRequest;
 import io.quorate.v1.ScanResponse;
 import io.vertx.core.Future;
 
-/** {@code Kv/Scan}: a whole range as a stream, as fast as its reader takes it. */
+/** {@code Kv/Scan}: a whole range as a stream, with backpressure from its reader. */
 public final class GrpcScan {
   private static final int CHUNK_ROWS = 512;
   private static final long CHUNK_BYTES = 256 << 10;

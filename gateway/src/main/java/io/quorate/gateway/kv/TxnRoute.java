@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** {@code POST /v1/txn}: comparisons and what follows from them, atomically. */
+/** {@code POST /v1/txn}: an atomic transaction of comparisons and two branches. */
 public record TxnRoute(DataPlane plane) {
 
   /**

@@ -24,12 +24,12 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells one observer who leads: the election is read, and from there on its changes are followed.
- * Candidates that come and go tell an observer nothing.
+ * Notifies one observer of an election's leader: reads the election, then watches it from that
+ * revision. Changes of other candidates are not delivered.
  *
- * <p>Each change of the leader and of its value is told, in order. The value of a candidate that
- * moves up was proclaimed before, so it is read as of the revision at which it leads; the watch
- * pauses for that, as for a client that does not read.
+ * <p>Each change of the leader or its value is delivered, in order. A candidate that moves up
+ * proclaimed its value earlier, so the value is read at the revision from which it leads; the watch
+ * pauses meanwhile, as it does for a slow client.
  *
  * <p>On its event loop only.
  */

@@ -20,8 +20,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rate limits of tenants: refuses requests beyond them before anything of their bodies is read,
- * since what is refused comes in any number and must cost next to nothing.
+ * Admission control: enforces tenants' rate limits before a request's body is read, since rejected
+ * requests come in any number and must cost next to nothing.
  *
  * <p>So the caller is verified here first, and once more by the route, from the cache, for its
  * rights. One per event loop, used there only.

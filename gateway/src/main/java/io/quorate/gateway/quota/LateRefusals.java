@@ -3,10 +3,9 @@ package io.quorate.gateway.quota;
 import io.quorate.gateway.batch.LoopTimer;
 
 /**
- * Refusals that are told a moment later. Whoever asks again as soon as he is refused can keep an
- * event loop as busy with refusals as others do with work; told late, each of his connections asks
- * ten times a second or so. Some later than others, since those who were told together would be
- * back together, each time, and who comes between them would wait for them all.
+ * Delays rate limit rejections. A client that retries at once could keep an event loop busy with
+ * rejections alone; with the delay, each of its connections retries about ten times a second. The
+ * delay has jitter, or the retries would arrive in bursts and hold up other requests.
  *
  * <p>On its event loop only.
  */

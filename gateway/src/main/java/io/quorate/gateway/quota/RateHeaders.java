@@ -4,8 +4,8 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
 
 /**
- * A tenant's limits and what is left of them, as draft-ietf-httpapi-ratelimit-headers has it. Sent
- * with refusals and when little is left, so answers in between pay nothing.
+ * The rate limit headers of draft-ietf-httpapi-ratelimit-headers: a tenant's quota and what remains
+ * of it. They are sent with rejections and when little remains, so other responses pay nothing.
  */
 final class RateHeaders {
   private static final CharSequence POLICY = HttpHeaders.createOptimized("RateLimit-Policy");

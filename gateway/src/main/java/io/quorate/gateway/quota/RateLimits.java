@@ -3,7 +3,7 @@ package io.quorate.gateway.quota;
 import io.quorate.internal.v1.RateQuota;
 
 /**
- * What a tenant may do at a time, over all gateways together; 0: no limit.
+ * A tenant's rate limits, over all gateways together; 0: no limit.
  *
  * @param bytesPerSecond of bodies, in both directions
  */

@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one tenant does at this gateway, and how much more its rate limits allow. Any event loop
- * counts; one thread at a time tells of it and learns its part of the limits.
+ * One tenant's traffic counters and token buckets at this gateway. Any event loop counts; one
+ * thread at a time reports the demand and applies this gateway's share of the rate limits.
  */
 final class TenantMeter {
   private static final long TELL_IDLE_NANOS = TimeUnit.SECONDS.toNanos(20);

@@ -4,13 +4,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A token bucket in one number: the time at which it will be full again. So tokens come without a
- * timer, and taking some is one exchange of that number, by any event loop.
+ * A token bucket for a rate limit, stored as one number: the time at which it will be full again.
+ * So it refills without a timer, and taking tokens is one compare-and-set.
  *
- * <p>It is empty when a second's worth was taken. What something costs is often known only when it
- * is over, so whoever comes while there is anything left gets all that he wants, and those after
- * him wait until it is paid. Old debts are forgiven down to a few seconds, or many large answers at
- * a time would shut a tenant out for minutes. Thread-safe.
+ * <p>It holds a second's worth. A request's cost is often known only at its end, so a request is
+ * admitted while any token is left, and later ones wait until the debt is paid. Old debt is capped
+ * at a few seconds, or many large responses at once would lock a tenant out for minutes.
+ * Thread-safe.
  */
 final class TokenBucket {
   static final long BURST_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -1,2 +1,2 @@
-/** What a tenant may do at a time, and what it does. */
+/** Tenants' rate limits, and the metering of their traffic. */
 package io.quorate.gateway.quota;

@@ -128,7 +128,7 @@ public final class RoutingTable {
         || first < 0
         || first > last
         || last >= groupOfShard.length) {
-      throw new IllegalArgumentException("a route of the catalog makes no sense: " + range);
+      throw new IllegalArgumentException("invalid route in the catalog: " + range);
     }
     for (int shard = first; shard <= last; shard++) {
       if (groupOfShard[shard] != null) {

@@ -32,9 +32,8 @@ final class GroupCursor {
     this.rest = range;
     this.pinned = pinnedRevision >= 0;
     this.revision = pinned ? pinnedRevision : -ageMs;
-    // Revision 0 is a group's before its first write. It can't be asked for, and has no rows. A
-    // scan
-    // that begins asks nonetheless, also where the range is empty: the answer pins the revision.
+    // Revision 0 is a group's before its first write. It can't be asked for, and has no rows.
+    // A new scan fetches nonetheless, even for an empty range: the reply pins the revision.
     this.more = !pinned || (revision > 0 && !range.empty());
   }
 

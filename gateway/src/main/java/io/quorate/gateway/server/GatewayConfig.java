@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * All that a gateway is told from outside.
+ * A gateway's configuration.
  *
  * @param clusterName shown to people; the catalog's cluster id is what is checked
  * @param listen where clients are served; port 0 picks one
@@ -81,7 +81,7 @@ public record GatewayConfig(
       int shutdownWaitMs,
       BatchLimits batch,
       RateLimits tenantRates) {
-    /** ConnectionLimit that one tenant may have at this gateway: others must find some. */
+    /** Connections that one tenant may have at this gateway: others must find some. */
     int tenantConnections() {
       return Math.max(1, maxConnections / 4 * 3);
     }

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
-/** {@code GatewayMain --config FILE}: one gateway process, until it is told to stop. */
+/** {@code GatewayMain --config FILE}: runs one gateway process until it is signalled to stop. */
 public final class GatewayMain {
   private static final Logger log = LoggerFactory.getLogger(GatewayMain.class);
 

@@ -89,7 +89,7 @@ final class HeaderTimeout extends ChannelInboundHandlerAdapter {
       context.pipeline().remove(Decoded.class);
       context.pipeline().remove(this);
     } else if (isUnderWay && wasUnderWay) {
-      log.debug("{} does not finish a request's head: closing", context.channel().remoteAddress());
+      log.debug("header timeout, closing connection client={}", context.channel().remoteAddress());
       var unused = context.close();
     }
     wasUnderWay = isUnderWay;

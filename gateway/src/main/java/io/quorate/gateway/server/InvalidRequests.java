@@ -10,9 +10,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.json.JsonObject;
 
-/**
- * Answers what is not even HTTP, or too long for it, as a problem; then the connection is closed.
- */
+/** Rejects malformed or oversized HTTP with a problem, and closes the connection. */
 final class InvalidRequests {
   private InvalidRequests() {}
 

@@ -13,8 +13,9 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.net.impl.ConnectionBase;
 
 /**
- * Keeps a connection of HTTP/1 open while its client waits for a response: a snapshot may take
- * minutes. Who sends half a request still meets the idle timeout. Those of HTTP/2 are pinged.
+ * Suspends the idle timeout of an HTTP/1 connection while its client waits for a response: a
+ * snapshot may take minutes. A client that sends half a request still times out. HTTP/2 connections
+ * are pinged instead.
  */
 final class PendingResponses extends ChannelDuplexHandler {
   private int pending;

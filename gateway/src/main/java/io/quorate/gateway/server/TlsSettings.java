@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which of a gateway's ports and connections speak TLS: all that leave this machine, unless the
- * operator writes {@code plaintext: true}, for a network that he trusts or a proxy in front.
+ * Which of a gateway's ports and connections use TLS: all that leave this machine, unless the
+ * operator sets {@code plaintext: true} for a trusted network or a proxy in front.
  */
 final class TlsSettings {
   private TlsSettings() {}

@@ -79,7 +79,7 @@ public final class ConnectionProbe {
         && nowNanos - arrivedAtNanos >= patienceNanos()) {
       // Once: closing takes its time when nobody answers.
       closing = true;
-      log.warn("node at {} answers no ping: closing its connection", connection.remoteAddress());
+      log.warn("ping timed out, closing connection node={}", connection.remoteAddress());
       connection.close();
     }
   }

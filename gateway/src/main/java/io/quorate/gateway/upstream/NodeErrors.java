@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What a node's gRPC status means to us. */
+/** Maps a node's gRPC status to an error code. */
 final class NodeErrors {
   private NodeErrors() {}
 

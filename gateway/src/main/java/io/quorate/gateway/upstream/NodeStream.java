@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's stream from attempt to attempt. It is opened when there is something to send, and again
- * after a pause when it ended; streams that take no more calls stay until theirs are answered.
+ * Maintains the stream to one node: opens it on demand, and again after a backoff when it has
+ * ended. A stream that takes no more calls stays until its calls have their replies.
  *
  * <p>On its event loop only.
  */

@@ -150,7 +150,7 @@ final class HistoryReads {
           join(source, asker, true);
         }
       } catch (RuntimeException e) {
-        log.error("a watcher failed on its answer", e);
+        log.error("delivering history to a watcher failed", e);
       }
     }
     if (now < askers.size()) {

@@ -38,7 +38,7 @@ final class SharedBuffer {
       copy = BufferInternal.buffer(direct(first));
     } catch (OutOfMemoryError e) {
       // Of the memory outside the heap, which has a limit of its own: it goes on more dearly.
-      log.warn("no memory outside the heap for {} bytes", first.length());
+      log.warn("direct memory exhausted, using the heap bytes={}", first.length());
     }
     forSockets = copy;
     return copy;

@@ -11,7 +11,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerResponse;
 
-/** A watch as a stream of server-sent events. */
+/** A watch as a stream of server-sent events; a full write queue is its backpressure. */
 final class SseSink implements WatchSink {
   /** What is written to a connection before its client has to read. */
   private static final int WRITE_QUEUE_BYTES = 64 << 10;

@@ -17,7 +17,7 @@ import java.util.List;
  * One subscription to the changes of some keys, shared by all up-to-date watchers of these keys on
  * this event loop (etcd's gRPC proxy coalesces watchers in the same way).
  *
- * <p>It long-polls each group for changes. The expensive part is writing to many clients, and a
+ * <p>Each group has one long poll pending. The expensive part is writing to many clients, and a
  * write costs much the same however many changes it carries. So watchers are notified in {@link
  * WatcherBatch}es, round-robin, each with all changes since its last notification, and {@link
  * NotifyThrottle} spaces the notifications by their cost. While a batch has much that it has not

@@ -6,7 +6,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.ReadResult;
 import io.vertx.core.json.JsonObject;
 
-/** What a group's answers mean to a watcher who wanted changes. */
+/** Maps a group's reply without changes to the error that ends a watch. */
 final class WatchErrors {
   private WatchErrors() {}
 

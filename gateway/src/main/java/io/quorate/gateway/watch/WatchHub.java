@@ -23,7 +23,10 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** All watches of one event loop, and the broadcasts that they share. On that event loop only. */
+/**
+ * All watches of one event loop, and the shared broadcasts that notify them. On its event loop
+ * only.
+ */
 public final class WatchHub {
   static final int MAX_WATCHES = 50_000;
   static final int MAX_TENANT_WATCHES = 20_000;

@@ -10,9 +10,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes of some groups, transaction by transaction, and how far those who get them are before and
- * after. One page goes to all who are in step, so it is encoded once for each form that is asked
- * for. On its event loop only.
+ * Changes of some groups, transaction by transaction, with the positions before and after them. One
+ * page goes to all watchers at the same position, so it is encoded once per format. On its event
+ * loop only.
  */
 public final class WatchPage {
   private final Positions before;

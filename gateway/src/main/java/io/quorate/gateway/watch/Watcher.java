@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One client's watch. While it keeps up it is part of a broadcast; a slow one reads the history at
+ * One client's watch. A broadcast notifies it while it keeps up; a slow one reads the history at
  * its own pace instead.
  *
  * <p>Nothing is buffered for a client that does not read, beyond what was just written to its
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class Watcher {
   private static final Logger log = LoggerFactory.getLogger(Watcher.class);
 
-  /** A client that reads nothing for so long is delivered off, and then cut off. */
+  /** A client that reads nothing for so long gets an error, and is then disconnected. */
   private static final long STALLED_NANOS = 60_000_000_000L;
 
   private static final long CUT_NANOS = 30_000_000_000L;
@@ -85,7 +85,7 @@ final class Watcher {
     return shares;
   }
 
-  /** Whether it is open and not delivered what comes as it comes. */
+  /** Whether it is open and not part of a broadcast. */
   boolean isBehind() {
     return batch == null && !ended;
   }
@@ -281,7 +281,7 @@ final class Watcher {
     }
   }
 
-  /** Ends the stream; the client is delivered why, and how far it was delivered. */
+  /** Ends the stream with the reason and the position that the client has reached. */
   void end(QuorateException why) {
     if (!ended) {
       Positions delivered = position();
