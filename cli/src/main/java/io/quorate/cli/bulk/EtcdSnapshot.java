@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -36,6 +37,9 @@ record EtcdSnapshot(FileChannel file, int pageBytes, long root) implements AutoC
   private static final int TOMBSTONE_KEY_BYTES = 18;
   private static final int BUFFER_BYTES = 1 << 20;
   private static final int MAX_PAGE_BYTES = 1 << 30;
+
+  /** No tree is deeper, unless its pages form a cycle. */
+  private static final int MAX_DEPTH = 32;
 
   /** Takes a key with its value; the lease is 0 for none. */
   interface Sink {
@@ -135,6 +139,7 @@ record EtcdSnapshot(FileChannel file, int pageBytes, long root) implements AutoC
     byte[] bucket = "key".getBytes(StandardCharsets.US_ASCII);
     visit(
         page(root),
+        0,
         (flags, name, value) -> {
           if ((flags & SUBBUCKET) != 0 && Arrays.equals(name, bucket)) {
             ByteBuffer head = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
@@ -144,6 +149,7 @@ record EtcdSnapshot(FileChannel file, int pageBytes, long root) implements AutoC
                 page == 0
                     ? head.position(BUCKET_HEAD_BYTES).slice().order(ByteOrder.LITTLE_ENDIAN)
                     : page(page),
+                0,
                 versions);
           }
         });
@@ -154,7 +160,10 @@ record EtcdSnapshot(FileChannel file, int pageBytes, long root) implements AutoC
   }
 
   /** Visits the elements of a page and those below it, the last one first. */
-  private void visit(ByteBuffer page, Visitor visitor) throws IOException {
+  private void visit(ByteBuffer page, int depth, Visitor visitor) throws IOException {
+    if (depth > MAX_DEPTH) {
+      throw damaged("its pages form a cycle");
+    }
     int kind = page.getShort(8);
     int count = page.getShort(10) & 0xffff;
     if (kind != BRANCH && kind != LEAF) {
@@ -164,11 +173,13 @@ record EtcdSnapshot(FileChannel file, int pageBytes, long root) implements AutoC
       for (int i = count - 1; i >= 0; i--) {
         int element = PAGE_HEAD_BYTES + i * ELEMENT_BYTES;
         if (kind == BRANCH) {
-          visit(page(page.getLong(element + 8)), visitor);
+          visit(page(page.getLong(element + 8)), depth + 1, visitor);
         } else {
           int key = page.arrayOffset() + element + page.getInt(element + 4);
           int value = key + page.getInt(element + 8);
           int end = value + page.getInt(element + 12);
+          Objects.checkFromToIndex(value, end, page.array().length);
+          Objects.checkFromToIndex(key, value, end);
           visitor.accept(
               page.getInt(element),
               Arrays.copyOfRange(page.array(), key, value),

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cli.Cli;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +15,8 @@ import java.util.List;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What etcd 3.4.23 has written of one state, in two ways. */
 class ConvertTest {
@@ -60,6 +64,29 @@ class ConvertTest {
       assertThat(result.code()).isEqualTo(1);
       assertThat(result.err()).contains("the etcd snapshot is damaged: ");
     }
+  }
+
+  /** A copy of etcd's database file has no checksum. */
+  @ParameterizedTest
+  @CsvSource({"1, its pages form a cycle", "2, a page points outside of itself"})
+  void damageIsFoundWithoutAChecksum(short pageKind, String reason) throws IOException {
+    Path file = unpacked("snapshot.db");
+    byte[] whole = Files.readAllBytes(file);
+    ByteBuffer pages = ByteBuffer.wrap(Arrays.copyOf(whole, whole.length - 32));
+    pages.order(ByteOrder.LITTLE_ENDIAN);
+    for (int page = 2, at = page * 4096; at < pages.limit(); page++, at += 4096) {
+      if (pages.getLong(at) != page || pages.getShort(at + 8) != pageKind) {
+        continue;
+      }
+      // Of the first element: a branch's child, or the length of a leaf's value.
+      if (pageKind == 1) {
+        pages.putLong(at + 24, page);
+      } else {
+        pages.putInt(at + 28, 1 << 20);
+      }
+    }
+    Files.write(file, pages.array());
+    assertThat(convert(file).err()).contains("the etcd snapshot is damaged: " + reason);
   }
 
   @Test
