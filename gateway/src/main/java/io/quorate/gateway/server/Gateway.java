@@ -1,5 +1,6 @@
 package io.quorate.gateway.server;
 
+import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.problem.RequestId;
 import io.quorate.gateway.quota.TenantMeters;
@@ -162,13 +163,17 @@ public final class Gateway {
   private Handler<HttpServerRequest> operatorRouter() {
     Router router = ApiRouter.of(vertx, operatorRoutes);
     return request -> {
-      RequestId.of(request.response()); // Puts it into the header.
+      Exchange exchange = new Exchange(request, RequestId.of(request.response()));
       if (InvalidRequests.rejectsFraming(request)) {
         return;
       }
       String path = request.path();
       if (path != null && health.handles(path)) {
-        health.handle(request);
+        try {
+          health.handle(request);
+        } catch (RuntimeException e) {
+          exchange.fail(e);
+        }
       } else {
         router.handle(request);
       }

@@ -283,6 +283,7 @@ final class KeyRoutesTest {
     int metrics = edge.gateway().metricsPort();
     try (RawHttp http = RawHttp.toMetrics(metrics)) {
       assertThat(http.send("GET", "/readyz", null, null).status()).isEqualTo(200);
+      assertThat(http.send("GET", "/readyz?verbos", null, null).status()).isEqualTo(400);
       assertThat(http.send("GET", "/v1/kv/a", EdgeFixture.OWNER, null).status()).isEqualTo(404);
     }
   }
