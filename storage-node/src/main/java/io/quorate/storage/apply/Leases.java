@@ -107,16 +107,15 @@ final class Leases {
    * @param revision the next one
    */
   Outcome apply(Operation.OfLease operation, long stampMs, long revision) {
-    if (operation instanceof Operation.GrantLease grant) {
-      return grant(grant, stampMs, revision);
-    }
     LeaseRow lease = live(operation.tenantId(), operation.leaseId());
-    if (lease == null) {
-      return new Outcome.Refused(ErrorCode.LEASE_NOT_FOUND);
-    }
-    return operation instanceof Operation.KeepLease
-        ? begin(lease, stampMs, revision)
-        : revoke(lease, revision);
+    Outcome notFound = new Outcome.Refused(ErrorCode.LEASE_NOT_FOUND);
+    return switch (operation.kind()) {
+      case GRANT_LEASE -> grant((Operation.GrantLease) operation, stampMs, revision);
+      case KEEP_LEASE -> lease == null ? notFound : begin(lease, stampMs, revision);
+      case REVOKE_LEASE -> lease == null ? notFound : revoke(lease, revision);
+      case PUT, DELETE, DELETE_RANGE, TRANSACT, ONCE ->
+          throw new IllegalArgumentException("not an operation of a lease: " + operation.kind());
+    };
   }
 
   private Outcome revoke(LeaseRow lease, long revision) {
