@@ -110,6 +110,10 @@ public final class Comparison {
       System.out.printf("%s: storing %,d keys%n", side.name(), workload.keys());
       side.fill(workload);
     }
+    if (!rows.isEmpty()) {
+      // A new cluster needs longer than a row's own warm-up.
+      Measured.warmUp(side, rows.get(0).load(), options.warmUp());
+    }
     for (Row row : rows) {
       System.out.println(row.title());
       Measured measured = Measured.warmed(side, row.load(), options.warmUp(), options.measured());

@@ -53,6 +53,7 @@ final class OwnRows {
       Workload few = Load.workload(Mix.PUTS);
       Workload many = Load.workload(Mix.PUTS, LargeStore.KEYS, Load.VALUE_BYTES);
       side.fill(few);
+      Measured.warmUp(side, Load.http(Mix.PUTS, 64), options.warmUp());
       Figures small = measure(side, "large", Load.http(Mix.PUTS, 64));
       side.fill(many);
       Figures large = measure(side, "large", Load.http(Mix.PUTS, 64).of(many));
