@@ -37,7 +37,7 @@ public final class Lease implements AutoCloseable {
   /** Counted from before a call: the server's time began after that. */
   private volatile long aliveSinceNanos;
 
-  private final PendingStep nextRenewal = new PendingStep();
+  private final StepInFlight nextRenewal = new StepInFlight();
 
   /**
    * A lease that was granted.

@@ -11,7 +11,7 @@ final class ScanFeed implements Emitter.Source {
   /** Changes while a page is fetched, which is once at a time. */
   private volatile ScanPosition position;
 
-  private final PendingStep fetching = new PendingStep();
+  private final StepInFlight fetching = new StepInFlight();
 
   private ScanFeed(AsyncKv kv, ScanRequest request, Flow.Subscriber<? super KeyValue> subscriber) {
     this.kv = kv;

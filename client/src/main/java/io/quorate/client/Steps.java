@@ -9,7 +9,7 @@ import java.util.function.Consumer;
  * completed the previous one. Cancelling it, or a timeout on it, cancels the pending step.
  */
 abstract class Steps<T> extends CompletableFuture<T> {
-  final PendingStep pending = new PendingStep();
+  final StepInFlight pending = new StepInFlight();
 
   Steps() {
     var unused = whenComplete((result, error) -> pending.cancel());

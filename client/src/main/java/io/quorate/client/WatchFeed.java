@@ -37,9 +37,9 @@ final class WatchFeed implements Emitter.Source {
   private volatile boolean closed;
 
   /** The backoff or the request while there is no stream. */
-  private final PendingStep reconnect = new PendingStep();
+  private final StepInFlight reconnect = new StepInFlight();
 
-  private final PendingStep idleCheck = new PendingStep();
+  private final StepInFlight idleCheck = new StepInFlight();
 
   private WatchFeed(
       Transport transport, WatchRequest request, Flow.Subscriber<? super WatchEvent> subscriber) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The current step of a sequence of requests and timers. Cancellation also reaches a step that is
  * set concurrently or later. Thread-safe.
  */
-final class PendingStep {
+final class StepInFlight {
   private volatile @Nullable Future<?> current;
   private volatile boolean cancelled;
 
