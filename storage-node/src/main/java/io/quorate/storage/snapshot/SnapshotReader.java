@@ -22,7 +22,6 @@ import net.jpountz.lz4.LZ4Exception;
 import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.lz4.LZ4SafeDecompressor;
 import net.jpountz.xxhash.StreamingXXHash64;
-import net.jpountz.xxhash.XXHashFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -205,7 +204,7 @@ public final class SnapshotReader implements AutoCloseable {
   private void verifyChecksum() throws IOException {
     long hashed = size - 2 * SnapshotFormat.HASH_BYTES;
     byte[] buffer = new byte[256 << 10];
-    try (StreamingXXHash64 hash = XXHashFactory.fastestJavaInstance().newStreamingHash64(0)) {
+    try (StreamingXXHash64 hash = XxHash64.streaming()) {
       for (long at = 0; at < hashed; ) {
         ByteBuffer window = ByteBuffer.wrap(buffer, 0, (int) Math.min(buffer.length, hashed - at));
         int read = channel.position(at).read(window);

@@ -17,7 +17,6 @@ import java.util.function.BooleanSupplier;
 import net.jpountz.lz4.LZ4Compressor;
 import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.xxhash.StreamingXXHash64;
-import net.jpountz.xxhash.XXHashFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,8 +32,7 @@ public final class SnapshotWriter implements AutoCloseable {
   private final boolean compress;
   private final SnapshotThrottle throttle;
   private final BooleanSupplier cancelled;
-  private final StreamingXXHash64 fileHash =
-      XXHashFactory.fastestJavaInstance().newStreamingHash64(0);
+  private final StreamingXXHash64 fileHash = XxHash64.streaming();
 
   private final ByteWriter block = new ByteWriter(2 * SnapshotFormat.BLOCK_BYTES);
   private final ByteWriter out = new ByteWriter(2 * SnapshotFormat.BLOCK_BYTES);

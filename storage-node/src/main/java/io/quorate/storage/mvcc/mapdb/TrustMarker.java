@@ -16,7 +16,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import net.jpountz.xxhash.StreamingXXHash64;
-import net.jpountz.xxhash.XXHashFactory;
 
 /**
  * Says that a directory's files are those of a clean close: the position, and the name, size and
@@ -148,7 +147,7 @@ record TrustMarker(Position position, List<Entry> files) {
   private static long hash(Path file) throws IOException {
     byte[] buffer = new byte[256 << 10];
     ByteBuffer window = ByteBuffer.wrap(buffer);
-    try (StreamingXXHash64 hash = XXHashFactory.fastestJavaInstance().newStreamingHash64(0);
+    try (StreamingXXHash64 hash = XxHash64.streaming();
         FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
       while (channel.read(window) >= 0) {
         hash.update(buffer, 0, window.position());

@@ -15,7 +15,6 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import net.jpountz.xxhash.StreamingXXHash64;
-import net.jpountz.xxhash.XXHashFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +38,6 @@ final class SealedEntries {
   private static final byte[] JRAFT_HEADER = {(byte) 0xbb, (byte) 0xd2, 1, 0, 0, 0};
 
   private static final int DATA_AT = HEADER_BYTES + JRAFT_HEADER.length;
-  private static final XXHashFactory HASHES = XXHashFactory.fastestJavaInstance();
 
   private static final LogEntryEncoder ENCODER = LogEntryV2CodecFactory.getInstance().encoder();
   private static final LogEntryDecoder DECODER = LogEntryV2CodecFactory.getInstance().decoder();
@@ -62,7 +60,7 @@ final class SealedEntries {
     } else {
       body = ENCODER.encode(entry);
     }
-    try (StreamingXXHash64 hash = HASHES.newStreamingHash64(0)) {
+    try (StreamingXXHash64 hash = XxHash64.streaming()) {
       hash.update(head.array(), 0, head.size());
       hash.update(body, 0, body.length);
       byte[] checksum = ByteBuffer.allocate(CHECKSUM_BYTES).putLong(hash.getValue()).array();
