@@ -134,18 +134,15 @@ final class TransportRpcClient implements RpcClient {
       throw new RemotingException("no call " + request.getClass().getName());
     }
     String nodeId = PeerIds.nodeId(endpoint);
+    Message message = (Message) request;
     InvokeCallback observed = callback;
     if (request instanceof AppendEntriesRequest append) {
       observed = new Observed(nodeId, append, callback);
+      CommitBatching batching = commits.computeIfAbsent(nodeId, id -> new CommitBatching());
+      message = batching.of(append, System.nanoTime());
     } else if (request instanceof GetFileRequest file) {
       observed = new Copied(file, callback);
     }
-    Message message =
-        request instanceof AppendEntriesRequest append
-            ? commits
-                .computeIfAbsent(nodeId, id -> new CommitBatching())
-                .of(append, System.nanoTime())
-            : (Message) request;
     boolean urgent = RaftMessage.isUrgent(type, message);
     PendingCall call = new PendingCall(type, observed, executor(nodeId, message, urgent, callback));
     try {

@@ -52,7 +52,11 @@ public final class GroupLog {
     }
 
     int bytes() {
-      return parts.stream().mapToInt(part -> part.length).sum();
+      int bytes = 0;
+      for (byte[] part : parts) {
+        bytes += part.length;
+      }
+      return bytes;
     }
   }
 
