@@ -39,6 +39,7 @@ final class WalPool {
   private final Path directory;
   private final WalFile.Opener opener;
   private final int segmentBytes;
+  private final long ampleBytes;
   private final Deque<Path> spares = new ArrayDeque<>();
   private long nextNumber;
 
@@ -49,6 +50,15 @@ final class WalPool {
   record Taken(Path path, long number, long bytes, WalFile file) {}
 
   WalPool(Path directory, WalFile.Opener opener, int segmentBytes, long nextNumber) {
+    this(directory, opener, segmentBytes, nextNumber, AMPLE_BYTES);
+  }
+
+  /**
+   * @param ampleBytes the free space above which the disk's space counts as ample
+   */
+  WalPool(
+      Path directory, WalFile.Opener opener, int segmentBytes, long nextNumber, long ampleBytes) {
+    this.ampleBytes = ampleBytes;
     this.directory = directory;
     this.opener = opener;
     this.segmentBytes = segmentBytes;
@@ -131,7 +141,7 @@ final class WalPool {
 
   private boolean hasAmpleSpace() throws IOException {
     return segmentBytes == MAX_SEGMENT_BYTES
-        && Files.getFileStore(directory).getUsableSpace() > AMPLE_BYTES;
+        && Files.getFileStore(directory).getUsableSpace() > ampleBytes;
   }
 
   private static String name(long number, String suffix) {

@@ -1,11 +1,9 @@
 package io.quorate.storage.raft.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,15 +15,16 @@ class WalPoolTest {
 
   @ParameterizedTest
   @CsvSource({
-    "8388608, 4096, 8388608",
-    "8388608, 65536, 65536",
+    "8388608, 4096, 0, 8388608",
+    "8388608, 65536, 0, 65536",
+    // Too little free space.
+    "8388608, 65536, 9223372036854775807, 8388608",
     // A small disk, on which a segment reserves its space.
-    "262144, 65536, 262144"
+    "262144, 65536, 0, 262144"
   })
-  void aNewSegmentIsFilledWithZerosUnlessSyncsAreLarge(int segment, int perSync, long zeros)
-      throws IOException {
-    assumeTrue(Files.getFileStore(directory).getUsableSpace() > 9L << 30, "ample disk space");
-    WalPool pool = new WalPool(directory, this::counting, segment, 1);
+  void aNewSegmentIsFilledWithZerosUnlessSyncsAreLarge(
+      int segment, int perSync, long ampleBytes, long zeros) throws IOException {
+    WalPool pool = new WalPool(directory, this::counting, segment, 1, ampleBytes);
     pool.noteBytesPerSync(perSync);
 
     WalPool.Taken taken = pool.take(100);
