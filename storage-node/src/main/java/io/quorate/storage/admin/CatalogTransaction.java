@@ -1,6 +1,6 @@
 package io.quorate.storage.admin;
 
-import static io.quorate.storage.admin.Rejections.notFound;
+import static io.quorate.storage.admin.AdminErrors.notFound;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;

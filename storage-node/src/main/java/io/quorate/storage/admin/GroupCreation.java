@@ -1,6 +1,6 @@
 package io.quorate.storage.admin;
 
-import static io.quorate.storage.admin.Rejections.conflict;
+import static io.quorate.storage.admin.AdminErrors.conflict;
 
 import io.quorate.internal.v1.CreateGroupRequest;
 import io.quorate.internal.v1.GroupRecord;

@@ -1,7 +1,7 @@
 package io.quorate.storage.admin;
 
-import static io.quorate.storage.admin.Rejections.conflict;
-import static io.quorate.storage.admin.Rejections.notFound;
+import static io.quorate.storage.admin.AdminErrors.conflict;
+import static io.quorate.storage.admin.AdminErrors.notFound;
 
 import io.quorate.internal.v1.AdvanceJobRequest;
 import io.quorate.internal.v1.JobRecord;

@@ -1,7 +1,7 @@
 package io.quorate.storage.admin;
 
-import static io.quorate.storage.admin.Rejections.checkArgument;
-import static io.quorate.storage.admin.Rejections.conflict;
+import static io.quorate.storage.admin.AdminErrors.checkArgument;
+import static io.quorate.storage.admin.AdminErrors.conflict;
 
 import io.quorate.internal.v1.AdvanceJobRequest;
 import io.quorate.internal.v1.ChangeMembersRequest;

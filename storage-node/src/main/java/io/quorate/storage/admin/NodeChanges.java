@@ -1,8 +1,8 @@
 package io.quorate.storage.admin;
 
 import static io.quorate.proto.error.QuorateException.invalid;
-import static io.quorate.storage.admin.Rejections.checkArgument;
-import static io.quorate.storage.admin.Rejections.conflict;
+import static io.quorate.storage.admin.AdminErrors.checkArgument;
+import static io.quorate.storage.admin.AdminErrors.conflict;
 
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.CreateJoinTokenRequest;
@@ -136,7 +136,7 @@ final class NodeChanges {
     }
   }
 
-  /** A node's record; fails with NODE_NOT_FOUND when there is none. */
+  /** Looks up a node; throws NODE_NOT_FOUND for an unknown id. */
   static NodeRecord node(String nodeId, CatalogTransaction catalog) {
     return catalog
         .get(CatalogKeys.node(nodeId), NodeRecord.parser())

@@ -1,9 +1,9 @@
 package io.quorate.storage.admin;
 
 import static io.quorate.proto.error.QuorateException.invalid;
-import static io.quorate.storage.admin.Rejections.checkArgument;
-import static io.quorate.storage.admin.Rejections.conflict;
-import static io.quorate.storage.admin.Rejections.notFound;
+import static io.quorate.storage.admin.AdminErrors.checkArgument;
+import static io.quorate.storage.admin.AdminErrors.conflict;
+import static io.quorate.storage.admin.AdminErrors.notFound;
 
 import io.quorate.internal.v1.ApiKeyRecord;
 import io.quorate.internal.v1.DeleteRoleRequest;

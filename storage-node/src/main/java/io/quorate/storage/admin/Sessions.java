@@ -1,6 +1,6 @@
 package io.quorate.storage.admin;
 
-import static io.quorate.storage.admin.Rejections.notFound;
+import static io.quorate.storage.admin.AdminErrors.notFound;
 
 import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.EndSessionsRequest;

@@ -1,7 +1,7 @@
 package io.quorate.storage.admin;
 
 import static io.quorate.proto.error.QuorateException.invalid;
-import static io.quorate.storage.admin.Rejections.conflict;
+import static io.quorate.storage.admin.AdminErrors.conflict;
 
 import io.quorate.internal.v1.RotateSigningKeyRequest;
 import io.quorate.internal.v1.SigningKeyRecord;

@@ -1,8 +1,8 @@
 package io.quorate.storage.admin;
 
 import static io.quorate.proto.error.QuorateException.invalid;
-import static io.quorate.storage.admin.Rejections.checkArgument;
-import static io.quorate.storage.admin.Rejections.conflict;
+import static io.quorate.storage.admin.AdminErrors.checkArgument;
+import static io.quorate.storage.admin.AdminErrors.conflict;
 
 import io.quorate.internal.v1.CreateTenantRequest;
 import io.quorate.internal.v1.ShardRangeRecord;

@@ -1,7 +1,7 @@
 package io.quorate.storage.admin;
 
 import static io.quorate.proto.error.QuorateException.invalid;
-import static io.quorate.storage.admin.Rejections.checkArgument;
+import static io.quorate.storage.admin.AdminErrors.checkArgument;
 
 import io.quorate.internal.v1.DeleteTenantRequest;
 import io.quorate.internal.v1.SuspendTenantRequest;

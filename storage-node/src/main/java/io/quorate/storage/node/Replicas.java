@@ -97,7 +97,7 @@ final class Replicas implements Groups, AutoCloseable {
     replicas.values().forEach(Replica::retireIfFailed);
   }
 
-  /** Begins to open those again that failed and can be built anew, unless the disk is full. */
+  /** Starts to reopen failed replicas that can be rebuilt, unless the disk is full. */
   void rebuildFailed() {
     if (closed || factory.disk().getAsBoolean()) {
       return;

@@ -4,8 +4,8 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 
 /** The usual errors with which a change of the catalog is rejected. */
-final class Rejections {
-  private Rejections() {}
+final class AdminErrors {
+  private AdminErrors() {}
 
   static QuorateException notFound(String detail) {
     return ErrorCode.NOT_FOUND.error(detail);
