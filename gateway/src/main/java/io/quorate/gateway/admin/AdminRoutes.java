@@ -64,7 +64,9 @@ public record AdminRoutes(
     new GroupActions(nodes, this::view).mount(routes);
     MemberActions members = new MemberActions(catalogs, client, this::view, this::newestView);
     members.mount(routes);
-    new BackupActions(catalogs, client, this::view).mount(routes);
+    BackupActions backups = new BackupActions(catalogs, client);
+    backups.mount(routes);
+    new RestoreActions(backups, client, this::view).mount(routes);
     new MetricsActions(catalogs, nodes, history, clock).mount(routes);
     new IssuerActions(catalogs, client).mount(routes);
     new SigningKeyActions(catalogs, client, clock).mount(routes);

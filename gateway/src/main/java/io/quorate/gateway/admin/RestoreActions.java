@@ -1,0 +1,357 @@
+package io.quorate.gateway.admin;
+
+import com.google.protobuf.ByteString;
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.client.admin.BackupRequests.CancelRestore;
+import io.quorate.client.admin.BackupRequests.CreateBackup;
+import io.quorate.client.admin.BackupRequests.CreateGroupBackup;
+import io.quorate.client.admin.BackupRequests.DeleteBackup;
+import io.quorate.client.admin.BackupRequests.GetBackup;
+import io.quorate.client.admin.BackupRequests.ListBackupSchedules;
+import io.quorate.client.admin.BackupRequests.ListBackups;
+import io.quorate.client.admin.BackupRequests.ListRestores;
+import io.quorate.client.admin.BackupRequests.PlanRestore;
+import io.quorate.client.admin.BackupRequests.RestoreBackup;
+import io.quorate.client.admin.BackupRequests.RestoreCluster;
+import io.quorate.client.admin.BackupRequests.RestoreInPlace;
+import io.quorate.client.admin.BackupRequests.ScheduleBackups;
+import io.quorate.client.admin.BackupRequests.TryBackup;
+import io.quorate.client.admin.BackupRequests.UnscheduleBackups;
+import io.quorate.client.admin.BackupRequests.VerifyBackup;
+import io.quorate.client.admin.BackupScheduleInfo;
+import io.quorate.client.admin.GroupInfo;
+import io.quorate.client.admin.JobInfo;
+import io.quorate.client.admin.RestorePlan;
+import io.quorate.gateway.admin.ActionRoutes.Call;
+import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.gateway.json.Timestamps;
+import io.quorate.gateway.routing.CatalogSource;
+import io.quorate.internal.v1.BackupSchedule;
+import io.quorate.internal.v1.CancelJobRequest;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CreateBackupRequest;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.RestoreBackupRequest;
+import io.quorate.internal.v1.RestoreInPlaceRequest;
+import io.quorate.internal.v1.ScheduleBackupsRequest;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.internal.v1.TenantUsage;
+import io.quorate.proto.auth.Principal;
+import io.quorate.proto.catalog.BackupWorks;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.time.TimeSpan;
+import io.vertx.core.Future;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Actions that plan, start and cancel restores of backups.
+ *
+ * @param views the cluster as of a moment ago
+ */
+record RestoreActions(
+    BackupActions backups, CatalogClient client, Supplier<Future<ClusterView>> views) {
+  /** What the benchmark of a restore has measured, while a client writes. */
+  private static final long KEYS_PER_SECOND = 10_000;
+
+  /** Tenants in an error. */
+  private static final int MAX_NAMED = 10;
+
+  void mount(ActionRoutes routes) {
+    routes.serve(PlanRestore.class, this::plan);
+    routes.serve(ListRestores.class, call -> restores(call.caller()));
+    routes.serve(CancelRestore.class, this::cancelRestore);
+    routes.serve(RestoreBackup.class, this::restore);
+    routes.serve(RestoreInPlace.class, this::restoreInPlace);
+    routes.serve(RestoreCluster.class, this::restoreCluster);
+    routes.serve(
+        TryBackup.class,
+        call -> backups.find(call, call.request().backup()).compose(backup -> trial(call, backup)));
+  }
+
+  private Future<JobInfo> restore(Call<RestoreBackup> call) {
+    RestoreBackup request = call.request();
+    RestoreBackupRequest.Builder restore =
+        RestoreBackupRequest.newBuilder()
+            .setUntilMs(moment(request.at()))
+            .setPrefix(ByteString.copyFromUtf8(Objects.requireNonNullElse(request.prefix(), "")));
+    boolean isStaff = call.caller().isStaff();
+    if (isStaff == (request.into() == null)) {
+      throw QuorateException.invalid(
+          isStaff
+              ? "into: name the new tenant (`quorate restore start --into TENANT`)"
+              : "omit 'into': the cluster names the new tenant");
+    }
+    return backups.find(call, request.backup())
+        .compose(
+            backup -> {
+              String source =
+                  isStaff && request.source() != null ? request.source() : backup.tenant();
+              int shards = shardsOf(source, backup);
+              restore.setBackupId(backup.backupId()).setSource(source).setByOwner(!isStaff);
+              restore
+                  .getTenantBuilder()
+                  .setName(Objects.requireNonNullElse(request.into(), ""))
+                  .setShards(Objects.requireNonNullElse(request.shards(), shards));
+              return backups.begin(call, CatalogChange.newBuilder().setRestoreBackup(restore));
+            });
+  }
+
+  /** Fails when a backup has no such tenant. */
+  private static int shardsOf(String source, BackupInfo backup) {
+    int shards =
+        backup.tenants().stream()
+            .filter(tenant -> tenant.name().equals(source))
+            .mapToInt(BackupInfo.Tenant::shards)
+            .findFirst()
+            .orElse(backup.shards());
+    if (backup.group() != null) {
+      throw QuorateException.invalid(
+          "backup %s has only the keys of group %s: restore it in place"
+              .formatted(backup.backupId(), backup.group()));
+    }
+    if (shards == 0) {
+      throw QuorateException.invalid(
+          "backup %s is of a whole cluster: name one of its tenants as source: %s"
+              .formatted(
+                  backup.backupId(),
+                  backup.tenants().stream()
+                      .map(BackupInfo.Tenant::name)
+                      .limit(MAX_NAMED)
+                      .collect(Collectors.joining(", "))));
+    }
+    return shards;
+  }
+
+  private Future<JobInfo> trial(Call<?> call, BackupInfo backup) {
+    if (backup.shards() == 0) {
+      throw QuorateException.invalid(
+          "backup %s is not a tenant backup and can't be test-restored: verify it, or restore"
+                  .formatted(backup.backupId())
+              + " one of its tenants into a new one");
+    }
+    RestoreBackupRequest.Builder trial =
+        RestoreBackupRequest.newBuilder()
+            .setBackupId(backup.backupId())
+            .setSource(backup.tenant())
+            .setByOwner(!call.caller().isStaff())
+            .setTrial(true);
+    trial.getTenantBuilder().setShards(backup.shards());
+    return backups.begin(call, CatalogChange.newBuilder().setRestoreBackup(trial));
+  }
+
+  private Future<JobInfo> restoreInPlace(Call<RestoreInPlace> call) {
+    RestoreInPlace request = call.request();
+    RestoreInPlaceRequest.Builder restore =
+        RestoreInPlaceRequest.newBuilder()
+            .setUntilMs(moment(request.at()))
+            .setPrefix(ByteString.copyFromUtf8(Objects.requireNonNullElse(request.prefix(), "")));
+    return backups.requireBelowLimit(call.caller())
+        .compose(isBelow -> backups.find(call, request.backup()))
+        .compose(
+            backup -> {
+              requireTarget(request.target(), backup);
+              restore.setBackupId(backup.backupId());
+              if (backup.group() == null) {
+                restore.setTenant(request.target());
+              } else {
+                restore.setGroup(backup.group());
+              }
+              return backups.begin(call, CatalogChange.newBuilder().setRestoreInPlace(restore));
+            });
+  }
+
+  /** Fails unless a backup can be restored over the present keys of a tenant or group. */
+  private void requireTarget(String target, BackupInfo backup) {
+    boolean isTarget =
+        backup.group() == null ? hasPresent(target, backup) : target.equals(backup.group());
+    if (!isTarget) {
+      throw ErrorCode.CONFLICT.error(
+          "backup %s was not taken from the existing tenant or group %s%s"
+              .formatted(backup.backupId(), target, otherwise(backup)));
+    }
+    if (!backups.isOfThisCluster(backup)) {
+      throw ErrorCode.CONFLICT.error(
+          "backup %s is of another cluster%s".formatted(backup.backupId(), otherwise(backup)));
+    }
+  }
+
+  private static String otherwise(BackupInfo backup) {
+    return backup.group() == null ? ": restore it into a new tenant" : "";
+  }
+
+  /** Whether a backup is of the tenant that has this name at present. */
+  private boolean hasPresent(String tenant, BackupInfo backup) {
+    return backups.named(tenant)
+        .anyMatch(
+            present ->
+                backup.tenants().stream()
+                    .anyMatch(
+                        before ->
+                            before.tenantId() == present.getTenantId()
+                                && before.shards() == present.getShards()));
+  }
+
+  /** All that the cluster's own bootstrap has made may be replaced, but no keys. */
+  private Future<JobInfo> restoreCluster(Call<RestoreCluster> call) {
+    RestoreBackupRequest.Builder restore =
+        RestoreBackupRequest.newBuilder().setUntilMs(moment(call.request().at()));
+    return views
+        .get()
+        .compose(
+            view -> {
+              view.groups().forEach(RestoreActions::requireEmpty);
+              return backups.find(call, call.request().backup());
+            })
+        .compose(
+            backup -> {
+              if (!backup.tenant().equals(Principal.SYSTEM_TENANT) || backup.group() != null) {
+                throw QuorateException.invalid(
+                    "backup %s is not of a whole cluster".formatted(backup.backupId()));
+              }
+              restore.setBackupId(backup.backupId());
+              return backups.begin(call, CatalogChange.newBuilder().setRestoreBackup(restore));
+            });
+  }
+
+  /** Fails if a group has keys of tenants, or if that is not known. */
+  private static void requireEmpty(GroupInfo group) {
+    if (group.keys() > 0) {
+      throw ErrorCode.CONFLICT.error("this cluster has keys: restore a cluster into a new one");
+    }
+    if (group.leader() == null || HealthState.isWithoutQuorum(group)) {
+      throw ErrorCode.UNAVAILABLE.error(
+          "group %s is unavailable and may have keys: retry when `quorate cluster health` is good"
+              .formatted(group.groupId()));
+    }
+  }
+
+  /** Of a restore, in Unix milliseconds; 0: that of the backup. */
+  private static long moment(@Nullable String at) {
+    if (at == null || at.equals("latest")) {
+      return at == null ? 0 : Long.MAX_VALUE;
+    }
+    try {
+      return Instant.parse(at).toEpochMilli();
+    } catch (DateTimeException e) {
+      throw ErrorCode.INVALID_ARGUMENT.error("invalid at: it must be like 2026-12-31T23:59:59Z", e);
+    }
+  }
+
+  private Future<RestorePlan> plan(Call<PlanRestore> call) {
+    PlanRestore request = call.request();
+    return backups.find(call, request.backup())
+        .compose(
+            backup -> {
+              String target =
+                  request.target() == null && request.into() == null
+                      ? backup.group()
+                      : request.target();
+              if (target != null) {
+                requireTarget(target, backup);
+                return presentKeys(target, backup)
+                    .map(keys -> planned(backup, "in_place", target, target, keys));
+              }
+              if (backup.shards() == 0 && request.source() == null && request.into() == null) {
+                return Future.succeededFuture(planned(backup, "new_cluster", null, null, 0));
+              }
+              String source = Objects.requireNonNullElse(request.source(), backup.tenant());
+              int unused = shardsOf(source, backup);
+              if (call.caller().isStaff() && request.into() != null) {
+                requireNone(request.into());
+              }
+              return Future.succeededFuture(
+                  planned(backup, "new_tenant", source, request.into(), 0));
+            });
+  }
+
+  private static RestorePlan planned(
+      BackupInfo backup,
+      String kind,
+      @Nullable String source,
+      @Nullable String target,
+      long replacedKeys) {
+    return new RestorePlan(
+        backup.backupId(),
+        kind,
+        source,
+        target,
+        backup.createdAt(),
+        backup.keys(),
+        backup.sizeBytes(),
+        replacedKeys,
+        1 + backup.keys() / KEYS_PER_SECOND);
+  }
+
+  private void requireNone(String tenant) {
+    if (backups.named(tenant).findAny().isPresent()) {
+      throw ErrorCode.CONFLICT.error(
+          "a tenant with the name " + tenant + " exists; choose another name");
+    }
+  }
+
+  private Future<Long> presentKeys(String target, BackupInfo backup) {
+    if (backup.group() != null) {
+      return views.get().map(view -> view.group(target).map(GroupInfo::keys).orElse(0L));
+    }
+    int tenantId =
+        backup.tenants().stream()
+            .filter(tenant -> tenant.name().equals(target))
+            .findFirst()
+            .orElseThrow()
+            .tenantId();
+    return client
+        .usage(tenantId)
+        .map(usage -> usage.getTenantsList().stream().mapToLong(TenantUsage::getKeys).sum());
+  }
+
+  /** Running and ended ones; to owners, those of their own tenant. */
+  private Future<List<JobInfo>> restores(Principal caller) {
+    // Running jobs first, since one may end between the two reads.
+    return restores(caller, CatalogKeys.RUNNING_JOBS)
+        .compose(
+            running ->
+                restores(caller, CatalogKeys.ENDED_JOBS)
+                    .map(ended -> JobAssessment.newestFirst(running, ended)));
+  }
+
+  private Future<List<JobInfo>> restores(Principal caller, String prefix) {
+    return client
+        .all(prefix, JobRecord.parser())
+        .map(
+            jobs ->
+                jobs.stream()
+                    .filter(job -> isRestore(job, caller))
+                    .map(JobAssessment::info)
+                    .toList());
+  }
+
+  private static boolean isRestore(JobRecord job, Principal caller) {
+    return BackupWorks.last(job).getRestore()
+        && TenantActions.maySee(caller, BackupWorks.last(job).getTenant());
+  }
+
+  private Future<JobInfo> cancelRestore(Call<CancelRestore> call) {
+    return restores(call.caller())
+        .compose(
+            restores -> {
+              String jobId = call.request().job();
+              if (restores.stream().noneMatch(job -> job.jobId().equals(jobId))) {
+                throw ErrorCode.NOT_FOUND.error(
+                    "there is no restore " + jobId + "; `quorate restore status` lists them");
+              }
+              CancelJobRequest cancel =
+                  CancelJobRequest.newBuilder().setJobId(Long.parseUnsignedLong(jobId)).build();
+              return backups.begin(call, CatalogChange.newBuilder().setCancelJob(cancel));
+            });
+  }
+}
