@@ -13,7 +13,7 @@ import io.quorate.storage.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.Version;
 import io.quorate.storage.snapshot.SnapshotInfo;
-import io.quorate.storage.snapshot.SnapshotThrottle;
+import io.quorate.storage.snapshot.BackgroundThrottle;
 import io.quorate.storage.snapshot.SnapshotWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -71,7 +71,7 @@ public final class Archiver {
   private final BackupStore store;
   private final String nodeId;
   private final long intervalMs;
-  private final SnapshotThrottle throttle;
+  private final BackgroundThrottle throttle;
   private final BooleanSupplier stopping;
   private final Map<String, Stream> streams = new ConcurrentHashMap<>();
 
@@ -153,7 +153,7 @@ public final class Archiver {
       BackupStore store,
       String nodeId,
       long intervalMs,
-      SnapshotThrottle throttle,
+      BackgroundThrottle throttle,
       BooleanSupplier stopping) {
     this.store = store;
     this.nodeId = nodeId;

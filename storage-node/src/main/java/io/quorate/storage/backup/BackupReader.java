@@ -23,7 +23,7 @@ import io.quorate.storage.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.mvcc.MvccStores.Row;
 import io.quorate.storage.mvcc.Version;
 import io.quorate.storage.snapshot.SnapshotReader;
-import io.quorate.storage.snapshot.SnapshotThrottle;
+import io.quorate.storage.snapshot.BackgroundThrottle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -82,7 +82,7 @@ public final class BackupReader {
       BackupStore store,
       Group group,
       BackupWork work,
-      SnapshotThrottle throttle,
+      BackgroundThrottle throttle,
       BooleanSupplier cancelled,
       LongAdder copied,
       long savedRevision) {

@@ -16,7 +16,7 @@ import io.quorate.storage.mvcc.MvccStores.Row;
 import io.quorate.storage.mvcc.Version;
 import io.quorate.storage.snapshot.SnapshotDamagedException;
 import io.quorate.storage.snapshot.SnapshotReader;
-import io.quorate.storage.snapshot.SnapshotThrottle;
+import io.quorate.storage.snapshot.BackgroundThrottle;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -285,7 +285,7 @@ public final class BackupStore implements StoredBackups {
   /** Reads all files of a backup, and fails unless each is as it was written. */
   @Override
   public BackupInfo verify(String backupId) {
-    return verify(backupId, SnapshotThrottle.unlimited(), () -> false);
+    return verify(backupId, BackgroundThrottle.unlimited(), () -> false);
   }
 
   /**
@@ -293,7 +293,7 @@ public final class BackupStore implements StoredBackups {
    *
    * @param cancelled asked while files are read; true makes it throw {@link CancellationException}
    */
-  public BackupInfo verify(String backupId, SnapshotThrottle throttle, BooleanSupplier cancelled) {
+  public BackupInfo verify(String backupId, BackgroundThrottle throttle, BooleanSupplier cancelled) {
     return access(
         () -> {
           Map<String, String> sums = sums(backupId);
@@ -346,7 +346,7 @@ public final class BackupStore implements StoredBackups {
    * The revisions that the groups of a backup had at a later moment, out of the archive, whose
    * files are verified.
    *
-   * @param cancelled as for {@link #verify(String, SnapshotThrottle, BooleanSupplier)}
+   * @param cancelled as for {@link #verify(String, BackgroundThrottle, BooleanSupplier)}
    */
   public Map<String, Long> revisionsAt(BackupInfo backup, long ms, BooleanSupplier cancelled) {
     return access(

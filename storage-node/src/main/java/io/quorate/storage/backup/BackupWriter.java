@@ -22,7 +22,7 @@ import io.quorate.storage.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.snapshot.SnapshotInfo;
-import io.quorate.storage.snapshot.SnapshotThrottle;
+import io.quorate.storage.snapshot.BackgroundThrottle;
 import io.quorate.storage.snapshot.SnapshotWriter;
 import java.io.IOException;
 import java.time.Instant;
@@ -55,7 +55,7 @@ import java.util.stream.LongStream;
 public record BackupWriter(
     BackupStore store,
     String nodeId,
-    SnapshotThrottle throttle,
+    BackgroundThrottle throttle,
     BooleanSupplier cancelled,
     LongAdder copied) {
   /**

@@ -5,7 +5,7 @@ import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.storage.group.Group;
-import io.quorate.storage.snapshot.SnapshotThrottle;
+import io.quorate.storage.snapshot.BackgroundThrottle;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -46,7 +46,7 @@ final class WriteBatch {
   private static final long LONGEST_OVERLOAD_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private final Group group;
-  private final SnapshotThrottle throttle;
+  private final BackgroundThrottle throttle;
   private final BooleanSupplier cancelled;
   private final LongSupplier nanoTime;
 
@@ -66,7 +66,7 @@ final class WriteBatch {
    * @param cancelled asked before each batch; true makes it throw {@link CancellationException}
    */
   WriteBatch(
-      Group group, SnapshotThrottle throttle, BooleanSupplier cancelled, LongSupplier nanoTime) {
+      Group group, BackgroundThrottle throttle, BooleanSupplier cancelled, LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
     this.group = group;
     this.throttle = throttle;

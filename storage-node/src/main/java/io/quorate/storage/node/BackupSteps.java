@@ -17,7 +17,7 @@ import io.quorate.storage.backup.BackupWriter;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.mvcc.RevisionException;
 import io.quorate.storage.rpc.CatalogService;
-import io.quorate.storage.snapshot.SnapshotThrottle;
+import io.quorate.storage.snapshot.BackgroundThrottle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,8 +57,8 @@ final class BackupSteps {
   private final String nodeId;
   private final BackupStore store;
   private final CatalogService changes;
-  private final SnapshotThrottle throttle;
-  private final SnapshotThrottle restores;
+  private final BackgroundThrottle throttle;
+  private final BackgroundThrottle restores;
   private final BooleanSupplier stopping;
   private final BooleanSupplier diskNearlyFull;
   private final LongSupplier nanoTime;
@@ -122,8 +122,8 @@ final class BackupSteps {
       String nodeId,
       BackupStore store,
       CatalogService changes,
-      SnapshotThrottle throttle,
-      SnapshotThrottle restores,
+      BackgroundThrottle throttle,
+      BackgroundThrottle restores,
       BooleanSupplier stopping,
       BooleanSupplier diskNearlyFull,
       LongSupplier nanoTime) {

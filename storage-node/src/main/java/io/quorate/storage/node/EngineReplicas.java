@@ -16,7 +16,7 @@ import io.quorate.storage.raft.RaftReplica.Member;
 import io.quorate.storage.raft.jraft.JRaftEngine;
 import io.quorate.storage.raft.log.LogDamage;
 import io.quorate.storage.raft.log.LogDamageException;
-import io.quorate.storage.snapshot.SnapshotThrottle;
+import io.quorate.storage.snapshot.BackgroundThrottle;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -43,7 +43,7 @@ record EngineReplicas(
     DataDirectory directory,
     MvccStores stores,
     Archives archives,
-    SnapshotThrottle throttle,
+    BackgroundThrottle throttle,
     JRaftEngine raft,
     DiskSpace disk,
     Executor reads,

@@ -7,7 +7,7 @@ import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.snapshot.SnapshotArchive;
 import io.quorate.storage.snapshot.SnapshotDamagedException;
 import io.quorate.storage.snapshot.SnapshotReader;
-import io.quorate.storage.snapshot.SnapshotThrottle;
+import io.quorate.storage.snapshot.BackgroundThrottle;
 import io.quorate.storage.snapshot.SnapshotWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,7 +29,7 @@ public record GroupSnapshots(
     String groupId,
     Supplier<String> clusterId,
     SnapshotArchive archive,
-    SnapshotThrottle throttle,
+    BackgroundThrottle throttle,
     BooleanSupplier cancelled)
     implements SnapshotFiles {
   private static final String FILE = "state.qsnap";

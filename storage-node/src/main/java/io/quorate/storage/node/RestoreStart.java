@@ -17,7 +17,7 @@ import io.quorate.storage.backup.BackupReader;
 import io.quorate.storage.backup.BackupStore;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.rpc.CatalogService;
-import io.quorate.storage.snapshot.SnapshotThrottle;
+import io.quorate.storage.snapshot.BackgroundThrottle;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -35,7 +35,7 @@ import java.util.function.BooleanSupplier;
 record RestoreStart(
     BackupStore store,
     CatalogService catalog,
-    SnapshotThrottle throttle,
+    BackgroundThrottle throttle,
     BooleanSupplier cancelled) {
   private static final int BATCH_ROWS = 200;
 

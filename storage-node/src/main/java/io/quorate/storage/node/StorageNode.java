@@ -51,7 +51,7 @@ import io.quorate.storage.rpc.RpcServer;
 import io.quorate.storage.rpc.UsageReporter;
 import io.quorate.storage.rpc.UsageService;
 import io.quorate.storage.snapshot.CpuLoad;
-import io.quorate.storage.snapshot.SnapshotThrottle;
+import io.quorate.storage.snapshot.BackgroundThrottle;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -139,7 +139,7 @@ public final class StorageNode {
     Network network =
         new Network(config, feed, directory::identity, tls, new ServiceRecords(vertx));
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-    SnapshotThrottle throttle = throttle(SNAPSHOT_BYTES_PER_SECOND, registry, log);
+    BackgroundThrottle throttle = throttle(SNAPSHOT_BYTES_PER_SECOND, registry, log);
     this.raft =
         new JRaftEngine(
             network.transportOptions(vertx, peers),
@@ -178,7 +178,7 @@ public final class StorageNode {
                 config.backup().ownerRestores()));
     MembershipSteps members = new MembershipSteps(nodeId);
     BackupStore store = new BackupStore(config.backup());
-    SnapshotThrottle backupThrottle =
+    BackgroundThrottle backupThrottle =
         config.backup().bytesPerSecond() == 0
             ? throttle
             : throttle(config.backup().bytesPerSecond(), registry, log);
@@ -418,14 +418,14 @@ public final class StorageNode {
     }
   }
 
-  private static SnapshotThrottle throttle(
+  private static BackgroundThrottle throttle(
       long bytesPerSecond, MeterRegistry registry, SharedLog log) {
     LongSupplier requests =
         () ->
             registry.find("quorate_data_frames").counters().stream()
                 .mapToLong(counter -> (long) counter.count())
                 .sum();
-    return SnapshotThrottle.of(bytesPerSecond, new CpuLoad(requests), log::writtenBytes);
+    return BackgroundThrottle.of(bytesPerSecond, new CpuLoad(requests), log::writtenBytes);
   }
 
   private static ReplicaOptions replicaOptions(NodeConfig config) {

@@ -30,7 +30,7 @@ public final class SnapshotWriter implements AutoCloseable {
 
   private final NewFile file;
   private final boolean compress;
-  private final SnapshotThrottle throttle;
+  private final BackgroundThrottle throttle;
   private final BooleanSupplier cancelled;
   private final StreamingXXHash64 fileHash = XxHash64.streaming();
 
@@ -53,7 +53,7 @@ public final class SnapshotWriter implements AutoCloseable {
   private long versions;
 
   private SnapshotWriter(
-      NewFile file, boolean compress, SnapshotThrottle throttle, BooleanSupplier cancelled) {
+      NewFile file, boolean compress, BackgroundThrottle throttle, BooleanSupplier cancelled) {
     this.file = file;
     this.compress = compress;
     this.throttle = throttle;
@@ -72,7 +72,7 @@ public final class SnapshotWriter implements AutoCloseable {
       NewFile file,
       SnapshotInfo info,
       boolean compress,
-      SnapshotThrottle throttle,
+      BackgroundThrottle throttle,
       BooleanSupplier cancelled)
       throws IOException {
     SnapshotWriter writer = new SnapshotWriter(file, compress, throttle, cancelled);
@@ -92,7 +92,7 @@ public final class SnapshotWriter implements AutoCloseable {
       String clusterId,
       String groupId,
       long createdAtMs,
-      SnapshotThrottle throttle,
+      BackgroundThrottle throttle,
       BooleanSupplier cancelled)
       throws IOException {
     SnapshotInfo info = new SnapshotInfo(clusterId, groupId, createdAtMs, view.position());

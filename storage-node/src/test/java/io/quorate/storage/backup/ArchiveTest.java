@@ -10,7 +10,7 @@ import io.quorate.storage.config.BackupConfig;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.Version;
 import io.quorate.storage.snapshot.SnapshotInfo;
-import io.quorate.storage.snapshot.SnapshotThrottle;
+import io.quorate.storage.snapshot.BackgroundThrottle;
 import io.quorate.storage.snapshot.SnapshotWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -49,7 +49,7 @@ class ArchiveTest {
                 file,
                 new SnapshotInfo("c1c2c3c4", "g1", endMs, position),
                 true,
-                SnapshotThrottle.unlimited(),
+                BackgroundThrottle.unlimited(),
                 () -> false)) {
       for (long revision = from + 1; revision <= to; revision++) {
         if (revision == (from + to) / 2) {

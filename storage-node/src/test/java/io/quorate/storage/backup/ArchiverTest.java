@@ -9,7 +9,7 @@ import io.quorate.storage.command.Command;
 import io.quorate.storage.config.BackupConfig;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.node.TestCluster;
-import io.quorate.storage.snapshot.SnapshotThrottle;
+import io.quorate.storage.snapshot.BackgroundThrottle;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +45,7 @@ class ArchiverTest {
     long revision = group.machine().position().revision();
     // Each is a node that leads the group for a while.
     for (int leader = 0; leader < 2; leader++) {
-      Archiver archiver = new Archiver(store, "n1", 1, SnapshotThrottle.unlimited(), () -> false);
+      Archiver archiver = new Archiver(store, "n1", 1, BackgroundThrottle.unlimited(), () -> false);
       write(group);
       long last = group.machine().position().revision();
       var unused =

@@ -17,7 +17,7 @@ import io.quorate.proto.secret.MasterKeys;
 import io.quorate.storage.config.BackupConfig;
 import io.quorate.storage.config.BackupConfig.S3Bucket;
 import io.quorate.storage.file.DurableFiles;
-import io.quorate.storage.snapshot.SnapshotThrottle;
+import io.quorate.storage.snapshot.BackgroundThrottle;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -345,7 +345,7 @@ abstract class BackupStoreTest {
   @Test
   void aCancelledBackupIsNotCompleted() {
     BackupWriter writer =
-        new BackupWriter(store, "n1", SnapshotThrottle.unlimited(), () -> true, new LongAdder());
+        new BackupWriter(store, "n1", BackgroundThrottle.unlimited(), () -> true, new LongAdder());
     JobRecord.Builder job = JobRecord.newBuilder();
     job.getBackupBuilder().setBackupId(ID).getTenantBuilder().setShards(1);
     assertThatThrownBy(() -> writer.complete(job.build(), null, CatalogView.getDefaultInstance()))
@@ -367,7 +367,7 @@ abstract class BackupStoreTest {
         .setStartedAtMs(job.getStartedAtMs())
         .getBackupBuilder()
         .setBackupId(inUse);
-    new BackupWriter(store, "n1", SnapshotThrottle.unlimited(), () -> false, new LongAdder())
+    new BackupWriter(store, "n1", BackgroundThrottle.unlimited(), () -> false, new LongAdder())
         .complete(job.build(), null, catalog.build());
   }
 
@@ -419,7 +419,7 @@ abstract class BackupStoreTest {
     AtomicInteger asked = new AtomicInteger();
     assertThatThrownBy(
             () ->
-                store.verify(ID, SnapshotThrottle.unlimited(), () -> asked.incrementAndGet() == 1))
+                store.verify(ID, BackgroundThrottle.unlimited(), () -> asked.incrementAndGet() == 1))
         .isInstanceOf(CancellationException.class);
     assertThat(asked).hasValue(1);
   }

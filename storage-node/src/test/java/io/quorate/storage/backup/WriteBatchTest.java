@@ -6,7 +6,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.storage.group.Group;
-import io.quorate.storage.snapshot.SnapshotThrottle;
+import io.quorate.storage.snapshot.BackgroundThrottle;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +35,7 @@ class WriteBatchTest {
     batch =
         new WriteBatch(
             group,
-            SnapshotThrottle.unlimited(),
+            BackgroundThrottle.unlimited(),
             () -> false,
             () -> TimeUnit.MINUTES.toNanos(minutes.incrementAndGet()));
     byte[] key = "key".getBytes(StandardCharsets.UTF_8);

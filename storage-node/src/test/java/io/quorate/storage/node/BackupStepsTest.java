@@ -13,7 +13,7 @@ import io.quorate.storage.command.Command;
 import io.quorate.storage.config.BackupConfig;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.group.Housekeeping;
-import io.quorate.storage.snapshot.SnapshotThrottle;
+import io.quorate.storage.snapshot.BackgroundThrottle;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -59,8 +59,8 @@ class BackupStepsTest {
             new BackupStore(
                 new BackupConfig(Optional.of(directory), Optional.empty(), MasterKeySource.NONE)),
             null,
-            SnapshotThrottle.unlimited(),
-            SnapshotThrottle.unlimited(),
+            BackgroundThrottle.unlimited(),
+            BackgroundThrottle.unlimited(),
             () -> {
               copying.run();
               return false;

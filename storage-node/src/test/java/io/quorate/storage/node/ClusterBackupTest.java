@@ -43,7 +43,7 @@ import io.quorate.storage.group.Group;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.node.NodeCalls.Refused;
-import io.quorate.storage.snapshot.SnapshotThrottle;
+import io.quorate.storage.snapshot.BackgroundThrottle;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -546,7 +546,7 @@ class ClusterBackupTest {
             store,
             group,
             work,
-            SnapshotThrottle.unlimited(),
+            BackgroundThrottle.unlimited(),
             () -> false,
             new LongAdder(),
             savedRevision)
@@ -556,7 +556,7 @@ class ClusterBackupTest {
             store,
             group,
             work,
-            SnapshotThrottle.unlimited(),
+            BackgroundThrottle.unlimited(),
             () -> false,
             new LongAdder(),
             Long.MAX_VALUE)

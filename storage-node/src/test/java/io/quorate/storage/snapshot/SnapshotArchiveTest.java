@@ -29,7 +29,7 @@ final class SnapshotArchiveTest {
             DurableFiles.create(file),
             new SnapshotInfo("c", groupId, 1_000 + index, at),
             true,
-            SnapshotThrottle.unlimited(),
+            BackgroundThrottle.unlimited(),
             () -> false)) {
       writer.add(bytes("k"), List.of(new Version(1, 1, 1, 0, 0, bytes("v"))));
       writer.finish();

@@ -56,7 +56,7 @@ final class SnapshotFileTest {
     Path file = directory.resolve("s.qsnap");
     try (SnapshotWriter writer =
         SnapshotWriter.create(
-            DurableFiles.create(file), INFO, compress, SnapshotThrottle.unlimited(), () -> false)) {
+            DurableFiles.create(file), INFO, compress, BackgroundThrottle.unlimited(), () -> false)) {
       for (Row row : rows) {
         writer.add(row.key(), row.versions());
       }
@@ -176,7 +176,7 @@ final class SnapshotFileTest {
     Path file = directory.resolve("s.qsnap");
     try (SnapshotWriter writer =
         SnapshotWriter.create(
-            DurableFiles.create(file), INFO, true, SnapshotThrottle.unlimited(), () -> false)) {
+            DurableFiles.create(file), INFO, true, BackgroundThrottle.unlimited(), () -> false)) {
       writer.add(bytes("b"), one);
       assertThatThrownBy(() -> writer.add(bytes("b"), one))
           .isInstanceOf(IllegalArgumentException.class);
@@ -197,7 +197,7 @@ final class SnapshotFileTest {
     List<String> rows;
     try (PinnedView view = store.pin()) {
       rows = Mutator.rows(view);
-      SnapshotWriter.write(view, file, "c", "g", 5, SnapshotThrottle.unlimited(), () -> false);
+      SnapshotWriter.write(view, file, "c", "g", 5, BackgroundThrottle.unlimited(), () -> false);
     }
     assertThat(SnapshotReader.verify(file).position()).isEqualTo(store.position());
     try (SnapshotReader reader = SnapshotReader.open(file)) {
@@ -226,7 +226,7 @@ final class SnapshotFileTest {
     List<String> rows;
     try (PinnedView view = store.pin()) {
       rows = Mutator.rows(view);
-      SnapshotWriter.write(view, file, "c", "g", 5, SnapshotThrottle.unlimited(), () -> false);
+      SnapshotWriter.write(view, file, "c", "g", 5, BackgroundThrottle.unlimited(), () -> false);
     }
     store.close();
     assertThat(rows).hasSize(3);
@@ -258,7 +258,7 @@ final class SnapshotFileTest {
                     "c",
                     "g",
                     5,
-                    SnapshotThrottle.of(1 << 30, () -> 0, () -> 0),
+                    BackgroundThrottle.of(1 << 30, () -> 0, () -> 0),
                     () -> blocks.incrementAndGet() > 2))
         .isInstanceOf(CancellationException.class);
     assertThat(directory).isEmptyDirectory();
@@ -266,7 +266,7 @@ final class SnapshotFileTest {
 
   @Test
   void theThrottleKeepsItsRateForAllTogether() {
-    SnapshotThrottle throttle = SnapshotThrottle.of(1_000_000, () -> 0, () -> 0);
+    BackgroundThrottle throttle = BackgroundThrottle.of(1_000_000, () -> 0, () -> 0);
     long began = System.nanoTime();
     for (int i = 0; i < 5; i++) {
       throttle.pass(20_000, () -> false);
@@ -278,7 +278,7 @@ final class SnapshotFileTest {
   @ParameterizedTest
   @CsvSource({"0, 50", "1000000, 24", "100000000, 10"})
   void blocksPauseLongerWhileTheLogGrowsSlowly(long logBytesPerSecond, long pauseMs) {
-    SnapshotThrottle throttle = SnapshotThrottle.of(1L << 40, () -> 1, () -> logBytesPerSecond);
+    BackgroundThrottle throttle = BackgroundThrottle.of(1L << 40, () -> 1, () -> logBytesPerSecond);
     throttle.look(1_000_000_000L);
 
     assertThat(Math.round(throttle.blockPauseNanos(50_000, 1_000_000) / 1e6)).isEqualTo(pauseMs);
@@ -286,15 +286,15 @@ final class SnapshotFileTest {
 
   @Test
   void oneQuietMomentAllowsNoBurst() {
-    assertThat(SnapshotThrottle.smoothed(0.8, 0.3)).isBetween(0.7, 0.79);
-    assertThat(SnapshotThrottle.smoothed(0.3, 0.8)).isEqualTo(0.8);
+    assertThat(BackgroundThrottle.smoothed(0.8, 0.3)).isBetween(0.7, 0.79);
+    assertThat(BackgroundThrottle.smoothed(0.3, 0.8)).isEqualTo(0.8);
     // No requests.
-    assertThat(SnapshotThrottle.smoothed(0.8, 0)).isZero();
+    assertThat(BackgroundThrottle.smoothed(0.8, 0)).isZero();
   }
 
   @Test
   void theThrottleGivesWayWhileAllCoresAreBusy() {
-    SnapshotThrottle throttle = SnapshotThrottle.of(1L << 40, () -> 1, () -> 0);
+    BackgroundThrottle throttle = BackgroundThrottle.of(1L << 40, () -> 1, () -> 0);
     long longest = 0;
     for (int i = 0; i < 100 && longest < 20_000_000L; i++) {
       long began = System.nanoTime();

@@ -9,7 +9,7 @@ import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.mapdb.MapDbStores;
 import io.quorate.storage.node.GroupSnapshots;
 import io.quorate.storage.snapshot.SnapshotArchive;
-import io.quorate.storage.snapshot.SnapshotThrottle;
+import io.quorate.storage.snapshot.BackgroundThrottle;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -47,7 +47,7 @@ final class Engine {
             site.groupId(),
             () -> "simulated",
             new SnapshotArchive(groupHome, site.groupId(), 1),
-            SnapshotThrottle.unlimited(),
+            BackgroundThrottle.unlimited(),
             () -> false);
     boolean losesRows = site.mistake() == Mistake.SNAPSHOT_WITHOUT_A_ROW;
     boolean losesHistory = site.mistake() == Mistake.SNAPSHOT_WITHOUT_HISTORY;

@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * an idle time is not saved up for a burst. While the machine's cores are busy, callers also pause
  * between their pieces of work, the longer the busier the cores are. For any threads.
  */
-public final class SnapshotThrottle {
+public final class BackgroundThrottle {
   private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   /** Of all cores. Above it, more and more requests wait for a core. */
@@ -56,14 +56,14 @@ public final class SnapshotThrottle {
   private long lookedLogBytes;
   private double logBytesPerNano;
 
-  private SnapshotThrottle(long bytesPerSecond, DoubleSupplier cpuLoad, LongSupplier logBytes) {
+  private BackgroundThrottle(long bytesPerSecond, DoubleSupplier cpuLoad, LongSupplier logBytes) {
     this.logBytes = logBytes;
     this.bytesPerSecond = bytesPerSecond;
     this.cpuLoad = cpuLoad;
   }
 
-  public static SnapshotThrottle unlimited() {
-    return new SnapshotThrottle(Long.MAX_VALUE, () -> 0, () -> 0);
+  public static BackgroundThrottle unlimited() {
+    return new BackgroundThrottle(Long.MAX_VALUE, () -> 0, () -> 0);
   }
 
   /**
@@ -72,12 +72,12 @@ public final class SnapshotThrottle {
    * @param cpuLoad of the whole machine, from 0 to 1; 0 when there are no requests
    * @param logBytes how many were written to the node's log so far
    */
-  public static SnapshotThrottle of(
+  public static BackgroundThrottle of(
       long bytesPerSecond, DoubleSupplier cpuLoad, LongSupplier logBytes) {
     if (bytesPerSecond <= 0) {
       throw new IllegalArgumentException("bytes per second: " + bytesPerSecond);
     }
-    return new SnapshotThrottle(bytesPerSecond, cpuLoad, logBytes);
+    return new BackgroundThrottle(bytesPerSecond, cpuLoad, logBytes);
   }
 
   /**
