@@ -25,12 +25,12 @@ import java.util.Optional;
 public final class Elections {
   private final Kv kv;
   private final Leases leases;
-  private final Turns turns;
+  private final QueueCalls calls;
 
   Elections(Transport transport, Kv kv, Leases leases) {
     this.kv = kv;
     this.leases = leases;
-    this.turns = new Turns(transport, QueueName.Kind.ELECTION);
+    this.calls = new QueueCalls(transport, QueueName.Kind.ELECTION);
   }
 
   /**
@@ -40,23 +40,23 @@ public final class Elections {
    * @param ttl after which the next one leads when this process dies
    */
   public Leadership campaign(String name, byte[] value, Duration ttl) {
-    return campaign(name, value, ttl, Turns.FOREVER)
+    return campaign(name, value, ttl, QueueCalls.FOREVER)
         .orElseThrow(
             () -> ErrorCode.NOT_ELECTED.error("not elected within the maximum wait of ten years"));
   }
 
   /** Becomes leader, and waits that long for it; empty when others lead all the time. */
   public Optional<Leadership> campaign(String name, byte[] value, Duration ttl, Duration wait) {
-    QueueName queue = turns.name(name);
+    QueueName queue = calls.name(name);
     Lease lease = leases.hold(ttl, queue.prefix());
-    return turns
+    return calls
         .awaitOrRevoke(queue, lease, value, wait)
-        .map(token -> new Leadership(turns, queue, lease, token));
+        .map(token -> new Leadership(calls, queue, lease, token));
   }
 
   /** Who leads now. */
   public Optional<Leader> leader(String name) {
-    JsonNode leader = turns.get(turns.path(turns.name(name))).path("leader");
+    JsonNode leader = calls.get(calls.path(calls.name(name))).path("leader");
     return leader.isObject()
         ? Optional.of(
             new Leader(
@@ -69,6 +69,6 @@ public final class Elections {
 
   /** Each leader from now on, and each value that it proclaims; to be closed. */
   public Observation observe(String name) {
-    return new Observation(kv, turns.name(name));
+    return new Observation(kv, calls.name(name));
   }
 }

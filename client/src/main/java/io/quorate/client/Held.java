@@ -10,13 +10,13 @@ import java.util.concurrent.CompletionStage;
  * meanwhile. Safe for many threads.
  */
 public abstract sealed class Held implements AutoCloseable permits Lock, Leadership {
-  final Turns turns;
+  final QueueCalls calls;
   final QueueName queue;
   private final Lease lease;
   private final long fencingToken;
 
-  Held(Turns turns, QueueName queue, Lease lease, long fencingToken) {
-    this.turns = turns;
+  Held(QueueCalls calls, QueueName queue, Lease lease, long fencingToken) {
+    this.calls = calls;
     this.queue = queue;
     this.lease = lease;
     this.fencingToken = fencingToken;

@@ -8,8 +8,8 @@ import io.quorate.proto.queue.QueueName;
 /** A term as leader. Its {@link #key} holds what it proclaims. */
 public final class Leadership extends Held {
 
-  Leadership(Turns turns, QueueName queue, Lease lease, long fencingToken) {
-    super(turns, queue, lease, fencingToken);
+  Leadership(QueueCalls calls, QueueName queue, Lease lease, long fencingToken) {
+    super(calls, queue, lease, fencingToken);
   }
 
   /**
@@ -18,7 +18,7 @@ public final class Leadership extends Held {
    * @throws QuorateException with {@link ErrorCode#NOT_A_CANDIDATE} when the term has ended
    */
   public void proclaim(byte[] value) {
-    JsonNode unused = turns.put(turns.path(queue) + "?lease=" + lease().id(), value);
+    JsonNode unused = calls.put(calls.path(queue) + "?lease=" + lease().id(), value);
   }
 
   /** Resigns. */

@@ -8,8 +8,8 @@ public final class Lock extends Held {
 
   private final boolean ownsLease;
 
-  Lock(Turns turns, QueueName queue, Lease lease, boolean ownsLease, long fencingToken) {
-    super(turns, queue, lease, fencingToken);
+  Lock(QueueCalls calls, QueueName queue, Lease lease, boolean ownsLease, long fencingToken) {
+    super(calls, queue, lease, fencingToken);
     this.ownsLease = ownsLease;
   }
 
@@ -22,7 +22,7 @@ public final class Lock extends Held {
     if (ownsLease) {
       lease().close();
     } else if (!isLost()) {
-      turns.leave(queue, lease());
+      calls.leave(queue, lease());
     }
   }
 }

@@ -29,11 +29,11 @@ import java.util.Optional;
  */
 public final class Locks {
   private final Leases leases;
-  private final Turns turns;
+  private final QueueCalls calls;
 
   Locks(Transport transport, Leases leases) {
     this.leases = leases;
-    this.turns = new Turns(transport, QueueName.Kind.LOCK);
+    this.calls = new QueueCalls(transport, QueueName.Kind.LOCK);
   }
 
   /**
@@ -42,7 +42,7 @@ public final class Locks {
    * @param ttl after which it is free when this process dies
    */
   public Lock lock(String name, Duration ttl) {
-    return tryLock(name, ttl, Turns.FOREVER)
+    return tryLock(name, ttl, QueueCalls.FOREVER)
         .orElseThrow(
             () ->
                 ErrorCode.LOCK_HELD.error(
@@ -56,11 +56,11 @@ public final class Locks {
 
   /** Takes a lock, and waits that long for it; empty when somebody else has it all the time. */
   public Optional<Lock> tryLock(String name, Duration ttl, Duration wait) {
-    QueueName queue = turns.name(name);
+    QueueName queue = calls.name(name);
     Lease lease = leases.hold(ttl, queue.prefix());
-    return turns
+    return calls
         .awaitOrRevoke(queue, lease, null, wait)
-        .map(token -> new Lock(turns, queue, lease, true, token));
+        .map(token -> new Lock(calls, queue, lease, true, token));
   }
 
   /**
@@ -68,15 +68,15 @@ public final class Locks {
    * alive: it may hold many locks. The same lease has the same lock again.
    */
   public Optional<Lock> tryLock(String name, Lease lease, Duration wait) {
-    QueueName queue = turns.name(name);
-    return turns
+    QueueName queue = calls.name(name);
+    return calls
         .await(queue, lease, null, wait)
-        .map(token -> new Lock(turns, queue, lease, false, token));
+        .map(token -> new Lock(calls, queue, lease, false, token));
   }
 
   /** Who holds a lock and who waits for it, 1,000 of these at most; empty when it is free. */
   public List<LockHolder> queue(String name) {
-    JsonNode answer = turns.get(turns.path(turns.name(name)) + "?queue=true");
+    JsonNode answer = calls.get(calls.path(calls.name(name)) + "?queue=true");
     List<LockHolder> queue = new ArrayList<>();
     if (answer.hasNonNull("holder")) {
       queue.add(holder(answer.get("holder")));

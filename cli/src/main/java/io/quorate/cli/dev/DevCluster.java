@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class DevCluster {
   private static final Duration LOCK_PATIENCE = Duration.ofSeconds(90);
   private static final Duration STOP_PATIENCE = Duration.ofSeconds(10);
-  private static final long POLL_MS = 500;
+  private static final long CHECK_INTERVAL_MS = 500;
   private static final long CANCEL_MS = 200;
 
   private final DevLayout layout;
@@ -188,7 +188,7 @@ final class DevCluster {
                   progress.accept(service + " has ended; start it again with: " + restartHint);
                 }
               });
-      TimeUnit.MILLISECONDS.sleep(POLL_MS);
+      TimeUnit.MILLISECONDS.sleep(CHECK_INTERVAL_MS);
       now = running();
     }
   }

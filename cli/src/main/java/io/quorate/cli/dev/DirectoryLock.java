@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Held while a cluster's processes are started or stopped, so that two commands do not mix. */
 record DirectoryLock(FileChannel channel) implements AutoCloseable {
-  private static final long POLL_MS = 100;
+  private static final long CHECK_INTERVAL_MS = 100;
 
   static DirectoryLock acquire(Path file, Duration patience)
       throws IOException, InterruptedException {
@@ -25,7 +25,7 @@ record DirectoryLock(FileChannel channel) implements AutoCloseable {
         throw new CliException(
             ExitCode.CONFLICT, "another command starts or stops the cluster (" + file + ")");
       }
-      TimeUnit.MILLISECONDS.sleep(POLL_MS);
+      TimeUnit.MILLISECONDS.sleep(CHECK_INTERVAL_MS);
     }
     return new DirectoryLock(channel);
   }

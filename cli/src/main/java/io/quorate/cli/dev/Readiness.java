@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  * than before, or processes that compute.
  */
 final class Readiness {
-  private static final long POLL_MS = 100;
+  private static final long CHECK_INTERVAL_MS = 100;
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final int LOG_LINES = 15;
 
@@ -102,7 +102,7 @@ final class Readiness {
         reported = pending;
         reportAt = now + REPORT_NANOS;
       }
-      TimeUnit.MILLISECONDS.sleep(POLL_MS);
+      TimeUnit.MILLISECONDS.sleep(CHECK_INTERVAL_MS);
     }
   }
 

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Stops processes: SIGTERM first, SIGKILL after a timeout. */
 final class Stopper {
-  private static final long POLL_MS = 20;
+  private static final long CHECK_INTERVAL_MS = 20;
 
   private Stopper() {}
 
@@ -35,7 +35,7 @@ final class Stopper {
       if (System.nanoTime() > deadline) {
         return false;
       }
-      TimeUnit.MILLISECONDS.sleep(POLL_MS);
+      TimeUnit.MILLISECONDS.sleep(CHECK_INTERVAL_MS);
     }
     return true;
   }

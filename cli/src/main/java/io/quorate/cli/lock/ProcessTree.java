@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
  * For one thread.
  */
 final class ProcessTree {
-  private static final long POLL_MS = 20;
+  private static final long CHECK_INTERVAL_MS = 20;
 
   private final Process command;
   private final String variable;
@@ -45,7 +45,7 @@ final class ProcessTree {
           process.destroy();
         }
       }
-      TimeUnit.MILLISECONDS.sleep(POLL_MS);
+      TimeUnit.MILLISECONDS.sleep(CHECK_INTERVAL_MS);
     }
   }
 

@@ -10,7 +10,7 @@ import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.RotateSigningKeyRequest;
 import io.quorate.internal.v1.SigningKeyRecord;
-import io.quorate.proto.catalog.SigningTurns;
+import io.quorate.proto.catalog.SigningPeriods;
 import io.quorate.proto.secret.MasterKeys;
 import io.quorate.proto.time.TimeSpan;
 import io.vertx.core.Future;
@@ -26,7 +26,7 @@ record SigningKeyActions(CatalogSource catalogs, CatalogClient client, Clock clo
         call ->
             Future.succeededFuture(
                 catalogs.current().getSigningKeysList().stream()
-                    .sorted(Comparator.comparingLong(SigningTurns::beginMs).reversed())
+                    .sorted(Comparator.comparingLong(SigningPeriods::beginMs).reversed())
                     .map(this::info)
                     .toList()));
     routes.serve(RotateSigningKey.class, this::rotate);
@@ -50,17 +50,17 @@ record SigningKeyActions(CatalogSource catalogs, CatalogClient client, Clock clo
         key.getKeyId(),
         state(key),
         Timestamps.of(key.getCreatedAtMs()),
-        Timestamps.of(SigningTurns.beginMs(key)),
+        Timestamps.of(SigningPeriods.beginMs(key)),
         MasterKeys.keyIdOf(key.getSealedPrivateKey().toByteArray()).orElse(null));
   }
 
   /** Published, then signing, then verifying until the last of its tokens has expired. */
   private String state(SigningKeyRecord key) {
     long nowMs = clock.millis();
-    if (SigningTurns.beginMs(key) > nowMs) {
+    if (SigningPeriods.beginMs(key) > nowMs) {
       return "published";
     }
-    long endMs = SigningTurns.endMs(key, catalogs.current().getSigningKeysList());
+    long endMs = SigningPeriods.endMs(key, catalogs.current().getSigningKeysList());
     return endMs > nowMs ? "signing" : "verifying";
   }
 }

@@ -5,7 +5,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.SigningKeyRecord;
 import io.quorate.proto.auth.SignedToken;
 import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.SigningTurns;
+import io.quorate.proto.catalog.SigningPeriods;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.MasterKeySource;
@@ -101,8 +101,8 @@ final class TokenSigner {
     return catalog.getSigningKeysList().stream()
         .filter(key -> !key.getPrivateKey().isEmpty() || !key.getSealedPrivateKey().isEmpty())
         .sorted(
-            Comparator.comparing((SigningKeyRecord key) -> SigningTurns.beginMs(key) > nowMs)
-                .thenComparing(Comparator.comparingLong(SigningTurns::beginMs).reversed()))
+            Comparator.comparing((SigningKeyRecord key) -> SigningPeriods.beginMs(key) > nowMs)
+                .thenComparing(Comparator.comparingLong(SigningPeriods::beginMs).reversed()))
         .toList();
   }
 

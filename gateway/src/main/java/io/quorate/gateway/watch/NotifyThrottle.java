@@ -8,9 +8,9 @@ package io.quorate.gateway.watch;
  * third of the event loop's time is left to other work.
  *
  * @param pauseNanos until the next batch is notified
- * @param pollDelayNanos until a group that has returned changes is polled again
+ * @param fetchDelayNanos until a group that has returned changes is polled again
  */
-record NotifyThrottle(long pauseNanos, long pollDelayNanos) {
+record NotifyThrottle(long pauseNanos, long fetchDelayNanos) {
   static final NotifyThrottle START = new NotifyThrottle(0, 0);
 
   private static final long CHEAP_NANOS = 500_000;

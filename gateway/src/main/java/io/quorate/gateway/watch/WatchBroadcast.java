@@ -200,10 +200,10 @@ final class WatchBroadcast {
   private void pollMore(Part part) {
     if (pendingBytes() >= MAX_PENDING_BYTES) {
       part.isWaiting = true;
-    } else if (throttle.pollDelayNanos() == 0) {
+    } else if (throttle.fetchDelayNanos() == 0) {
       poll(part);
     } else {
-      dispatcher.timer().scheduleNanos(throttle.pollDelayNanos(), () -> poll(part));
+      dispatcher.timer().scheduleNanos(throttle.fetchDelayNanos(), () -> poll(part));
     }
   }
 

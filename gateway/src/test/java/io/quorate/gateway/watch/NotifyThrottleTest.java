@@ -22,10 +22,10 @@ final class NotifyThrottleTest {
 
   @Test
   void groupsAreAskedOnceATurnOrSomeTimesARound() {
-    assertThat(NotifyThrottle.after(4 * MS, 1).pollDelayNanos()).isEqualTo(6 * MS);
-    assertThat(NotifyThrottle.after(4 * MS, 8).pollDelayNanos()).isEqualTo(6 * MS);
-    assertThat(NotifyThrottle.after(4 * MS, 16).pollDelayNanos()).isEqualTo(12 * MS);
-    assertThat(NotifyThrottle.after(400 * MS, 16).pollDelayNanos())
+    assertThat(NotifyThrottle.after(4 * MS, 1).fetchDelayNanos()).isEqualTo(6 * MS);
+    assertThat(NotifyThrottle.after(4 * MS, 8).fetchDelayNanos()).isEqualTo(6 * MS);
+    assertThat(NotifyThrottle.after(4 * MS, 16).fetchDelayNanos()).isEqualTo(12 * MS);
+    assertThat(NotifyThrottle.after(400 * MS, 16).fetchDelayNanos())
         .as("at most")
         .isEqualTo(20 * MS);
   }

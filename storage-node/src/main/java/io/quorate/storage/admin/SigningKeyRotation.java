@@ -6,7 +6,7 @@ import static io.quorate.storage.admin.AdminErrors.conflict;
 import io.quorate.internal.v1.RotateSigningKeyRequest;
 import io.quorate.internal.v1.SigningKeyRecord;
 import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.SigningTurns;
+import io.quorate.proto.catalog.SigningPeriods;
 import io.quorate.proto.secret.MasterKeys;
 import io.quorate.storage.catalog.SigningKeys;
 import java.time.Instant;
@@ -42,10 +42,10 @@ final class SigningKeyRotation {
     List<SigningKeyRecord> present =
         catalog.list(CatalogKeys.SIGNING_KEYS, MAX_KEYS, SigningKeyRecord.parser());
     for (SigningKeyRecord key : present) {
-      if (SigningTurns.beginMs(key) > catalog.nowMs()) {
+      if (SigningPeriods.beginMs(key) > catalog.nowMs()) {
         throw conflict(
             "the next key is published already; it signs from "
-                + Instant.ofEpochMilli(SigningTurns.beginMs(key)));
+                + Instant.ofEpochMilli(SigningPeriods.beginMs(key)));
       }
     }
     if (present.size() == MAX_KEYS) {

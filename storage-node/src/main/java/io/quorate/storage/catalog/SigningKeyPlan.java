@@ -3,7 +3,7 @@ package io.quorate.storage.catalog;
 import io.quorate.internal.v1.SigningKeyRecord;
 import io.quorate.proto.auth.TokenClaims;
 import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.catalog.SigningTurns;
+import io.quorate.proto.catalog.SigningPeriods;
 import io.quorate.proto.secret.MasterKeys;
 import io.quorate.storage.command.Command.Guard;
 import io.quorate.storage.command.Command.Mutation;
@@ -43,7 +43,7 @@ public final class SigningKeyPlan {
       Optional<SigningKeyRecord> next =
           isRevoked(key, keys, nowMs)
               ? Optional.empty()
-              : next(key, SigningTurns.endMs(key, keys), masterKeys, nowMs);
+              : next(key, SigningPeriods.endMs(key, keys), masterKeys, nowMs);
       if (!next.equals(Optional.of(key))) {
         guards.add(new Guard(name, catalog.modRevision(record)));
         changes.add(
@@ -57,14 +57,14 @@ public final class SigningKeyPlan {
   private static boolean isRevoked(SigningKeyRecord key, List<SigningKeyRecord> keys, long nowMs) {
     return keys.stream()
         .filter(SigningKeyRecord::getRevokesOlder)
-        .mapToLong(SigningTurns::beginMs)
-        .anyMatch(begin -> begin > SigningTurns.beginMs(key) && begin <= nowMs);
+        .mapToLong(SigningPeriods::beginMs)
+        .anyMatch(begin -> begin > SigningPeriods.beginMs(key) && begin <= nowMs);
   }
 
   /** Whether the newest key is so old that another one should follow. */
   public static boolean isRotationDue(CatalogContent catalog, long nowMs) {
     return catalog.view().getSigningKeysList().stream()
-        .max(Comparator.comparingLong(SigningTurns::beginMs))
+        .max(Comparator.comparingLong(SigningPeriods::beginMs))
         .filter(newest -> nowMs - newest.getCreatedAtMs() > MAX_AGE_MS)
         .isPresent();
   }

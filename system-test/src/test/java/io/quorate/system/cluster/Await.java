@@ -9,7 +9,7 @@ public final class Await {
   /** Bounds what hangs. How long something takes is judged where it is measured. */
   public static final Duration PATIENCE = Duration.ofMinutes(5);
 
-  private static final long POLL_MS = 25;
+  private static final long CHECK_INTERVAL_MS = 25;
 
   private Await() {}
 
@@ -31,7 +31,7 @@ public final class Await {
       if (millis > deadline.toMillis()) {
         throw new AssertionError(what + ": not within " + deadline + ": " + problem.get());
       }
-      Thread.sleep(POLL_MS);
+      Thread.sleep(CHECK_INTERVAL_MS);
     }
   }
 

@@ -25,7 +25,7 @@ final class WritesBeside {
 
   private static final Duration WARM_UP = Duration.ofSeconds(60);
 
-  private static final long POLL_MS = 100;
+  private static final long CHECK_INTERVAL_MS = 100;
 
   private final DevCluster cluster;
   private final int perSecond;
@@ -90,7 +90,7 @@ final class WritesBeside {
         path,
         body,
         () -> {
-          Thread.sleep(POLL_MS);
+          Thread.sleep(CHECK_INTERVAL_MS);
           return new Histogram(3);
         });
   }

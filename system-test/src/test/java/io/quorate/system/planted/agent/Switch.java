@@ -22,7 +22,7 @@ public final class Switch {
   /** What the process's log says when a plant strikes, before its id. */
   public static final String STRUCK_TEXT = "planted bugs struck: ";
 
-  private static final long POLL_MS = 20;
+  private static final long CHECK_INTERVAL_MS = 20;
   private static final Map<Plant, AtomicLong> ASKED = new ConcurrentHashMap<>();
   private static final Set<Plant> STRUCK = ConcurrentHashMap.newKeySet();
 
@@ -69,7 +69,7 @@ public final class Switch {
   private void watch() {
     try {
       while (true) {
-        Thread.sleep(POLL_MS);
+        Thread.sleep(CHECK_INTERVAL_MS);
         look();
       }
     } catch (IOException e) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * belongs to the lease, and so survives the failure of a gateway. A wait ends at its deadline or
  * when the lease is lost. Thread-safe.
  */
-final class Turns {
+final class QueueCalls {
   /** Below what gateways and proxies allow a connection on which nothing happens. */
   private static final long MAX_WAIT_MS = 20_000;
 
@@ -28,7 +28,7 @@ final class Turns {
   private final Transport transport;
   private final QueueName.Kind kind;
 
-  Turns(Transport transport, QueueName.Kind kind) {
+  QueueCalls(Transport transport, QueueName.Kind kind) {
     this.transport = transport;
     this.kind = kind;
   }

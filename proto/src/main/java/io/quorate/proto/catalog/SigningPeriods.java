@@ -7,8 +7,8 @@ import java.util.Collection;
  * Rotation schedule of the keys that sign tokens: each signs from its start until that of the next.
  * Gateways choose the key by it, and nodes remove expired keys. Pure.
  */
-public final class SigningTurns {
-  private SigningTurns() {}
+public final class SigningPeriods {
+  private SigningPeriods() {}
 
   /** When a key begins to sign; those of older versions did at once. */
   public static long beginMs(SigningKeyRecord key) {
@@ -19,7 +19,7 @@ public final class SigningTurns {
   public static long endMs(SigningKeyRecord key, Collection<SigningKeyRecord> keys) {
     long begin = beginMs(key);
     return keys.stream()
-        .mapToLong(SigningTurns::beginMs)
+        .mapToLong(SigningPeriods::beginMs)
         .filter(other -> other > begin)
         .min()
         .orElse(Long.MAX_VALUE);
