@@ -164,9 +164,9 @@ public final class AuditCommand extends CommandGroup {
       name = "verify",
       header = "Verify the hash chain of a log.",
       description = {
-        "Reads an export or, without a file, the cluster's log, and reports the first entry",
-        "that was changed, removed or moved. A log that was rewritten as a whole has a valid",
-        "chain: store the printed LINE:DIGEST elsewhere, and pass it with --expect later."
+        "Reads an export or, without FILE, the log on the server, and reports the first entry that",
+        "was changed, removed or moved. A log that was rewritten as a whole has a valid chain. To",
+        "detect that, store the printed LINE:DIGEST elsewhere and pass it with --expect later."
       },
       footer = {
         "  quorate audit verify",
@@ -230,12 +230,12 @@ public final class AuditCommand extends CommandGroup {
       @Option(
               names = "--max-lines",
               paramLabel = "N",
-              description = "Maximum length of the cluster's log.")
+              description = "Maximum number of entries in the cluster's log.")
           @Nullable Long maxLines,
       @Option(
               names = "--max-tenant-lines",
               paramLabel = "N",
-              description = "Maximum length of each tenant's log.")
+              description = "Maximum number of entries in each tenant's log.")
           @Nullable Long maxTenantLines) {
     boolean isChange = maxAge != null || maxLines != null || maxTenantLines != null;
     AuditSettings settings =

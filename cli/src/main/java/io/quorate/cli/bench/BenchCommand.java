@@ -48,7 +48,7 @@ import picocli.CommandLine.Parameters;
       "(95 %% reads), c (reads only), e (95 %% scans, 5 %% inserts). The keys are written",
       "before the test, unless --no-load is given, and are not deleted after it.",
       "",
-      "A scan reads the --rows keys of one bucket, {N}/, which lies in one shard.",
+      "A scan reads --rows keys that share a tag, {N}/, and so are in one shard.",
       "",
       "Without --rate, each connection sends its next operation after the last response. With",
       "--rate, operations start at fixed times, and latency is measured from the scheduled start.",
@@ -97,8 +97,8 @@ public final class BenchCommand extends ResultCommand {
       names = "--node",
       paramLabel = "HOST:PORT",
       description =
-          "With --direct: the first storage node to connect to (default: all, which requires"
-              + " staff).")
+          "With --direct: a storage node to start from (default: all nodes; listing them needs a"
+              + " staff login).")
   List<String> nodes = List.of();
 
   @Option(names = "--no-load", description = "Use existing keys instead of writing them first.")

@@ -31,7 +31,7 @@ final class LoadOptions {
       names = "--threads",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Event loops of the generator (default: ${DEFAULT-VALUE}).")
+      description = "Threads of the load generator (default: ${DEFAULT-VALUE}).")
   int threads;
 
   @Option(

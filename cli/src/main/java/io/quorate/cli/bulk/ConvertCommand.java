@@ -29,8 +29,8 @@ import picocli.CommandLine.Parameters;
       "  keys of etcd:       etcdctl get --prefix \"\" -w json > FILE",
       "  keys of Consul:     consul kv export > FILE",
       "",
-      "The present values are written as NDJSON. Keys with a lease have it as \"lease\", and",
-      "the import skips them. Nothing is sent to a cluster."
+      "The current values are written as NDJSON. Keys with a lease get a \"lease\" field, and the",
+      "import skips them. Nothing is sent to a cluster."
     },
     footer = {
       "  quorate kv convert snapshot.db | quorate kv import -",

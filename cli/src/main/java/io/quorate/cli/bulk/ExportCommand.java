@@ -18,14 +18,15 @@ import picocli.CommandLine.Option;
     name = "export",
     header = "Write records as NDJSON, in key order.",
     description = {
-      "Each line is {\"key\":\"…\",\"value\":\"…\"}; bytes that are not UTF-8 are {\"base64\":\"…\"}. All",
-      "records are of one revision, and the same records give the same bytes.",
+      "Each line is {\"key\":\"…\",\"value\":\"…\"}; bytes that are not UTF-8 are",
+      "{\"base64\":\"…\"}. Each Raft group is read at one revision. The same data always gives",
+      "identical output.",
       "",
-      "A key with a time to live also has \"expires_in_ms\", what remained of it at the export.",
-      "Keys of leases, such as locks and elections, are skipped: they end with their owners.",
+      "A key with a TTL also has \"expires_in_ms\", its remaining TTL at the time of the export.",
+      "Keys attached to a lease, such as locks and elections, are skipped.",
       "",
       "With -o the records go to FILE.partial, which is renamed to FILE when it is complete.",
-      "The same command resumes after an interruption, unless that revision has been",
+      "The same command resumes after an interruption, unless its revisions have been",
       "compacted."
     },
     footer = {

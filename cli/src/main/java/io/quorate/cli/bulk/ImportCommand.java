@@ -24,11 +24,11 @@ import picocli.CommandLine.Parameters;
     header = "Write the records of an NDJSON file.",
     description = {
       "Each line is {\"key\":\"…\",\"value\":\"…\"}, as `kv export` and `kv scan -o jsonl`",
-      "print it; bytes that are not UTF-8 are {\"base64\":\"…\"}. Lines of one key take effect",
-      "in their order.",
+      "print it; bytes that are not UTF-8 are {\"base64\":\"…\"}. Lines with the same key are",
+      "applied in file order.",
       "",
-      "\"expires_in_ms\" becomes the key's time to live. Keys of leases, such as locks and",
-      "elections, are skipped: they end with their owners.",
+      "\"expires_in_ms\" becomes the key's time to live. Keys attached to a lease, such as locks",
+      "and elections, are skipped.",
       "",
       "Progress is saved in FILE.import-state, so the same command resumes after an",
       "interruption. Batches that were in flight then are written again, with the same result."

@@ -96,8 +96,8 @@ public final class BackupCommand extends CommandGroup {
       name = "create",
       header = "Back up a tenant, a group, or the whole cluster.",
       description = {
-        "Tenants are served meanwhile. A backup of the cluster has all tenants with their keys, users,",
-        "roles and API keys. With -o json, the result has the new backup's id."
+        "Reads and writes continue during the backup. A cluster backup contains all tenants with",
+        "their keys, users, roles and API keys. With -o json, the result has the new backup's id."
       },
       footer = {
         "  quorate backup create --tenant acme",
@@ -218,7 +218,8 @@ public final class BackupCommand extends CommandGroup {
       name = "try",
       header = "Test-restore a tenant's backup.",
       description = {
-        "It is restored into a tenant that nobody can use, compared with the backup, and deleted."
+        "Restores the backup into a temporary tenant that nobody can use, compares that tenant",
+        "with the backup, and deletes the tenant."
       },
       footer = "  quorate backup try acme-20261231-3f9a1c-12")
   int tryRestore(
@@ -233,9 +234,9 @@ public final class BackupCommand extends CommandGroup {
       name = "schedule",
       header = "Schedule a tenant's backups; omitted options are unchanged.",
       description = {
-        "The tenant system stands for the whole cluster.",
-        "The expression has five fields: minute, hour, day of month, month and day of week.",
-        "A backup that was missed, since the cluster was down, is made once it is up."
+        "To back up the whole cluster, give \"system\" as TENANT.",
+        "The cron expression has five fields: minute, hour, day of month, month and day of week.",
+        "A backup that was missed while the cluster was down runs when it is up again."
       },
       footer = {
         "  quorate backup schedule acme --cron '0 3 * * *'",
@@ -255,12 +256,13 @@ public final class BackupCommand extends CommandGroup {
       @Option(
               names = "--time-zone",
               paramLabel = "ZONE",
-              description = "Such as Europe/Berlin (at first: UTC).")
+              description = "Such as Europe/Berlin (default for a new schedule: UTC).")
           @Nullable String timeZone,
       @Option(
               names = "--keep",
               paramLabel = "N",
-              description = "How many backups of the schedule to keep (at first: 7).")
+              description =
+                  "How many of the latest backups to keep (default for a new schedule: 7).")
           @Nullable Integer keep,
       @Option(
               names = "--keep-within",
@@ -271,17 +273,17 @@ public final class BackupCommand extends CommandGroup {
       @Option(
               names = "--keep-days",
               paramLabel = "N",
-              description = "Also keep one backup a day, the last, for N days.")
+              description = "Also keep the last backup of each day, for N days.")
           @Nullable Integer keepDays,
       @Option(
               names = "--keep-weeks",
               paramLabel = "N",
-              description = "Also keep one backup a week, the last, for N weeks.")
+              description = "Also keep the last backup of each week, for N weeks.")
           @Nullable Integer keepWeeks,
       @Option(
               names = "--keep-months",
               paramLabel = "N",
-              description = "Also keep one backup a month, the last, for N months.")
+              description = "Also keep the last backup of each month, for N months.")
           @Nullable Integer keepMonths,
       @Option(
               names = "--try",

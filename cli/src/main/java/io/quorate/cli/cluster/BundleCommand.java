@@ -27,8 +27,8 @@ import picocli.CommandLine.Command;
     header = "Print everything that support needs, as JSON.",
     description = {
       "Health, nodes, groups, jobs, backup schedules, the configuration in force, and two hours of",
-      "metrics. There are no secrets, no keys and no values in it. What can't be read has the",
-      "error in its place."
+      "metrics. It contains no secrets, keys or values. A section that can't be read contains the",
+      "error instead."
     },
     footer = "  quorate cluster bundle > bundle.json")
 public final class BundleCommand extends GatewayOptions implements Runnable {

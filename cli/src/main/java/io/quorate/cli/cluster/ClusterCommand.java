@@ -173,7 +173,7 @@ public final class ClusterCommand extends CommandGroup {
       @Parameters(
               paramLabel = "GROUP",
               arity = "0..1",
-              description = "Only the node of this group.")
+              description = "Only the leader of this group.")
           @Nullable String group) {
     if (group == null) {
       Table<GroupInfo> table =
@@ -197,8 +197,8 @@ public final class ClusterCommand extends CommandGroup {
       name = "join-token",
       header = "Create a token with which new nodes join.",
       description = {
-        "A new node's configuration has it in the file that join.token_file names, and the address",
-        "of any node in join.addresses."
+        "In the new node's configuration, set join.token_file to a file with the token, and",
+        "join.addresses to the address of any existing node."
       },
       footer = "  quorate cluster join-token --ttl 10m > join.token")
   void joinToken(

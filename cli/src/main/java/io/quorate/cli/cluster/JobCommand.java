@@ -62,8 +62,8 @@ public final class JobCommand extends CommandGroup {
       name = "cancel",
       header = "Cancel a job.",
       description =
-          "Groups get their former members again, and the new tenant of a restore is deleted. Keys"
-              + " that a restore in place has written stay.",
+          "Membership changes in progress are rolled back. A restore into a new tenant deletes that"
+              + " tenant; an in-place restore keeps the keys it has already written.",
       footer = "  quorate job cancel 12")
   void cancel(
       @Mixin ResultOptions options,

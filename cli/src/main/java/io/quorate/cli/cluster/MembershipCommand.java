@@ -204,9 +204,9 @@ abstract class MembershipCommand extends ResultCommand {
       name = "recover",
       header = "Recover a group that has lost its quorum permanently.",
       description = {
-        "The group continues from the most up-to-date replica. Writes that only the lost replicas",
-        "had are lost. If group meta has no quorum either, recover that first, on the machine of a",
-        "node that has a replica of it: quorate node --config FILE --recover-meta"
+        "The group continues from the most up-to-date replica. Writes that existed only on the",
+        "lost replicas are lost. If the group \"meta\" has no quorum either, recover it first, on",
+        "a node that has a replica of it: quorate node --config FILE --recover-meta"
       },
       footer = {"  quorate cluster recover g1 --dry-run", "  quorate cluster recover g1"})
   static final class Recover extends MembershipCommand {
@@ -322,8 +322,8 @@ abstract class MembershipCommand extends ResultCommand {
       name = "add-group",
       header = "Add a Raft group for data.",
       description = {
-        "Tenants that are created later use it; the keys of present ones stay where they are. To give",
-        "it to one tenant: quorate tenant create NAME --groups GROUP"
+        "Tenants that are created later use it; existing keys are not moved. To dedicate it to one",
+        "tenant: quorate tenant create NAME --groups GROUP"
       },
       footer = {
         "  quorate cluster add-group --dry-run",
@@ -335,7 +335,7 @@ abstract class MembershipCommand extends ResultCommand {
         paramLabel = "NODE",
         arity = "0..*",
         description =
-            "Its voters (default: three, in different zones if possible, with few replicas).")
+            "Its voters (default: three nodes with few replicas, in different zones if possible).")
     List<String> nodes = List.of();
 
     @Override

@@ -41,8 +41,8 @@ public final class RestoreCommand extends CommandGroup {
         names = "--at",
         paramLabel = "TIME",
         description =
-            "Restore the state of a later moment, such as 2026-12-31T14:05:00Z or latest, with the"
-                + " changes that nodes have archived.")
+            "Point-in-time restore: replay archived changes after the backup up to TIME, such as"
+                + " 2026-12-31T14:05:00Z or latest.")
     @Nullable String at;
 
     @Option(names = "--no-wait", description = "Return when the job has started.")
@@ -53,8 +53,8 @@ public final class RestoreCommand extends CommandGroup {
       name = "plan",
       header = "Show what a restore would do, and change nothing.",
       description = {
-        "By default, a tenant's backup is for a new tenant, a group's for that group, and a",
-        "cluster's for a new cluster. The duration is an estimate for a busy cluster."
+        "By default, a tenant's backup is restored into a new tenant, a group's in place, and a",
+        "cluster's into a new cluster. The estimated duration assumes a busy cluster."
       },
       footer = {
         "  quorate restore plan acme-20261231-3f9a1c-12 --into acme-restored",
@@ -68,12 +68,12 @@ public final class RestoreCommand extends CommandGroup {
       @Option(
               names = "--source",
               paramLabel = "TENANT",
-              description = "Of a cluster's backup: the tenant whose keys are restored.")
+              description = "The tenant to restore from a cluster backup.")
           @Nullable String source,
       @Option(
               names = "--in-place",
               paramLabel = "TARGET",
-              description = "The tenant or group whose present keys would be replaced.")
+              description = "The tenant or group whose current keys would be replaced.")
           @Nullable String target) {
     Admin admin = options.admin();
     RestorePlan plan = admin.call(new PlanRestore(backup, into, source, target));
@@ -128,8 +128,8 @@ public final class RestoreCommand extends CommandGroup {
       name = "cancel",
       header = "Cancel a restore.",
       description = {
-        "Its new tenant is deleted. Keys that a restore in place has written stay; to undo that,",
-        "restore the backup that it has saved."
+        "A restore into a new tenant deletes that tenant. An in-place restore keeps the keys it",
+        "has already written; to undo them, restore the backup that it made before it started."
       },
       footer = "  quorate restore cancel 12")
   void cancel(
@@ -147,9 +147,9 @@ public final class RestoreCommand extends CommandGroup {
       description = {
         "The new tenant is suspended until it has all keys. Leases are not restored, nor are keys",
         "that were attached to one or have expired. The new tenant has no users: create one with",
-        "quorate user create --tenant TENANT. To stop it: quorate restore cancel.",
-        "If a tenant's owner restores, the new tenant gets a name and the same owner, with the same",
-        "password, and is deleted after a week."
+        "`quorate user create --tenant TENANT`. `quorate restore cancel` stops the restore.",
+        "If a tenant's owner runs the restore, the new tenant gets a generated name and the same",
+        "owner and password, and is deleted after a week."
       },
       footer = {
         "  quorate restore start acme-20261231-3f9a1c-12 --into acme-restored",
@@ -161,7 +161,7 @@ public final class RestoreCommand extends CommandGroup {
       @Option(
               names = "--into",
               paramLabel = "TENANT",
-              description = "The new tenant; owners leave it out.")
+              description = "Name of the new tenant; omit it if you are a tenant's owner.")
           @Nullable String into,
       @Option(
               names = "--shards",
@@ -171,7 +171,7 @@ public final class RestoreCommand extends CommandGroup {
       @Option(
               names = "--source",
               paramLabel = "TENANT",
-              description = "Of a cluster's backup: the tenant whose keys are restored.")
+              description = "The tenant to restore from a cluster backup.")
           @Nullable String source,
       @Option(
               names = "--prefix",
@@ -186,11 +186,11 @@ public final class RestoreCommand extends CommandGroup {
 
   @Command(
       name = "in-place",
-      header = "Restore a backup over the present keys of its tenant, or of its group.",
+      header = "Restore a backup over the current keys of its tenant, or of its group.",
       description = {
-        "The present keys are backed up first, so this can be undone the same way. Then keys that",
-        "differ are written, and those that the backup lacks are deleted, one by one while the tenant",
-        "is served. Keys with a lease stay as they are."
+        "The current keys are backed up first; restore that backup to undo this. Then keys that",
+        "differ are written, and those that the backup lacks are deleted, one by one while the",
+        "tenant stays online. Keys with a lease are not changed."
       },
       footer = {
         "  quorate restore in-place acme-20261231-3f9a1c-12 acme",

@@ -23,9 +23,9 @@ import picocli.CommandLine.Parameters;
     name = "roll",
     header = "Restart the nodes one after the other.",
     description = {
-      "Each node hands its leaderships over, and is then restarted: by you, when this says so, or by",
-      "--restart. The next one follows when all replicas have caught up. Run it again to continue",
-      "after an interruption; `quorate job cancel` ends it."
+      "Each node transfers its leaderships and is then restarted: by the --restart command, or by",
+      "you when you are told to. The next node follows when all replicas have caught up. Run this",
+      "command again to continue after an interruption; `quorate job cancel` cancels the roll."
     },
     footer = {
       "  quorate cluster roll",
@@ -45,7 +45,7 @@ final class RollCommand extends ResultCommand {
       description = "A shell command that restarts the node $QUORATE_NODE.")
   @Nullable String command;
 
-  @Option(names = "--dry-run", description = "Only show the nodes, in this order.")
+  @Option(names = "--dry-run", description = "Only show the nodes, in restart order.")
   boolean dryRun;
 
   @Mixin WaitOption waitOption = new WaitOption();

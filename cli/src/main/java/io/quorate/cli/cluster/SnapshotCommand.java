@@ -175,12 +175,12 @@ public final class SnapshotCommand extends CommandGroup {
       @Option(
               names = "--keep",
               paramLabel = "N",
-              description = "How many each node keeps at least.")
+              description = "Keep at least N snapshots on each node.")
           @Nullable Integer keep,
       @Option(
               names = "--older-than",
               paramLabel = "AGE",
-              description = "Keep all that are younger, such as 12h or 7d.")
+              description = "Only delete snapshots older than AGE, such as 12h or 7d.")
           @Nullable String olderThan) {
     Usage.check(
         keep != null || olderThan != null, "say which to delete, by --keep or --older-than");

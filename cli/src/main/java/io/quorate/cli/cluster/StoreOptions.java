@@ -39,7 +39,7 @@ final class StoreOptions {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "Read the store that this configuration of a node names; no cluster is needed.")
+      description = "Read the backup store named in this node configuration; no cluster is needed.")
   @Nullable Path config;
 
   /** Reads from the store that is named; without one, sends the request to the cluster. */

@@ -42,8 +42,8 @@ public final class ConnectionOptions {
       names = "--context",
       paramLabel = "NAME",
       description =
-          "The context to use, not $QUORATE_URL, $QUORATE_TOKEN and $QUORATE_CA (default:"
-              + " $QUORATE_CONTEXT, or the current one).")
+          "The context to use (default: $QUORATE_CONTEXT, or the current one). With this option,"
+              + " $QUORATE_URL, its $QUORATE_TOKEN and $QUORATE_CA are ignored.")
   @Nullable String context;
 
   @Option(

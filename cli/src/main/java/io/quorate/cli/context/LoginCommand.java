@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
       "The password is typed at a prompt or read from --password-file or --password-stdin,",
       "never given as an argument. Tokens and API keys are stored in",
       "~/.config/quorate/contexts.json (mode 0600). A one-time password has to be replaced at",
-      "the first login; --new-password replaces any other."
+      "the first login; to change a regular password, use --new-password."
     },
     footer = {
       "  quorate login http://127.0.0.1:8080 --user admin",

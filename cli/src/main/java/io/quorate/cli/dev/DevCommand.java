@@ -45,7 +45,9 @@ public final class DevCommand extends ShellCommand implements Callable<Integer> 
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      description = "Storage nodes, 1 to 9 (default: 3, or as many as there are). More nodes join.")
+      description =
+          "Storage nodes, 1 to 9 (default: 3, or as many as the cluster has). A higher number adds"
+              + " nodes to an existing cluster.")
   @Nullable Integer nodes;
 
   @Option(
@@ -58,7 +60,8 @@ public final class DevCommand extends ShellCommand implements Callable<Integer> 
   @Option(
       names = "--port",
       paramLabel = "PORT",
-      description = "The gateway's port; 0 picks a free one (default: 8080, or the last one).")
+      description =
+          "The gateway's port; 0 picks a free one (default: 8080, or the port used last time).")
   @Nullable Integer port;
 
   @Option(
@@ -71,7 +74,7 @@ public final class DevCommand extends ShellCommand implements Callable<Integer> 
 
   @Option(
       names = "--detach",
-      description = "Return when the cluster serves; `quorate dev stop` ends it.")
+      description = "Return when the cluster is ready; `quorate dev stop` stops it.")
   boolean detach;
 
   @Option(

@@ -12,11 +12,11 @@ import picocli.CommandLine.Option;
 /** {@code quorate hash-password}: nodes of a new cluster never see its first password. */
 @Command(
     name = "hash-password",
-    header = "Hash the first password of a new cluster.",
+    header = "Hash the initial admin password of a new cluster.",
     description = {
-      "Prints the Argon2id hash of a password. The nodes of a new cluster read it from the file",
-      "that bootstrap.admin_password_hash_file names in their configuration; the password is then",
-      "the one of the user \"admin\" of the tenants \"default\" and \"system\"."
+      "Prints the Argon2id hash of a password. Save the hash in a file, and set",
+      "bootstrap.admin_password_hash_file to that file on the nodes of a new cluster. The user",
+      "\"admin\" of the tenants \"default\" and \"system\" then has this password."
     },
     footer = {"  quorate hash-password --password-file admin.password > admin.hash"})
 public final class HashPasswordCommand extends ShellCommand implements Callable<Integer> {

@@ -25,14 +25,14 @@ final class GrantOptions {
       names = "--read-range",
       arity = "2",
       paramLabel = "KEY",
-      description = "Grant reads from the first key to before the second.")
+      description = "Grant reads from the first KEY (inclusive) to the second (exclusive).")
   List<String> readRange = new ArrayList<>();
 
   @Option(
       names = "--write-range",
       arity = "2",
       paramLabel = "KEY",
-      description = "Grant writes from the first key to before the second.")
+      description = "Grant writes from the first KEY (inclusive) to the second (exclusive).")
   List<String> writeRange = new ArrayList<>();
 
   List<GrantInfo> grants() {

@@ -92,7 +92,8 @@ public final class UserCommand extends CommandGroup {
   @Command(
       name = "update",
       header = "Replace the roles of a user.",
-      description = "Takes effect at once: programs of the user renew their tokens.",
+      description =
+          "Takes effect at once: the user's access tokens are revoked, and clients refresh them.",
       footer = "  quorate user update ada --role reader")
   void update(
       @Mixin ResultOptions options,

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
       "VALUE is the text itself, @FILE for a file's content, or - for standard input. A value",
       "that begins with a hyphen goes after --.",
       "",
-      "A put without --ttl and --lease removes both from the key, so that it never expires.",
+      "A put with neither --ttl nor --lease clears the key's TTL or lease: it no longer expires.",
       "Exit code 6: the condition does not hold. Exit code 3: there is no such lease."
     },
     footer = {

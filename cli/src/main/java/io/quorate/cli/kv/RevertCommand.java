@@ -27,8 +27,8 @@ import picocli.CommandLine.Option;
     description = {
       "Needs no backup, but reaches back only as far as the history (default: 10 minutes, and",
       "less after very many writes), and is accurate to about 10 seconds. The old values are written",
-      "as new revisions. Keys that somebody else writes meanwhile stay, and so do keys that have a",
-      "lease, such as locks, or had a TTL or a lease then."
+      "as new revisions. Skips keys that another client writes during the revert, keys that have",
+      "a lease now, such as locks, and keys whose old version had a TTL or a lease."
     },
     footer = {
       "  quorate kv revert --prefix users/ --before 5m --dry-run",

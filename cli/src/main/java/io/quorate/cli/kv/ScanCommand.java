@@ -20,9 +20,9 @@ import picocli.CommandLine.Option;
     name = "scan",
     header = "List keys in order.",
     description = {
-      "All rows are of one revision. Keys and values that are not UTF-8 are shown as base64.",
-      "What -o jsonl prints can be imported; `quorate kv export` also resumes after an",
-      "interruption."
+      "Each Raft group is read at one revision. Keys and values that are not UTF-8 are shown as",
+      "base64. The output of -o jsonl can be imported; for a resumable export, use",
+      "`quorate kv export`."
     },
     footer = {
       "  quorate kv scan --prefix users/ --limit 10",

@@ -59,7 +59,7 @@ final class WatchCommand extends GatewayCommand {
   @Option(
       names = "--start-revision",
       paramLabel = "N",
-      description = "Start at this revision; for keys of one Raft group.")
+      description = "Start at this revision; the watched keys must be in one Raft group.")
   long startRevision;
 
   @Option(names = "--count", paramLabel = "N", description = "Exit after N transactions.")

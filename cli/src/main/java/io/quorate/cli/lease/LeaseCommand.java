@@ -62,7 +62,7 @@ public final class LeaseCommand extends CommandGroup {
       @Option(
               names = "--scope",
               paramLabel = "KEY",
-              description = "Limit the lease to the shard of this key, which costs less.")
+              description = "Allow only keys in the same shard as KEY; renewals are then cheaper.")
           @Nullable String scope) {
     Usage.check(id == null || scope == null, "--id can't be combined with --scope");
     Leases leases = options.client().leases();

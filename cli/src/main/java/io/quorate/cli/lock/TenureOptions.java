@@ -12,7 +12,7 @@ final class TenureOptions {
       converter = TimeSpan.class,
       defaultValue = "15s",
       description =
-          "Another client can take over this long after this process has died (default:"
+          "Lease TTL: if this process dies, another client can take over after this time (default:"
               + " ${DEFAULT-VALUE}).")
   Duration ttl;
 
@@ -20,6 +20,6 @@ final class TenureOptions {
       names = "--wait",
       paramLabel = "TIME",
       converter = TimeSpan.class,
-      description = "How long to wait for it (default: forever).")
+      description = "How long to wait for the lock or leadership (default: forever).")
   Duration wait = Duration.ofDays(3_650);
 }

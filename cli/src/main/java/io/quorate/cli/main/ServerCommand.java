@@ -20,7 +20,9 @@ abstract sealed class ServerCommand implements Callable<Integer> {
       names = "--config",
       required = true,
       paramLabel = "FILE",
-      description = "The YAML file; environment variables QUORATE_SECTION_KEY override it.")
+      description =
+          "The YAML file. Environment variables override it: QUORATE_RAFT_HISTORY_MS sets"
+              + " raft.history_ms.")
   Path config;
 
   @Override

@@ -19,8 +19,8 @@ import picocli.CommandLine.Parameters;
     name = "create",
     header = "Create a tenant.",
     description = {
-      "It can be used within about a second. With --groups, tenants that are created later are",
-      "not placed on these Raft groups."
+      "The tenant is usable within about a second. With --groups, it is placed on these Raft",
+      "groups, and tenants that are created later are not."
     },
     footer = {
       "  quorate tenant create acme --owner ann --password-file ann.password",
@@ -44,7 +44,7 @@ final class CreateCommand extends ResultCommand {
       names = "--groups",
       split = ",",
       paramLabel = "GROUP",
-      description = "Raft groups that no other tenant is placed on.")
+      description = "Raft groups to dedicate to this tenant; tenants already on them stay.")
   List<String> groups = List.of();
 
   @Option(

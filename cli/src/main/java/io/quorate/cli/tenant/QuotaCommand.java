@@ -34,8 +34,9 @@ public final class QuotaCommand extends CommandGroup {
       name = "set",
       header = "Set the quota of a tenant; limits that are not given stay.",
       description = {
-        "Keys and their current values count, history does not. A tenant that has reached its",
-        "quota can still read, delete, and write values that are no larger than the current ones."
+        "Keys and current values count toward the quota; history does not. A tenant that has",
+        "reached its quota can still read, delete, and write values that are no larger than the",
+        "current ones."
       },
       footer = {
         "  quorate quota set acme --max-bytes 10GiB",

@@ -53,7 +53,8 @@ public final class TenantCommand extends CommandGroup {
       header = "Change a tenant.",
       description = {
         "The history window limits how far back the tenant's users can read; it can't exceed",
-        "the cluster's. Versions that have not been compacted can be read again when it grows."
+        "the cluster's. Increasing it makes older versions readable again, unless they are",
+        "compacted."
       },
       footer = {
         "  quorate tenant update default --history-window 2m",
