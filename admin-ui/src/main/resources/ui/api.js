@@ -94,7 +94,7 @@ export async function jsonOf(response) {
 function answer(method, path, init) {
   return fetch(path, { method, cache: 'no-store', ...init }).catch((failure) => {
     if (init.signal?.aborted) throw failure;
-    throw new ApiError(0, 'no_answer', 'The gateway does not answer. Is it running, and is your network up?', '');
+    throw new ApiError(0, 'no_answer', 'The gateway does not respond. Is it running, and is your network up?', '');
   });
 }
 

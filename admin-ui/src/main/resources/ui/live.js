@@ -108,7 +108,7 @@ export class Live extends EventTarget {
       }
     } catch (broken) {
       // fetch reports every broken connection this way, and an abort by us or by the watchdog too.
-      return new ApiError(0, 'no_answer', 'The gateway does not answer.', '');
+      return new ApiError(0, 'no_answer', 'The gateway does not respond.', '');
     } finally {
       clearTimeout(watchdog);
       outer.removeEventListener('abort', stop);

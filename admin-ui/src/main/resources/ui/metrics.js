@@ -82,7 +82,7 @@ class MetricsPage extends Page {
           aria-current=${range === this.range() ? 'true' : nothing}>${range}</a>`)}</div></div>
       ${this.notices()}
       ${!metrics ? this.problem ? nothing : skeleton('Loading the metrics') : html`
-        ${metrics.unanswered.length > 0 ? html`<p class="notice off">${icon('unknown')}<span>${list(metrics.unanswered)} did not answer in time, and is not shown.</span></p>` : nothing}
+        ${metrics.unanswered.length > 0 ? html`<p class="notice off">${icon('unknown')}<span>${list(metrics.unanswered)} did not respond in time, and is not shown.</span></p>` : nothing}
         <div class="charts">${CHARTS.map(([title, names, format], index) => {
           const series = metrics.series.filter((one) => names.includes(one.name) && (one.source === 'gateway') === (index < OF_GATEWAY));
           return html`<q-chart .heading=${title} .from=${Date.parse(metrics.from) / 1000} .step=${metrics.step_ms / 1000} .format=${format} .marks=${this.marks}

@@ -127,7 +127,7 @@ function figure(term, value) {
 
 /** @param {string[]} silent */
 function partial(silent) {
-  return html`<p class="notice off">${icon('unknown')}<span>${list(silent)} did not answer in time.
+  return html`<p class="notice off">${icon('unknown')}<span>${list(silent)} did not respond in time.
     What is shown of ${silent.length === 1 ? 'it' : 'them'} is what the catalog and the other nodes know.</span></p>`;
 }
 

@@ -61,7 +61,7 @@ class Watch extends LitElement {
       } catch (failure) {
         if (reading.signal.aborted) return;
         // A connection that breaks midway is a TypeError.
-        this.problem = failure instanceof ApiError ? failure : new ApiError(0, 'no_answer', 'The gateway does not answer. Trying again…', '');
+        this.problem = failure instanceof ApiError ? failure : new ApiError(0, 'no_answer', 'The gateway does not respond. Trying again…', '');
         if (this.problem.code === 'revision_compacted') position = '';
         else if ([401, 403].includes(this.problem.status)) return;
       }

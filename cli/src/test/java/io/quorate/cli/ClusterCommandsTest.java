@@ -53,13 +53,13 @@ class ClusterCommandsTest {
   @Test
   void healthTellsScriptsByItsExitCode() {
     String finding =
-        "{\"severity\":\"error\",\"code\":\"node_unreachable\",\"subject\":\"n2\",\"message\":\"n2 does not answer\",\"remedy\":\"Start it.\"}";
+        "{\"severity\":\"error\",\"code\":\"node_unreachable\",\"subject\":\"n2\",\"message\":\"n2 does not respond\",\"remedy\":\"Start it.\"}";
     health("healthy", "");
     assertThat(cli.run("cluster", "health").code()).isZero();
     health("degraded", finding);
     Cli.Result degraded = cli.run("cluster", "health");
     assertThat(degraded.code()).isEqualTo(8);
-    assertThat(degraded.out()).contains("n2 does not answer").contains("Start it.");
+    assertThat(degraded.out()).contains("n2 does not respond").contains("Start it.");
     health("no_quorum", finding);
     assertThat(cli.run("cluster", "health", "--json").code()).isEqualTo(5);
   }

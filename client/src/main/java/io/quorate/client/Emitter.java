@@ -70,7 +70,7 @@ final class Emitter<T> implements Flow.Subscription {
     if (n <= 0) {
       source.cancel();
       ready.clear(); // The error does not wait for demand.
-      end(new IllegalArgumentException("a request for " + n + " items"));
+      end(new IllegalArgumentException("Subscription.request needs a positive count, not " + n));
       return;
     }
     demand.accumulateAndGet(

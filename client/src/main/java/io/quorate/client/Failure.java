@@ -30,7 +30,7 @@ record Failure(QuorateException error, boolean applied, long retryAfterMs) {
     String detail = problem.path("detail").textValue();
     return refused(
         ErrorCodes.of(problem.path("code").textValue(), response.statusCode()),
-        detail == null ? "the server answered HTTP " + response.statusCode() : detail,
+        detail == null ? "the server returned HTTP " + response.statusCode() : detail,
         new ProblemDetails(
             response.statusCode(),
             response.headers().firstValue("Quorate-Request-Id").orElse(null),
@@ -71,7 +71,7 @@ record Failure(QuorateException error, boolean applied, long retryAfterMs) {
 
   /** No response before the deadline. */
   static Failure late(Call.Effect effect, URI server) {
-    return lost("no answer in time from " + server, null, effect, ErrorCode.DEADLINE_EXCEEDED);
+    return lost("no response in time from " + server, null, effect, ErrorCode.DEADLINE_EXCEEDED);
   }
 
   /** A request that was never sent, and so had no effect. */

@@ -21,7 +21,7 @@ final class Json {
     try {
       return BodyPublishers.ofByteArray(MAPPER.writeValueAsBytes(value));
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException("not to be written as JSON: " + value.getClass(), e);
+      throw new IllegalArgumentException("can't serialize as JSON: " + value.getClass(), e);
     }
   }
 

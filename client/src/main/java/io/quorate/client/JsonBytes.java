@@ -83,7 +83,7 @@ public final class JsonBytes {
           ? Utf8.encode(json.textValue())
           : Base64.getDecoder().decode(json.get("base64").textValue());
     } catch (CharacterCodingException e) {
-      throw new MalformedJsonException("half a surrogate pair in a string");
+      throw new MalformedJsonException("a string has an unpaired surrogate");
     } catch (IllegalArgumentException e) {
       throw new MalformedJsonException("malformed base64: " + e.getMessage());
     }

@@ -39,7 +39,7 @@ public record KeyValue(
   /** The value, of a read that asked for it. */
   public byte[] requireValue() {
     if (value == null) {
-      throw new IllegalStateException("a read of keys only has no values");
+      throw new IllegalStateException("no value: the key was read with keysOnly");
     }
     return value;
   }

@@ -93,7 +93,7 @@ final class NodeCalls {
     CompletableFuture<NodeReply<R>> reply = new CompletableFuture<>();
     Future<?> late =
         Timer.in(
-            timeout, () -> reply.complete(new Lost<>("no answer in time from " + address, true)));
+            timeout, () -> reply.complete(new Lost<>("no response in time from " + address, true)));
     SocketAddress node = HostPort.parse(address).socketAddress();
     try {
       var unused =

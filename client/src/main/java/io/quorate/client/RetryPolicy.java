@@ -16,7 +16,7 @@ public record RetryPolicy(int maxAttempts, Duration firstDelay, Duration maxDela
 
   public RetryPolicy {
     if (maxAttempts < 1) {
-      throw new IllegalArgumentException("maxAttempts is " + maxAttempts);
+      throw new IllegalArgumentException("maxAttempts must be at least 1, not " + maxAttempts);
     }
   }
 

@@ -30,10 +30,10 @@ public record ScanRequest(
 
   public ScanRequest {
     if (prefix.length > 0 && (start.length > 0 || end.length > 0)) {
-      throw new IllegalArgumentException("a prefix excludes start and end");
+      throw new IllegalArgumentException("set a prefix, or start and end, not both");
     }
     if (limit < 0) {
-      throw new IllegalArgumentException("limit is " + limit);
+      throw new IllegalArgumentException("limit must not be negative: " + limit);
     }
   }
 

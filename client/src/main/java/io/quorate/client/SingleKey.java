@@ -40,7 +40,7 @@ final class SingleKey {
   /** The same for requests that know no more than one revision. */
   static Call ofOneRevision(Call call, Condition condition) {
     if (condition instanceof Condition.Revisions wanted && wanted.revisions().length > 1) {
-      throw new IllegalArgumentException("the condition can have one revision here");
+      throw new IllegalArgumentException("the condition of an increment or append can have only one revision");
     }
     return conditional(call, condition);
   }
@@ -90,14 +90,14 @@ final class SingleKey {
       String shown =
           text.length() <= SHOWN_CHARACTERS ? text : text.substring(0, SHOWN_CHARACTERS) + "…";
       throw ErrorCode.INTERNAL.error(
-          "the server answered \"" + shown + "\" in the place of a number", e);
+          "the server sent \"" + shown + "\" instead of a number", e);
     }
   }
 
   /** The target of a key. */
   static String path(byte[] key) {
     if (key.length == 0) {
-      throw QuorateException.invalid("a key has at least one byte").thrownHere();
+      throw QuorateException.invalid("the key is empty").thrownHere();
     }
     return ROOT + "/" + PercentEncoding.path(key);
   }

@@ -46,7 +46,7 @@ final class TransactionJson {
   private Transaction transaction(byte[] body) throws IOException {
     List<Kind> success = List.of();
     List<Kind> failure = List.of();
-    expect(json.nextToken(), JsonToken.START_OBJECT, "a transaction is an object");
+    expect(json.nextToken(), JsonToken.START_OBJECT, "a transaction must be a JSON object");
     for (String name; (name = json.nextFieldName()) != null; ) {
       json.nextToken();
       switch (name) {
@@ -56,13 +56,13 @@ final class TransactionJson {
       }
     }
     if (json.nextToken() != null) {
-      throw here("something follows the transaction");
+      throw here("unexpected text after the transaction");
     }
     return new Transaction(body, success, failure, null);
   }
 
   private List<Kind> operations(String name) throws IOException {
-    expect(json.currentToken(), JsonToken.START_ARRAY, "\"" + name + "\" is a list");
+    expect(json.currentToken(), JsonToken.START_ARRAY, "\"" + name + "\" must be a list");
     List<Kind> kinds = new ArrayList<>();
     while (json.nextToken() != JsonToken.END_ARRAY) {
       if (kinds.size() == Limits.MAX_TXN_OPERATIONS) {
@@ -74,7 +74,7 @@ final class TransactionJson {
   }
 
   private Kind operation() throws IOException {
-    expect(json.currentToken(), JsonToken.START_OBJECT, "an operation is an object");
+    expect(json.currentToken(), JsonToken.START_OBJECT, "an operation must be a JSON object");
     String name = json.nextFieldName();
     Kind kind = name == null ? null : Kind.of(name);
     if (kind == null) {

@@ -24,7 +24,7 @@ public record WatchRequest(
 
   public WatchRequest {
     if (!puts && !deletes) {
-      throw new IllegalArgumentException("a watch of neither puts nor deletes");
+      throw new IllegalArgumentException("a watch must include puts, deletes or both");
     }
     if (!after.isEmpty() && startRevision != 0) {
       throw new IllegalArgumentException("set a resume token or a start revision, not both");

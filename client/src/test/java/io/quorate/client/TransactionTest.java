@@ -162,17 +162,17 @@ class TransactionTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "`` | a transaction is an object",
-        "[] | line 1, column 1: a transaction is an object",
-        "{'success':{}} | line 1, column 12: \"success\" is a list",
-        "{'success':[1]} | line 1, column 13: an operation is an object",
+        "`` | a transaction must be a JSON object",
+        "[] | line 1, column 1: a transaction must be a JSON object",
+        "{'success':{}} | line 1, column 12: \"success\" must be a list",
+        "{'success':[1]} | line 1, column 13: an operation must be a JSON object",
         "{'failure':[{}]} | an operation without a name; known are get, put",
         "{'failure':[{'merge':{}}]} | unknown operation \"merge\"; known are get, put, delete,",
         "{'success':[{'get':{},'put':{}}]} | it must be one operation, not several",
         "{'success':[],'success':[]} | line 1, column 24: Duplicate field 'success'",
         "{'success': | line 1, column 12: the JSON ends too early",
         "{'success':[],} | line 1, column 15: Unexpected character ('}'",
-        "{} {} | line 1, column 4: something follows the transaction",
+        "{} {} | line 1, column 4: unexpected text after the transaction",
       })
   void whatIsWrongWithTheJsonIsSaidWithItsPlace(String json, String message) {
     assertThatThrownBy(() -> Transaction.ofJson(bytes(json.replace('\'', '"'))))

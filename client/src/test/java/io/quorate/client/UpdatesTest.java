@@ -197,7 +197,7 @@ class UpdatesTest {
   void aCountThatIsNoneIsUnreadable(String body) {
     server.then(200, body, "ETag", "\"8\"");
     assertThat(RetryTest.failure(() -> kv().increment("n", 1)))
-        .hasMessage("the server answered \"" + body + "\" in the place of a number")
+        .hasMessage("the server sent \"" + body + "\" instead of a number")
         .extracting("code")
         .isEqualTo(ErrorCode.INTERNAL);
   }

@@ -207,7 +207,7 @@ public final class AuditCommand extends CommandGroup {
     AuditPosition first = chain.first();
     AuditPosition last = chain.last();
     if (first == null || last == null) {
-      shell.say("There is no line.");
+      shell.say("The log is empty.");
       return;
     }
     shell.say(

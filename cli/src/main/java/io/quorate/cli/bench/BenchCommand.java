@@ -113,10 +113,10 @@ public final class BenchCommand extends ResultCommand {
         load.streams == 1 || direct || protocol == ProtocolName.GRPC,
         "--streams is for --protocol grpc: HTTP/1.1 has one request at a time on a connection");
     Usage.check("--streams", load.streams, 1, 1_000);
-    Usage.check(direct || nodes.isEmpty(), "--node is for --direct");
+    Usage.check(direct || nodes.isEmpty(), "--node requires --direct");
     Usage.check(
         !direct || !name.scans(),
-        "--direct can't scan: a storage node refuses a scan unless it leads all groups");
+        "--direct can't scan: a storage node rejects a scan unless it leads all groups");
     try {
       return run();
     } catch (IOException e) {

@@ -74,7 +74,7 @@ final class WorkloadOptions {
   Workload workload(WorkloadName name) {
     Mix mix = name.mix;
     if (reads != null) {
-      Usage.check(name == WorkloadName.MIXED, "--reads is for the workload mixed");
+      Usage.check(name == WorkloadName.MIXED, "--reads is only valid with the workload \"mixed\"");
       Usage.check("--reads", reads, 0, 100);
       mix = Mix.reads(reads);
     }
@@ -87,7 +87,7 @@ final class WorkloadOptions {
       Usage.check("--rows", rows, 1, Limits.MAX_SCAN_ROWS);
       Usage.check(
           rows * valueBytes <= MAX_SCAN_BYTES,
-          "one scan of --rows values would be larger than 4 MiB, which is the most that it gets");
+          "one scan would exceed the limit of 4 MiB; lower --rows or --value-size");
       Usage.check(
           keys % rows == 0,
           "--keys must be a multiple of --rows, so that all scans have the same size");

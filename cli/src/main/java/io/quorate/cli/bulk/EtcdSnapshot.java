@@ -70,7 +70,7 @@ record EtcdSnapshot(FileChannel file, int pageBytes, long root) implements AutoC
           !isValid(first) || (isValid(second) && second.getLong(48) > first.getLong(48));
       ByteBuffer meta = isSecond ? second : first;
       if (!isValid(meta)) {
-        throw damaged("no valid head");
+        throw damaged("it has no valid meta page");
       }
       return new EtcdSnapshot(file, pageBytes, meta.getLong(16));
     } catch (Throwable e) {

@@ -95,7 +95,7 @@ public record CertificateAuthority(Path directory) {
   private Signed authority() throws IOException {
     if (!Files.exists(keyFile())) {
       throw new CliException(
-          ExitCode.NOT_FOUND, "there is no authority in " + directory + "; see: quorate certs ca");
+          ExitCode.NOT_FOUND, "there is no certificate authority in " + directory + "; see: quorate certs ca");
     }
     return new Signed(Pem.certificates(certificateFile()).get(0), Pem.privateKey(keyFile()));
   }

@@ -75,7 +75,7 @@ public final class CertsCommand extends CommandGroup {
         Stream.of(rotate, retire, force).filter(Boolean::booleanValue).count() <= 1,
         "--rotate, --retire and --force exclude each other");
     if ((rotate || retire) && !authority.exists()) {
-      throw new CliException(ExitCode.NOT_FOUND, "there is no authority in " + directory.path);
+      throw new CliException(ExitCode.NOT_FOUND, "there is no certificate authority in " + directory.path);
     }
     if (rotate) {
       authority.rotate();
@@ -137,7 +137,7 @@ public final class CertsCommand extends CommandGroup {
     Usage.check("--days", days, 1, 3_650);
     Usage.check(
         holder.isServer() || (hosts == null && addresses == null),
-        "a client has no --host and no --ip");
+        "--host and --ip are not valid for a client certificate");
     if (Files.exists(authority.certificate(name)) && !force) {
       throw new CliException(
           ExitCode.CONFLICT, authority.certificate(name) + " exists; --force replaces it");

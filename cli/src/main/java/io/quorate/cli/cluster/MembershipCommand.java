@@ -308,7 +308,7 @@ abstract class MembershipCommand extends ResultCommand {
 
     @Override
     public Integer call() {
-      Usage.check(waitOption.waits, "to return at once, use drain, and later remove-node");
+      Usage.check(waitOption.waits, "decommission does not support --no-wait; use drain --no-wait, and later remove-node");
       int drained = super.call();
       if (drained == ExitCode.OK && !dryRun) {
         var unused = admin().call(new RemoveNode(node));

@@ -78,7 +78,7 @@ final class RollCommand extends ResultCommand {
     if (!nodes.isEmpty() && !nodes.contains(node)) {
       throw new CliException(
           ExitCode.CONFLICT,
-          "an earlier rolling restart comes first, and its next node is %s: finish it with quorate cluster roll, or end it with quorate job cancel"
+          "another rolling restart is in progress, and its next node is %s: finish it with quorate cluster roll, or end it with quorate job cancel"
               .formatted(node));
     }
     if (command == null) {

@@ -262,7 +262,7 @@ final class Configs {
     if (YAML.valueToTree(loaded) instanceof ObjectNode config) {
       return config;
     }
-    throw malformed(file, "it is no mapping");
+    throw malformed(file, "it is not a YAML mapping");
   }
 
   private static String text(JsonNode config, String section, String setting, Path file) {
@@ -270,7 +270,7 @@ final class Configs {
     if (text.isTextual()) {
       return text.textValue();
     }
-    throw malformed(file, "there is no text " + section + "." + setting);
+    throw malformed(file, section + "." + setting + " is missing or not a string");
   }
 
   private static Topology.Service service(String id, JsonNode config, String section, Path file) {

@@ -256,7 +256,7 @@ final class DevCluster {
     require("groups", wishes.groups(), topology.groups());
     Usage.check(
         !wishes.tls() || topology.tls(),
-        "the cluster in %s was made without TLS; give another --data for one with it"
+        "the cluster in %s was created without TLS; for a cluster with TLS, use another --data directory"
             .formatted(layout.directory()));
     Integer port = wishes.port();
     if (running.alive(Topology.GATEWAY)
@@ -291,7 +291,7 @@ final class DevCluster {
             .map(node -> running.alive(node.id()) ? node : node.withFreePorts(ports))
             .toList();
     if (!nodes.equals(moved.nodes())) {
-      progress.accept("ports of nodes are taken; they listen on others from now on");
+      progress.accept("some node ports are in use; those nodes now listen on other ports");
       if (!anyRuns) {
         // The processes of the original and of its copy must not take each other for their own.
         new Secrets(layout).renewClusterSecret();

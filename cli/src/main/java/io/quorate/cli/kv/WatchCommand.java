@@ -98,7 +98,7 @@ final class WatchCommand extends GatewayCommand {
             case "put" -> request.putsOnly();
             case "delete" -> request.deletesOnly();
             default ->
-                throw new CliException(ExitCode.USAGE, "invalid --filter: it is put or delete");
+                throw new CliException(ExitCode.USAGE, "invalid --filter: it must be put or delete");
           };
     }
     if (after != null) {

@@ -129,14 +129,14 @@ final class Tenure {
   }
 
   private static CliException lost(String why) {
-    return new CliException(ExitCode.UNAVAILABLE, "lost: " + why);
+    return new CliException(ExitCode.UNAVAILABLE, "the lock or leadership was lost: " + why);
   }
 
   private void release() {
     try {
       held.close();
     } catch (QuorateException e) {
-      shell.say("not released, it expires with its lease: " + e.detail());
+      shell.say("can't release the lock or leadership; it expires with its lease: " + e.detail());
     }
   }
 }

@@ -29,7 +29,7 @@ abstract sealed class ServerCommand implements Callable<Integer> {
   public Integer call() {
     throw new CliException(
         ExitCode.USAGE,
-        "servers are started by the launcher with --config as the first option: quorate %s --config %s"
+        "start a server with the launcher, and put --config first: quorate %s --config %s"
             .formatted(spec.name(), config));
   }
 

@@ -33,7 +33,7 @@ final class ComparisonText {
       case "lease" -> comparisons.lease(key, relation, number(line, right));
       default -> {
         if (relation != Relation.EQUAL && relation != Relation.NOT_EQUAL) {
-          throw line.error(operator, "whether a key exists is compared by = or !=");
+          throw line.error(operator, "exists can only be compared with = or !=");
         }
         if (flag(line, right) == (relation == Relation.EQUAL)) {
           comparisons.exists(key);

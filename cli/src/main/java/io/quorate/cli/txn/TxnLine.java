@@ -137,7 +137,7 @@ final class TxnLine {
         at += 2;
       }
       default ->
-          throw error(backslash, "unknown escape; before letters, only \\n, \\r, \\t and \\xHH");
+          throw error(backslash, "unknown escape sequence; supported are \\n, \\r, \\t and \\xHH");
     }
   }
 

@@ -154,16 +154,16 @@ class BenchCommandTest {
       delimiter = '|',
       textBlock =
           """
-          put --value-size 2MiB      | invalid --value-size: 2,097,152 is not 0 to 1,048,576
+          put --value-size 2MiB      | invalid --value-size: 2,097,152 is not between 0 and 1,048,576
           put --value-size 4x        | "4x" is not a size such as 256, 4KiB or 1MiB
           put --duration soon        | "soon" is not a duration such as 10s, 500ms or 5m
           put --streams 4            | --streams is for --protocol grpc
-          put --reads 50             | --reads is for the workload mixed
-          mixed --reads 101          | invalid --reads: 101 is not 0 to 100
+          put --reads 50             | --reads is only valid with the workload "mixed"
+          mixed --reads 101          | invalid --reads: 101 is not between 0 and 100
           scan --rows 7              | --keys must be a multiple of --rows
           scan --direct              | --direct can't scan
-          put --node 127.0.0.1:1     | --node is for --direct
-          put --threads 5            | invalid --threads: 5 is not 1 to 4
+          put --node 127.0.0.1:1     | --node requires --direct
+          put --threads 5            | invalid --threads: 5 is not between 1 and 4
           put --rate 0               | --rate must be from 0.1 to 10,000,000
           x                          | expected one of
           """)

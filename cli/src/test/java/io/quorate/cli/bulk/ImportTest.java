@@ -163,7 +163,7 @@ class ImportTest {
         .contains("line 2: malformed JSON")
         .contains("line 3: the key has 0 bytes")
         .contains("line 4: invalid_argument")
-        .contains("line 5: half a surrogate pair")
+        .contains("line 5: a string has an unpaired surrogate")
         .contains("line 6: ");
   }
 

@@ -96,7 +96,7 @@ class TopologyTest {
     assertThatThrownBy(configs::read)
         .isInstanceOf(CliException.class)
         .hasMessageContaining("gateway/config.yaml")
-        .hasMessageContaining("no text gateway.listen");
+        .hasMessageContaining("gateway.listen is missing or not a string");
   }
 
   @Test

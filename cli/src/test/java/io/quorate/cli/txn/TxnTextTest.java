@@ -144,7 +144,7 @@ class TxnTextTest {
         "version(a) = x | line 1, column 14: expected a whole number, not \"x\"",
         "version(a) = -1 | line 1, column 14: the number must not be negative",
         "mod(a) = 9223372036854775808 | line 1, column 10: number exceeds 64 bits: \"922",
-        "exists(a) < true | line 1, column 11: whether a key exists is compared by = or !=",
+        "exists(a) < true | line 1, column 11: exists can only be compared with = or !=",
         "exists(a) = yes | line 1, column 13: expected true or false, not \"yes\"",
         "value(😀) ? 1 | line 1, column 10: expected =",
         "~puts a | line 2, column 1: unknown operation \"puts\"; there are get, put, del,",

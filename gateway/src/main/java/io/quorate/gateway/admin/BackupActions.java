@@ -223,7 +223,7 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
               long own = all.stream().filter(backup -> !backup.scheduled()).count();
               if (own >= MAX_OWNED) {
                 throw ErrorCode.CONFLICT.error(
-                    "your tenant has %s backups that no schedule made: delete one first"
+                    "backup limit reached: your tenant has %s manual backups; delete one first"
                         .formatted(own));
               }
               return own;

@@ -45,7 +45,7 @@ public final class ClusterProbe {
 
   private static final long MAX_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final Duration RECENT = Duration.ofSeconds(5);
-  private static final String NO_ANSWER = "no answer within " + DEADLINE_MS + " ms";
+  private static final String NO_ANSWER = "no response within " + DEADLINE_MS + " ms";
   private static final Logger log = LoggerFactory.getLogger(ClusterProbe.class);
 
   private final Vertx vertx;
@@ -192,6 +192,6 @@ public final class ClusterProbe {
       };
     }
     log.error("asking {} for its status failed", nodeId, failure);
-    return "its answer could not be read";
+    return "its response could not be read";
   }
 }

@@ -288,6 +288,6 @@ record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
     return group.members().stream()
         .filter(member -> member.nodeId().equals(nodeId))
         .findFirst()
-        .orElseThrow(() -> invalid(nodeId + " is no member of " + group.groupId()));
+        .orElseThrow(() -> invalid(nodeId + " is not a member of " + group.groupId()));
   }
 }

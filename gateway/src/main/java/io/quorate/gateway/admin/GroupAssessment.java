@@ -142,7 +142,7 @@ final class GroupAssessment {
           "quorum_at_risk",
           groupId,
           "One more loss stops " + groupId + ". Down: " + down,
-          "Restart nothing else before that is mended. " + startOrReplace());
+          "Restart nothing else before that is fixed. " + startOrReplace());
     } else if (votersUp < voters.size()) {
       findings.warning(
           "voter_down",
@@ -168,7 +168,7 @@ final class GroupAssessment {
         .map(MemberInfo::nodeId)
         .findFirst()
         .map(NodeAssessment::startOrReplace)
-        .orElse("The findings of its replicas say how to mend them.");
+        .orElse("The findings of its replicas say how to repair them.");
   }
 
   private static String stateOf(MemberInfo voter) {
@@ -193,7 +193,7 @@ final class GroupAssessment {
         findings.warning(
             PEER_UNREACHABLE,
             groupId + "@" + member.nodeId(),
-            "the leader of %s does not hear from %s, which answers the gateway"
+            "the leader of %s does not hear from %s, which the gateway can reach"
                 .formatted(groupId, member.nodeId()),
             "Unless %s has a finding of its own, look at the network between it and %s."
                 .formatted(member.nodeId(), merged.leader().get()));
@@ -232,7 +232,7 @@ final class GroupAssessment {
       findings.error(
           "replica_missing",
           subject,
-          member.nodeId() + " answers but has no replica of " + groupId,
+          member.nodeId() + " is reachable but has no replica of " + groupId,
           replacedDirectory(member.nodeId())
               .orElse(
                   "Its data directory may have been lost; bring it back if it is still there. If"

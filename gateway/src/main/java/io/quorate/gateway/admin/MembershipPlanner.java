@@ -151,7 +151,7 @@ record MembershipPlanner(
     }
     if (cluster.group(CatalogKeys.GROUP).filter(HealthState::isWithoutQuorum).isPresent()) {
       throw ErrorCode.UNAVAILABLE.error(
-          "group meta has no quorum, and comes first: " + GroupAssessment.RECOVER_META);
+          "group meta has no quorum and must be recovered first: " + GroupAssessment.RECOVER_META);
     }
     String starting =
         state.members().stream()
@@ -178,7 +178,7 @@ record MembershipPlanner(
         step(List.of(survivor), List.of()).toBuilder().setSurvivor(survivor).build();
     List<String> losses =
         List.of(
-            "the group goes on with what %s has, %s keys to log index %s: newer writes are lost"
+            "the group continues from the replica on %s (%s keys, up to log index %s): newer writes are lost"
                 .formatted(survivor, state.keys(), state.logLastIndex()),
             "do not start %s before this job has ended"
                 .formatted(
@@ -252,7 +252,7 @@ record MembershipPlanner(
     if (!group.getReplicasList().contains(node)) {
       String groupId = group.getGroupId();
       throw ErrorCode.NOT_FOUND.error(
-          "%s is no member of %s: see quorate cluster members %s"
+          "%s is not a member of %s: see quorate cluster members %s"
               .formatted(node, groupId, groupId));
     }
   }
@@ -274,7 +274,7 @@ record MembershipPlanner(
   private QuorateException silent(String node) {
     String reason =
         cluster.node(node).filter(ClusterView::isReachable).isPresent()
-            ? "%s is rejected by the others, and quorate cluster health says why: choose another node"
+            ? "%s is rejected by the other nodes: see quorate cluster health, or choose another node"
             : "%s does not reply: start it, or choose another node";
     return ErrorCode.NODE_UNREACHABLE.error(reason.formatted(node));
   }
@@ -330,7 +330,7 @@ record MembershipPlanner(
     }
     if (tolerated(voters) < 0) {
       throw ErrorCode.QUORUM_NEEDED.error(
-          "%s would lose its quorum: of its voters %s, %s do not reply, or are behind"
+          "%s would lose its quorum: its voters would be %s; unreachable or behind: %s"
               .formatted(groupId, String.join(", ", voters), String.join(", ", down(voters))));
     }
     long added =

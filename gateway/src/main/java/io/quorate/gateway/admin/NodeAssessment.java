@@ -89,12 +89,12 @@ final class NodeAssessment {
               "disk_low",
               nodeId,
               String.format(Locale.ROOT, "%s has %.1f %% of its disk left", nodeId, free * 100),
-              "Free or add space; a node refuses writes before its disk is full."));
+              "Free or add space; a node rejects writes before its disk is full."));
     }
   }
 
   static String startOrReplace(String nodeId) {
-    return "Start %s, or mend its network. If it is lost, move its replicas to other nodes: quorate cluster drain %s"
+    return "Start %s, or fix its network. If it is lost, move its replicas to other nodes: quorate cluster drain %s"
         .formatted(nodeId, nodeId);
   }
 
@@ -114,7 +114,7 @@ final class NodeAssessment {
             Findings.ERROR,
             "node_unreachable",
             nodeId,
-            nodeId + " does not answer at " + record.getAddress() + ": " + reason,
+            nodeId + " does not respond at " + record.getAddress() + ": " + reason,
             replicas == 0
                 ? "Start %s, or remove it: quorate cluster remove-node %s".formatted(nodeId, nodeId)
                 : startOrReplace(nodeId));

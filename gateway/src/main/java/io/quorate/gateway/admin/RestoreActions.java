@@ -121,7 +121,7 @@ record RestoreActions(
     }
     if (shards == 0) {
       throw QuorateException.invalid(
-          "backup %s is of a whole cluster: name one of its tenants as source: %s"
+          "backup %s is a cluster backup; set source to one of its tenants: %s"
               .formatted(
                   backup.backupId(),
                   backup.tenants().stream()
@@ -181,7 +181,7 @@ record RestoreActions(
     }
     if (!backups.isOfThisCluster(backup)) {
       throw ErrorCode.CONFLICT.error(
-          "backup %s is of another cluster%s".formatted(backup.backupId(), otherwise(backup)));
+          "backup %s was taken from another cluster%s".formatted(backup.backupId(), otherwise(backup)));
     }
   }
 
@@ -216,7 +216,7 @@ record RestoreActions(
             backup -> {
               if (!backup.tenant().equals(Principal.SYSTEM_TENANT) || backup.group() != null) {
                 throw QuorateException.invalid(
-                    "backup %s is not of a whole cluster".formatted(backup.backupId()));
+                    "backup %s is not a cluster backup".formatted(backup.backupId()));
               }
               restore.setBackupId(backup.backupId());
               return backups.begin(call, CatalogChange.newBuilder().setRestoreBackup(restore));
@@ -226,7 +226,7 @@ record RestoreActions(
   /** Fails if a group has keys of tenants, or if that is not known. */
   private static void requireEmpty(GroupInfo group) {
     if (group.keys() > 0) {
-      throw ErrorCode.CONFLICT.error("this cluster has keys: restore a cluster into a new one");
+      throw ErrorCode.CONFLICT.error("this cluster has keys: a cluster backup can only be restored into a new, empty cluster");
     }
     if (group.leader() == null || HealthState.isWithoutQuorum(group)) {
       throw ErrorCode.UNAVAILABLE.error(

@@ -28,10 +28,10 @@ public final class NewPassword {
    */
   public static void require(String password, String username) {
     if (password.length() < MIN_LENGTH) {
-      throw weak("a password has " + MIN_LENGTH + " characters at least");
+      throw weak("the password must have at least " + MIN_LENGTH + " characters");
     }
     if (password.chars().distinct().count() < MIN_DISTINCT) {
-      throw weak("a password has " + MIN_DISTINCT + " different characters at least");
+      throw weak("the password must have at least " + MIN_DISTINCT + " different characters");
     }
     if (username.length() > 2
         && password.toLowerCase(Locale.ROOT).contains(username.toLowerCase(Locale.ROOT))) {

@@ -388,7 +388,7 @@ public final class Dispatcher {
       return;
     }
     if (pending.overdue(timer().nanoTime())) {
-      pending.fail(ErrorCode.STALE_EPOCH, "the shard's move was not finished in time");
+      pending.fail(ErrorCode.STALE_EPOCH, "timed out waiting for an up-to-date route to the shard; retry later");
       return;
     }
     try {

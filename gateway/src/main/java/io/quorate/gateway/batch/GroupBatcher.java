@@ -114,7 +114,7 @@ final class GroupBatcher<O, R> {
     pending.queuedNanos = timer.nanoTime();
     for (Pending<O, R> shed : queue.add(pending)) {
       shared.metrics().queueRefused(traits.queueKind());
-      shed.fail(ErrorCode.OVERLOADED, "too many requests wait for group " + group.groupId());
+      shed.fail(ErrorCode.OVERLOADED, "the request queue for group " + group.groupId() + " is full; retry later");
     }
     pumpSoon();
   }
@@ -132,7 +132,7 @@ final class GroupBatcher<O, R> {
         if (pending.overdue(nowNanos)) {
           pending.fail(
               traits.writes() ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.DEADLINE_EXCEEDED,
-              "group " + group.groupId() + " did not answer in time");
+              "group " + group.groupId() + " did not respond in time");
         }
       }
     }
@@ -141,7 +141,7 @@ final class GroupBatcher<O, R> {
   private void expire(Pending<O, R> pending) {
     QuorateException failure = lastFailure;
     if (failure == null) {
-      pending.fail(ErrorCode.OVERLOADED, "group " + group.groupId() + " is too slow; not sent");
+      pending.fail(ErrorCode.OVERLOADED, "the request timed out in the queue for group " + group.groupId() + " and was not sent; retry later");
     } else if (failure.code().fate() == ErrorCode.Fate.UNKNOWN && !traits.writes()) {
       pending.fail(
           ErrorCode.DEADLINE_EXCEEDED, "group " + group.groupId() + ": " + failure.detail());

@@ -109,13 +109,13 @@ final class GuardedFetch {
     Promise<Buffer> whole = Promise.promise();
     response.exceptionHandler(whole::tryFail);
     if (response.statusCode() != 200) {
-      whole.fail(new IOException("it answers " + response.statusCode()));
+      whole.fail(new IOException("it returns HTTP " + response.statusCode()));
     }
     Buffer body = Buffer.buffer();
     response.handler(
         chunk -> {
           if (body.length() + chunk.length() > MAX_BYTES) {
-            whole.tryFail(new IOException("its answer has more than " + MAX_BYTES + " bytes"));
+            whole.tryFail(new IOException("its response has more than " + MAX_BYTES + " bytes"));
           } else {
             body.appendBuffer(chunk);
           }

@@ -62,7 +62,7 @@ public record StrictJson(JsonParser json) {
               ? parsing.getOriginalMessage()
               : e.getMessage();
       throw ErrorCode.INVALID_ARGUMENT.error(
-          "the body is not the JSON of " + what + ": " + message, e);
+          "the body is not valid JSON for " + what + ": " + message, e);
     }
   }
 
@@ -141,7 +141,7 @@ public record StrictJson(JsonParser json) {
   }
 
   private static QuorateException notOnlyBase64() {
-    return invalid("an object for bytes must have 'base64' and nothing else");
+    return invalid("a binary value must be an object with 'base64' as its only member");
   }
 
   private static byte[] utf8(String text) {

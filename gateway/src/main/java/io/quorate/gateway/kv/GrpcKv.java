@@ -42,7 +42,7 @@ public record GrpcKv(DataPlane plane) {
     byte[] key = Keys.check(request.getKey().toByteArray());
     Authorizer.requireRead(caller, key);
     if (request.getRevision() < 0) {
-      throw invalid("a revision has at most 63 bits");
+      throw invalid("invalid revision: it must be less than 2^63");
     }
     return plane
         .dispatcher()
@@ -92,7 +92,7 @@ public record GrpcKv(DataPlane plane) {
       case GET -> {
         GetRequest get = operation.getGet();
         if (get.getRevision() != 0 || get.getStale() || get.getKeysOnly()) {
-          throw invalid("a get in a batch has a key and nothing else");
+          throw invalid("a get in a batch can't set revision, stale or keys_only");
         }
         yield new BatchOperation.Get(Keys.check(get.getKey().toByteArray()));
       }
@@ -110,7 +110,7 @@ public record GrpcKv(DataPlane plane) {
 
   private static void requireNone(String requestId) {
     if (!requestId.isEmpty()) {
-      throw invalid("a batch has one request_id, and its operations none");
+      throw invalid("set request_id on the batch, not on its operations");
     }
   }
 

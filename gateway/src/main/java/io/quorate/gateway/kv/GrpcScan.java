@@ -58,7 +58,7 @@ public final class GrpcScan {
           request.getReverse());
     }
     if (!request.getStart().isEmpty() || !request.getEnd().isEmpty()) {
-      throw invalid("prefix excludes start and end");
+      throw invalid("give either a prefix, or start and end");
     }
     return KeyRange.ofPrefix(
         request.getPrefix().toByteArray(), request.getKeysOnly(), request.getReverse());

@@ -65,7 +65,7 @@ public record KeyUpdates(DataPlane plane) {
       TxnStep step = new TxnStep.Increment(key, by(query.text("by")));
       return body -> {
         if (body.length > 0) {
-          throw invalid("an increment has no body; 'by' says how much");
+          throw invalid("an increment must not have a body; give the amount in the query parameter 'by'");
         }
         return step;
       };
@@ -74,7 +74,7 @@ public record KeyUpdates(DataPlane plane) {
       throw ErrorCode.OPERATION_UNKNOWN.error("'op' must be increment or append");
     }
     if (query.text("by") != null) {
-      throw invalid("'by' is for increments");
+      throw invalid("'by' is only valid with op=increment");
     }
     return body -> new TxnStep.Append(key, body);
   }
@@ -100,7 +100,7 @@ public record KeyUpdates(DataPlane plane) {
       return List.of(Compare.existence(key, Relation.EQUAL, true));
     } else if (condition instanceof Condition.Revisions wanted) {
       if (wanted.revisions().length > 1) {
-        throw invalid("If-Match can have one entity tag here");
+        throw invalid("If-Match on an increment or append can have only one entity tag");
       }
       return List.of(
           new Compare.OfNumber(key, Field.MOD_REVISION, Relation.EQUAL, wanted.revisions()[0]));

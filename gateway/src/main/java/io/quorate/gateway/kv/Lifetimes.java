@@ -89,9 +89,9 @@ public final class Lifetimes {
         return Long.parseLong(text);
       }
     } catch (NumberFormatException e) {
-      throw ErrorCode.LEASE_NOT_FOUND.error("a lease's id has 63 bits", e);
+      throw ErrorCode.LEASE_NOT_FOUND.error("invalid lease id: it must be less than 2^63", e);
     }
-    throw ErrorCode.LEASE_NOT_FOUND.error("a lease's id is a positive number");
+    throw ErrorCode.LEASE_NOT_FOUND.error("invalid lease id: it must be a positive integer");
   }
 
   /** Of a JSON member: a text, or a number of seconds. */

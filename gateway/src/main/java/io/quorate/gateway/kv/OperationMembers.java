@@ -83,7 +83,7 @@ final class OperationMembers {
       throw invalid("'if_match' is empty");
     }
     if (revisions.stream().anyMatch(revision -> revision < 1)) {
-      throw invalid("a revision is a positive number");
+      throw invalid("revisions in 'if_match' must be positive");
     }
     return revisions.stream().mapToLong(Long::longValue).toArray();
   }

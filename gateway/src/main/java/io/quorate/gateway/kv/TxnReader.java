@@ -115,7 +115,7 @@ final class TxnReader {
                   ? Lifetimes.leaseId(json)
                   : json.number("a number");
           if (number < 0) {
-            throw invalid("'" + name + "' is never negative");
+            throw invalid("'" + name + "' must not be negative");
           }
         }
         default -> throw invalid("unknown member '" + name + "'; known are key, op, " + TARGETS);
@@ -137,7 +137,7 @@ final class TxnReader {
         case "<=" -> Relation.LESS_OR_EQUAL;
         case ">" -> Relation.GREATER;
         case ">=" -> Relation.GREATER_OR_EQUAL;
-        default -> throw invalid("'op' is one of =, !=, <, <=, > and >=");
+        default -> throw invalid("'op' must be one of =, !=, <, <=, > and >=");
       };
     }
 

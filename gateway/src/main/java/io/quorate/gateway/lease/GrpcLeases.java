@@ -83,7 +83,7 @@ public record GrpcLeases(Leases leases, DataPlane plane) {
       Principal caller, LeaseListRequest request, long deadline) {
     int limit = request.getLimit() == 0 ? USUAL_PAGE : request.getLimit();
     if (limit < 0 || limit > Limits.MAX_LEASE_PAGE || request.getAfterId() < 0) {
-      throw invalid("'limit' is from 1 to " + Limits.MAX_LEASE_PAGE);
+      throw invalid("'limit' must be from 1 to " + Limits.MAX_LEASE_PAGE + ", and 'after_id' less than 2^63");
     }
     Authorizer.requireRead(caller, NO_BOUND, NO_BOUND);
     return leases
@@ -105,7 +105,7 @@ public record GrpcLeases(Leases leases, DataPlane plane) {
 
   static long checked(long leaseId) {
     if (leaseId < 1) {
-      throw ErrorCode.LEASE_NOT_FOUND.error("a lease's id is a positive number of 63 bits");
+      throw ErrorCode.LEASE_NOT_FOUND.error("invalid lease id: it must be from 1 to 2^63 - 1");
     }
     return leaseId;
   }

@@ -69,7 +69,7 @@ public record Leases(Dispatcher dispatcher, LongSupplier random) {
       byte @Nullable [] scope,
       long deadlineNanos) {
     if (chosenId != 0 && scope != null) {
-      throw invalid("'id' and 'scope' exclude each other: the id names the scope");
+      throw invalid("set 'id' or 'scope', not both: the server chooses the id of a scoped lease");
     }
     return Future.succeededFuture()
         .map(now -> leaseId(requestKey, chosenId, scope))

@@ -281,7 +281,7 @@ public final class Queues {
         ? ErrorCode.LEASE_NOT_FOUND.error(
             "there is no lease "
                 + leaseId
-                + ", or its scope is another shard than this lock's or election's")
+                + ", or it is scoped to a different shard than this lock or election")
         : error;
   }
 

@@ -88,7 +88,7 @@ public final class GatewayMetrics {
         counters(
             QueueKind.class,
             "quorate.gateway.queue.refused",
-            "Requests refused because a queue was full",
+            "Requests rejected because a queue was full",
             "queue");
     logins =
         counters(
@@ -100,7 +100,7 @@ public final class GatewayMetrics {
         counters(
             ShedReason.class,
             "quorate.gateway.requests.shed",
-            "Requests refused because their tenant had reached a limit",
+            "Requests rejected because their tenant had reached a limit",
             "limit");
     watches =
         gauges(
@@ -189,13 +189,13 @@ public final class GatewayMetrics {
             .map(
                 status ->
                     Counter.builder("quorate.gateway.requests")
-                        .description("Requests answered, by kind of route and class of status")
+                        .description("Requests completed, by kind of route and class of status")
                         .tags("route", label(route), "status", status)
                         .register(registry))
             .toArray(Counter[]::new);
     Timer duration =
         Timer.builder("quorate.gateway.request.duration")
-            .description("From a request's head to its answer's end")
+            .description("From a request's headers to the end of its response")
             .tag("route", label(route))
             .serviceLevelObjectives(LATENCY_BUCKETS)
             .register(registry);
@@ -234,7 +234,7 @@ public final class GatewayMetrics {
 
   private Counter tokenCounter(TokenVerifier.Check check) {
     return Counter.builder("quorate.gateway.tokens")
-        .description("Bearer tokens checked: known from the cache, verified, or refused")
+        .description("Bearer tokens checked: known from the cache, verified, or rejected")
         .tag(
             "result",
             switch (check) {

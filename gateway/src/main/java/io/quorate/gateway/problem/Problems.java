@@ -13,7 +13,7 @@ public final class Problems {
   public static QuorateException errorOf(Throwable failure) {
     return failure instanceof QuorateException error
         ? error
-        : ErrorCode.INTERNAL.error("the gateway failed", failure);
+        : ErrorCode.INTERNAL.error("internal error; see the gateway's log", failure);
   }
 
   public static ErrorCode codeOf(Throwable failure) {

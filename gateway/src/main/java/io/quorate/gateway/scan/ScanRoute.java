@@ -198,6 +198,6 @@ public final class ScanRoute {
     return TimeSpan.parseMs(before).stream()
         .filter(ageMs -> ageMs > 0 && ageMs <= ReadOperation.Scan.MAX_AGE_MS)
         .findFirst()
-        .orElseThrow(() -> invalid("'before' is a time span such as 5m, and a year at most"));
+        .orElseThrow(() -> invalid("'before' must be a positive time span such as 5m, up to one year"));
   }
 }

@@ -35,7 +35,7 @@ public final class ConfigFile {
               "Address of `/metrics`, `/health`, `/livez` and `/readyz`, for operators"),
           Setting.flag(
               "gateway.direct_access",
-              "Whether Java clients may be told to send requests to storage nodes directly"),
+              "Whether Java clients may send requests to storage nodes directly"),
           Setting.text(
               "nodes[]",
               "Addresses of some storage nodes; it learns of the others. Or a name of SRV records in DNS,"
@@ -144,7 +144,7 @@ public final class ConfigFile {
   private static Optional<String> traceEndpoint(Settings settings) {
     Optional<String> endpoint = settings.text("tracing.endpoint");
     if (endpoint.filter(url -> !url.matches("https?://[^/]+.*")).isPresent()) {
-      throw new ConfigException("tracing.endpoint is no URL that begins with http:// or https://");
+      throw new ConfigException("tracing.endpoint must be a URL that begins with http:// or https://");
     }
     return endpoint;
   }

@@ -147,7 +147,7 @@ final class DataStream {
     failIf(
         (id, call) -> nowNanos - call.deadlineNanos() >= 0,
         ErrorCode.OUTCOME_UNKNOWN,
-        "node " + nodeId + " did not answer in time");
+        "node " + nodeId + " did not respond in time");
   }
 
   /** Nothing more can be sent; calls under way may still be answered. */

@@ -139,7 +139,7 @@ final class NodeStream {
     if (open != null) {
       open.sweep(nowNanos);
       if (!open.greeted() && nowNanos - openedNanos > 2_000_000L * options.connectTimeoutMs()) {
-        open.cancel("the node did not answer the hello");
+        open.cancel("the node did not respond to the handshake");
       }
     }
     ending.forEach(over -> over.sweep(nowNanos));

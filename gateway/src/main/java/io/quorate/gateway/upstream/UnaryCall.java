@@ -79,7 +79,7 @@ record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
         chunk -> {
           answer[0] = answer[0].length() == 0 ? begun(chunk) : answer[0].appendBuffer(chunk);
           if (answer[0].length() > MAX_ANSWER_BYTES) {
-            whole.tryFail(unknown("answered too much", null));
+            whole.tryFail(unknown("sent a response that exceeds the size limit", null));
             response.request().reset(CANCEL);
           }
         });
@@ -106,7 +106,7 @@ record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
     if (body.length() < PREFIX_BYTES
         || body.getByte(0) != 0
         || body.getInt(1) != body.length() - PREFIX_BYTES) {
-      throw unknown("answered with a broken message", null);
+      throw unknown("sent a malformed response", null);
     }
     Buffer payload = body.slice(PREFIX_BYTES, body.length());
     try {
@@ -115,7 +115,7 @@ record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
           .decoder()
           .decode(GrpcMessage.message("identity", WireFormat.PROTOBUF, payload));
     } catch (CodecException e) {
-      throw unknown("answered with a broken message", e);
+      throw unknown("sent a malformed response", e);
     }
   }
 
@@ -131,7 +131,7 @@ record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
     }
     if (failure instanceof TimeoutException) {
       request.reset(CANCEL);
-      return unknown("did not answer in time", failure);
+      return unknown("did not respond in time", failure);
     }
     if (failure instanceof StreamResetException reset && reset.getCode() == REFUSED_STREAM) {
       return ErrorCode.UNAVAILABLE.error("node " + nodeId + " takes no more calls", failure);

@@ -61,7 +61,7 @@ public record WatchRoute(DataPlane plane, WatchHub hub) {
     return switch (filter) {
       case "put" -> new ChangeFilter(true, false, previous);
       case "delete" -> new ChangeFilter(false, true, previous);
-      default -> throw invalid("'filter' must be put or delete: what you want to see");
+      default -> throw invalid("'filter' must be put or delete: the kind of event to receive");
     };
   }
 

@@ -303,7 +303,7 @@ final class Watcher {
     } catch (RuntimeException bug) {
       log.error("a watch failed", bug);
       gone();
-      QuorateException why = ErrorCode.INTERNAL.error("the gateway failed", bug);
+      QuorateException why = ErrorCode.INTERNAL.error("internal error; see the gateway's log", bug);
       dispatcher.timer().soon(() -> end(why, position()));
     }
   }

@@ -466,7 +466,7 @@ final class AdminRoutesTest {
             2, "b", TestCluster.ID, "system", 0, at, 1, 9, false, List.of(), List.of(tenant)));
     assertThat(json(plan("{}")).getString("kind")).isEqualTo("new_cluster");
     assertThat(plan("{\"into\":\"acme\"}").body())
-        .contains("name one of its tenants as source: default");
+        .contains("set source to one of its tenants: default");
     nodes.backups.set(
         0,
         new BackupInfo(

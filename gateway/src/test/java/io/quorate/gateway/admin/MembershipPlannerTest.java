@@ -55,7 +55,7 @@ final class MembershipPlannerTest {
   void whoIsBehindOrCutOffFromTheLeaderDoesNotCount() {
     MembershipPlanner cutOff =
         planner(five(Map.of()).member("g1", "n2", 2, n3 -> n3.setAlive(false)));
-    rejects(ErrorCode.QUORUM_NEEDED, "n3 do not reply, or are behind", cutOff, p -> p.remove("n1"));
+    rejects(ErrorCode.QUORUM_NEEDED, "unreachable or behind: n3", cutOff, p -> p.remove("n1"));
     MembershipPlanner behind =
         planner(five(Map.of()).member("g1", "n2", 2, n3 -> n3.setLagEntries(1_000_000)));
     rejects(ErrorCode.QUORUM_NEEDED, "would lose its quorum", behind, p -> p.repair("n1"));
@@ -65,7 +65,7 @@ final class MembershipPlannerTest {
   @Test
   void whatCanNotBeIsRejected() {
     rejects(ErrorCode.NODE_NOT_FOUND, "there is no node n9", planner(), p -> p.add("n9", false));
-    rejects(ErrorCode.NOT_FOUND, "n4 is no member", planner(), p -> p.remove("n4"));
+    rejects(ErrorCode.NOT_FOUND, "n4 is not a member", planner(), p -> p.remove("n4"));
     rejects(ErrorCode.MEMBER_EXISTS, "n2 is a member", planner(), p -> p.replace("n1", "n2"));
     rejects(
         ErrorCode.NODE_UNREACHABLE, "n4 does not reply", planner("n4"), p -> p.add("n4", false));
@@ -133,7 +133,7 @@ final class MembershipPlannerTest {
     assertThat(alone.getSurvivor()).isEqualTo("n1");
     assertThat(alone.getVotersList()).containsExactly("n1");
     assertThat(change.steps().get(1).getVotersList()).containsExactly("n1", "n4", "n5");
-    assertThat(change.plan().warnings().get(0)).contains("what n1 has");
+    assertThat(change.plan().warnings().get(0)).contains("the replica on n1");
     assertThat(change.plan().warnings().get(1)).contains("do not start n2, n3");
     rejects(ErrorCode.CONFLICT, "has a quorum", planner("n3"), MembershipPlanner::recover);
     rejects(
@@ -159,7 +159,7 @@ final class MembershipPlannerTest {
     assertThat(planner(cluster).replace("n1", null).plan().voters()).startsWith("n5");
     rejects(
         ErrorCode.NODE_UNREACHABLE,
-        "n4 is rejected by the others",
+        "n4 is rejected by the other nodes",
         planner(cluster),
         p -> p.add("n4", false));
   }

@@ -134,7 +134,7 @@ final class TestCluster {
             answers.put(
                 id,
                 status == null
-                    ? new NodeAnswer.Silent("no answer within 700 ms")
+                    ? new NodeAnswer.Silent("no response within 700 ms")
                     : new NodeAnswer.Answered(status.build())));
     return new ClusterObservation(Instant.EPOCH, catalog(), answers);
   }

@@ -101,7 +101,7 @@ class TxnReaderTest {
         "{'compare':[{'key':'k'}]} | COMPARE_INVALID | compare 0",
         "{'compare':[{'version':1}]} | COMPARE_INVALID | 'key' is missing",
         "{'compare':[{'key':'k','version':1,'value':'v'}]} | COMPARE_INVALID | separate comparisons",
-        "{'compare':[{'key':'k','version':-1}]} | COMPARE_INVALID | never negative",
+        "{'compare':[{'key':'k','version':-1}]} | COMPARE_INVALID | must not be negative",
         "{'compare':[{'key':'k','op':'==','version':1}]} | COMPARE_INVALID | one of =",
         "{'compare':[{'key':'k','op':'<','exists':true}]} | COMPARE_INVALID | can only be compared",
         "{'compare':[{'key':'k','size':1}]} | COMPARE_INVALID | unknown member 'size'",
@@ -120,7 +120,7 @@ class TxnReaderTest {
         "{'success':{}} | INVALID_ARGUMENT | expected a list",
         "{} {} | INVALID_ARGUMENT | after the end",
         "[] | INVALID_ARGUMENT | expected an object",
-        "{'success':[ | INVALID_ARGUMENT | not the JSON",
+        "{'success':[ | INVALID_ARGUMENT | not valid JSON",
       })
   void whatIsRefusedSaysWhy(String json, ErrorCode code, String said) {
     assertRefused(json, code, said);

@@ -126,7 +126,7 @@ public final class Authorizer {
    */
   public static void requireAllLeases(Principal caller) {
     if (!mayUseAllLeases(caller)) {
-      throw refusal("write all keys, which direct lease calls need; use a gateway");
+      throw refusal("write all keys; lease calls to a storage node require that, so use a gateway");
     }
   }
 

@@ -312,7 +312,7 @@ public final class Settings {
     try {
       HostPort address = HostPort.parse(text);
       if (address.isService()) {
-        throw new ConfigException("\"" + text + "\" would be SRV records; it takes one address");
+        throw new ConfigException("\"" + text + "\" is a DNS SRV name; this setting takes one host:port");
       }
       return address;
     } catch (ConfigException e) {

@@ -23,7 +23,7 @@ public final class Keys {
   public static byte[] checkBound(byte[] bound) {
     if (bound.length > Limits.MAX_KEY_BYTES) {
       throw ErrorCode.KEY_TOO_LONG.error(
-          "prefix, start and end have at most " + Limits.MAX_KEY_BYTES + " bytes");
+          "prefix, start and end must each be at most " + Limits.MAX_KEY_BYTES + " bytes");
     }
     return bound;
   }

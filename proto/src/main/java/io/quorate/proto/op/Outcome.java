@@ -112,8 +112,8 @@ public sealed interface Outcome {
         case NOT_A_COUNTER -> "the value is not a decimal integer of 64 bits";
         case COUNTER_OVERFLOW -> "the counter would overflow 64 bits";
         case RANGE_TOO_LARGE ->
-            "a transaction deletes at most " + Limits.MAX_DELETE_STEP + " keys by ranges";
-        case PAYLOAD_TOO_LARGE -> "the value, or what the gets return, would be too large";
+            "range deletes in one transaction are limited to " + Limits.MAX_DELETE_STEP + " keys";
+        case PAYLOAD_TOO_LARGE -> "the value or the results of the gets would exceed the size limit";
         case OVERLOADED -> "concurrent transactions read too much data; retry later";
         case LEASE_NOT_FOUND -> "there is no such lease, or it is scoped to another shard";
         default -> code.title();

@@ -23,7 +23,7 @@ public record RequestId(long high, long low) {
     boolean isPrintable = key.chars().allMatch(c -> c > ' ' && c < 0x7F);
     if (key.isEmpty() || key.length() > Limits.MAX_IDEMPOTENCY_KEY || !isPrintable) {
       throw QuorateException.invalid(
-          "%s has 1 to %s printable ASCII characters and no spaces"
+          "%s must be 1 to %s printable ASCII characters and no spaces"
               .formatted(name, Limits.MAX_IDEMPOTENCY_KEY));
     }
   }

@@ -98,10 +98,10 @@ public record Txn(List<Compare> compares, List<TxnStep> success, List<TxnStep> f
     if (keyOfShard.size() > 1) {
       throw new QuorateException(
           ErrorCode.CROSS_SHARD_TXN,
-          "the keys of a transaction must be of one shard; these are of several: "
+          "the keys of a transaction must be in one shard, but are in several: "
               + keyOfShard.entrySet().stream()
                   .limit(SHOWN_SHARDS)
-                  .map(entry -> shown(entry.getValue()) + " of shard " + entry.getKey())
+                  .map(entry -> shown(entry.getValue()) + " in shard " + entry.getKey())
                   .collect(Collectors.joining(", "))
               + (keyOfShard.size() > SHOWN_SHARDS ? ", …" : "")
               + ". Keys with the same {tag} share a shard");
@@ -117,7 +117,7 @@ public record Txn(List<Compare> compares, List<TxnStep> success, List<TxnStep> f
       if (shard < 0) {
         throw new QuorateException(
             ErrorCode.CROSS_SHARD_TXN,
-            "a range in a transaction must be of one shard: its bounds need a common {tag}");
+            "a range in a transaction must be in one shard: its bounds need a common {tag}");
       }
       keyOfShard.putIfAbsent(shard, range.start());
     }

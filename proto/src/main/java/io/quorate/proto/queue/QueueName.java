@@ -57,7 +57,7 @@ public record QueueName(Kind kind, byte[] name) {
     }
     if (name.length == 0 || name.length > MAX_NAME_BYTES || hasBrace) {
       throw QuorateException.invalid(
-          "a name has 1 to " + MAX_NAME_BYTES + " bytes, and no closing brace");
+          "invalid lock or election name: it must be 1 to " + MAX_NAME_BYTES + " bytes without '}'");
     }
   }
 

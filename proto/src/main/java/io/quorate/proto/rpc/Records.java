@@ -51,7 +51,7 @@ public final class Records {
       return Lifetime.FOREVER;
     }
     if (leaseId < 0) {
-      throw ErrorCode.LEASE_NOT_FOUND.error("a lease's id has at most 63 bits");
+      throw ErrorCode.LEASE_NOT_FOUND.error("invalid lease id: it must be less than 2^63");
     }
     if (ttlMs != 0) {
       Lifetime.checkTtl(ttlMs);

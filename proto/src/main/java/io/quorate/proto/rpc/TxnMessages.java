@@ -61,7 +61,7 @@ public final class TxnMessages {
   private static Compare compare(io.quorate.v1.Compare message) {
     byte[] key = key(message.getKey());
     if (message.getRelation() == io.quorate.v1.Compare.Relation.UNRECOGNIZED) {
-      throw invalid("there is no such relation");
+      throw invalid("unknown comparison operator in 'relation'");
     }
     Relation relation = Relation.valueOf(message.getRelation().name());
     return switch (message.getTargetCase()) {
@@ -81,7 +81,7 @@ public final class TxnMessages {
 
   private static Compare number(byte[] key, Field field, Relation relation, long number) {
     if (number < 0) {
-      throw invalid("a number of a record has at most 63 bits");
+      throw invalid("the version, revision or lease id to compare with must be less than 2^63");
     }
     return new Compare.OfNumber(key, field, relation, number);
   }

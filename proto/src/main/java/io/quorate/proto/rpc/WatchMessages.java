@@ -28,7 +28,7 @@ public final class WatchMessages {
       throw QuorateException.invalid("give one of: key, prefix, or start and end");
     }
     if (!request.getResumeToken().isEmpty() && request.getStartRevision() != 0) {
-      throw QuorateException.invalid("resume_token excludes start_revision");
+      throw QuorateException.invalid("set resume_token or start_revision, not both");
     }
     if (key.length > 0) {
       return new KeyRange(Keys.check(key), Arrays.copyOf(key, key.length + 1));

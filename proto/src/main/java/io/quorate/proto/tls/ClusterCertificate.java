@@ -100,8 +100,8 @@ public record ClusterCertificate(Kind kind, String name) {
     Optional<ClusterCertificate> shown = ofPeer(connection.sslSession());
     return shown.equals(Optional.of(new ClusterCertificate(Kind.NODE, nodeId)))
         ? null
-        : "its certificate is of %s, not of node %s"
+        : "its certificate was issued to %s, not to node %s"
             .formatted(
-                shown.map(ClusterCertificate::subject).orElse("nobody in the cluster"), nodeId);
+                shown.map(ClusterCertificate::subject).orElse("an unknown subject"), nodeId);
   }
 }

@@ -77,7 +77,7 @@ record Credentials(
       return (X509ExtendedKeyManager) managers[0];
     } catch (Exception e) { // As Vert.x declares it.
       throw new TlsFileException(
-          files.certificate() + " and " + files.privateKey() + " are no certificate and its key",
+          files.certificate() + " and " + files.privateKey() + " can't be loaded as a certificate and its private key",
           e);
     }
   }
@@ -88,7 +88,7 @@ record Credentials(
         .filter(aliases -> aliases != null && aliases.length > 0)
         .map(aliases -> aliases[0])
         .findFirst()
-        .orElseThrow(() -> new TlsFileException("the key is of no kind that TLS uses"));
+        .orElseThrow(() -> new TlsFileException("the private key's algorithm is not supported for TLS"));
   }
 
   private static boolean isPair(X509Certificate certificate, PrivateKey key) {
@@ -134,7 +134,7 @@ record Credentials(
       TrustManager[] managers = factory.getTrustManagers();
       return (X509ExtendedTrustManager) managers[0];
     } catch (GeneralSecurityException | IOException e) {
-      throw new TlsFileException(file + " is no PEM file of certificates", e);
+      throw new TlsFileException(file + " is not a PEM file of certificates", e);
     }
   }
 }

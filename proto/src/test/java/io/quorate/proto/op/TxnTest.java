@@ -52,8 +52,8 @@ class TxnTest {
     assertRefused(
         txn(List.of(absent("a")), put("b"), put("c")),
         ErrorCode.CROSS_SHARD_TXN,
-        "\"a\" of shard ",
-        "\"c\" of shard ");
+        "\"a\" in shard ",
+        "\"c\" in shard ");
     assertThat(txn(List.of(absent("a")), put("b")).shard(1)).isZero();
   }
 

@@ -38,8 +38,8 @@ final class BackupSchedules {
     Backups.ofTenant(tenant.build(), catalog);
     if (request.getSchedule().getTrial() && tenant.getShards() == 0) {
       throw invalid(
-          "backups of the whole cluster can't be tried: leave out trial (--no-try), and try those of"
-              + " its tenants");
+          "cluster backups can't be test-restored: omit trial (--no-try), or schedule tenant"
+              + " backups");
     }
     if (request.hasSchedule()) {
       catalog.detail("cron", request.getSchedule().getCron());

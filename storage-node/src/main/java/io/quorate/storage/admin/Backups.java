@@ -200,8 +200,8 @@ final class Backups {
   private static void requireNew(CatalogTransaction catalog) {
     if (catalog.names(CatalogKeys.TENANTS, 3).size() > 2 || !Jobs.running(catalog).isEmpty()) {
       throw conflict(
-          "this cluster has tenants or running jobs: restore a cluster into a new one, or one tenant"
-              + " into a new tenant");
+          "this cluster has tenants or running jobs: restore the backup into a new cluster, or one of"
+              + " its tenants into a new tenant");
     }
   }
 

@@ -46,7 +46,7 @@ final class NodeChanges {
     catalog.describe("join_token.create", "join-token");
     long ttlMs = request.getTtlMs() == 0 ? DEFAULT_TTL_MS : request.getTtlMs();
     checkArgument(
-        ttlMs >= 1_000 && ttlMs <= MAX_TTL_MS, "a join token is valid for 1 second to 7 days");
+        ttlMs >= 1_000 && ttlMs <= MAX_TTL_MS, "the TTL of a join token must be from 1 second to 7 days");
     for (String name : catalog.names(CatalogKeys.JOIN_TOKENS, MAX_NODES)) {
       if (!isValid(catalog.get(name, JoinToken.parser()), catalog.nowMs())) {
         catalog.delete(name);
@@ -100,7 +100,7 @@ final class NodeChanges {
       if (other.getAddress().equals(node.getAddress())
           && !other.getNodeId().equals(node.getNodeId())) {
         throw ErrorCode.ADDRESS_IN_USE.error(
-            "%s has the address %s: choose another for %s, or remove that node"
+            "node %s already has the address %s: choose another address for %s, or remove %1$s"
                 .formatted(other.getNodeId(), node.getAddress(), node.getNodeId()));
       }
     }

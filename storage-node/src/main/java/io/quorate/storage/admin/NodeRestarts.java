@@ -24,7 +24,7 @@ final class NodeRestarts {
     for (JobRecord running : Jobs.running(catalog)) {
       if (running.getRestartsCount() > 0) {
         throw ErrorCode.CHANGE_IN_PROGRESS.error(
-            "job %s restarts nodes already: wait for it, or cancel it"
+            "job %s is already restarting nodes: wait for it, or cancel it"
                 .formatted(running.getJobId()));
       }
     }

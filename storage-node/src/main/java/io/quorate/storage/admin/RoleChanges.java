@@ -36,7 +36,7 @@ final class RoleChanges {
     requireTenant(request.getTenant(), tenantId, catalog);
     checkArgument(
         CustomRoles.isName(name),
-        "a role's name has 1 to 63 characters of a-z, 0-9, - and _, and is no built-in role's");
+        "a role name must be 1 to 63 characters of a-z, 0-9, - and _, and not a built-in role");
     checkArgument(request.getGrantsCount() > 0, "a role needs a grant");
     request.getGrantsList().forEach(RoleChanges::check);
     String key = CatalogKeys.role(tenantId, name);
@@ -99,7 +99,7 @@ final class RoleChanges {
   private static void check(GrantRecord grant) {
     byte[] start = Keys.checkBound(grant.getStart().toByteArray());
     byte[] end = Keys.checkBound(grant.getEnd().toByteArray());
-    checkArgument(grant.getRead() || grant.getWrite(), "a grant is to read, to write, or both");
+    checkArgument(grant.getRead() || grant.getWrite(), "a grant must allow read, write or both");
     if (end.length > 0 && Arrays.compareUnsigned(start, end) >= 0) {
       throw invalid("a grant's end must come after its start");
     }
@@ -115,7 +115,7 @@ final class RoleChanges {
             + role.getSerializedSize();
     if (bytes > MAX_BYTES) {
       throw ErrorCode.TOO_MANY_ROLES.error(
-          "the roles of a tenant take at most " + MAX_BYTES + " bytes together");
+          "the tenant's roles would exceed their total size limit of " + MAX_BYTES + " bytes");
     }
   }
 

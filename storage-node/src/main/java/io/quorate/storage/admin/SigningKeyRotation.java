@@ -37,20 +37,20 @@ final class SigningKeyRotation {
     catalog.describe("signing_key.rotate", "signing-key");
     long publishMs = request.getPublishMs() == 0 ? DEFAULT_PUBLISH_MS : request.getPublishMs();
     if (publishMs < LEAST_PUBLISH_MS || publishMs > MOST_PUBLISH_MS) {
-      throw invalid("a new key is published for 1 second to 7 days");
+      throw invalid("publish_for must be from 1 second to 7 days");
     }
     List<SigningKeyRecord> present =
         catalog.list(CatalogKeys.SIGNING_KEYS, MAX_KEYS, SigningKeyRecord.parser());
     for (SigningKeyRecord key : present) {
       if (SigningPeriods.beginMs(key) > catalog.nowMs()) {
         throw conflict(
-            "the next key is published already; it signs from "
+            "a key rotation is already in progress; the new key starts signing at "
                 + Instant.ofEpochMilli(SigningPeriods.beginMs(key)));
       }
     }
     if (present.size() == MAX_KEYS) {
       throw conflict(
-          "there are " + MAX_KEYS + " keys; retry when the tokens of the oldest have expired");
+          "the limit of " + MAX_KEYS + " signing keys is reached; retry when the tokens of the oldest have expired");
     }
     SigningKeyRecord key =
         SigningKeys.generate(catalog.nowMs(), masterKeys).toBuilder()

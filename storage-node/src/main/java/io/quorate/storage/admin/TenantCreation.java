@@ -36,7 +36,7 @@ final class TenantCreation {
     catalog.describe("tenant.create", "tenant/" + name).setTenant(name);
     checkArgument(
         NAME.matcher(name).matches(),
-        "a tenant's name is 1 to 63 of a-z, 0-9 and -, and does not begin with -");
+        "a tenant name must be 1 to 63 characters of a-z, 0-9 and -, and not begin with -");
     List<TenantRecord> others = catalog.tenants();
     if (others.size() >= MAX_TENANTS) {
       throw conflict("the cluster has reached its limit of " + MAX_TENANTS + " tenants");
@@ -46,7 +46,7 @@ final class TenantCreation {
     }
     int shards = request.getShards() == 0 ? DEFAULT_SHARDS : request.getShards();
     if (shards < 1 || shards > Shards.MAX_SHARDS || Integer.bitCount(shards) != 1) {
-      throw invalid("the number of shards is a power of two, " + Shards.MAX_SHARDS + " at most");
+      throw invalid("the number of shards must be a power of two, at most " + Shards.MAX_SHARDS);
     }
     TenantRecord.Builder tenant =
         TenantRecord.newBuilder()

@@ -44,7 +44,7 @@ final class TenantLife {
   static TenantRecord delete(DeleteTenantRequest request, CatalogTransaction catalog) {
     TenantRecord present = present("tenant.delete", request.getName(), catalog);
     if (Long.compareUnsigned(request.getGraceMs(), LONGEST_GRACE_MS) > 0) {
-      throw invalid("a grace period is a year at most");
+      throw invalid("the grace period must be at most one year");
     }
     long removeAtMs = catalog.nowMs() + request.getGraceMs();
     return catalog.update(present, present.toBuilder().setRemoveAtMs(removeAtMs).build());

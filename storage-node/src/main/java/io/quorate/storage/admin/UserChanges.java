@@ -62,7 +62,7 @@ final class UserChanges {
   static void requireName(String username) {
     checkArgument(
         USERNAME.matcher(username).matches(),
-        "a user name has 1 to 128 letters, digits and . _ @ + - and begins with a letter or"
+        "a user name must be 1 to 128 letters, digits or . _ @ + - and begin with a letter or"
             + " digit");
   }
 

@@ -274,7 +274,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
       answer.proposal().applied(answer.results());
     } catch (RuntimeException e) {
       // The state is right; a caller that waits for this result runs into its own timeout.
-      LOG.error("group {}: an answer was not delivered", groupId, e);
+      LOG.error("group {}: a response was not delivered", groupId, e);
     }
   }
 

@@ -67,7 +67,7 @@ public final class Group implements AutoCloseable {
    * @param readExecutor runs scans and large batches of reads; bounded: what it rejects is answered
    *     as overloaded
    * @param clock the group's time, for the stamps of entries; the group's own from now on
-   * @param diskFull while true, writes that add data are refused
+   * @param diskFull while true, writes that add data are rejected
    */
   public Group(
       RaftReplica replica,
@@ -309,7 +309,7 @@ public final class Group implements AutoCloseable {
   /** Answers all that waits, stops the replica, and closes the state cleanly; blocks. */
   @Override
   public void close() {
-    end(ErrorCode.UNAVAILABLE, "the node shuts down");
+    end(ErrorCode.UNAVAILABLE, "the node is shutting down");
     replica.close();
     machine.close();
   }

@@ -64,7 +64,7 @@ final class Proposer {
       pending.failed(reason, "the group is closed");
     }
     for (Pending each : refused) {
-      each.failed(ErrorCode.OVERLOADED, "too many writes wait");
+      each.failed(ErrorCode.OVERLOADED, "the write queue is full; retry later");
     }
     send(next);
   }

@@ -85,7 +85,7 @@ final class ReadRounds {
     }
     if (refused != null) {
       waiting.failed(
-          refused, refused == ErrorCode.OVERLOADED ? "too many reads wait" : refused.title());
+          refused, refused == ErrorCode.OVERLOADED ? "the read queue is full; retry later" : refused.title());
     }
     begin(start);
   }

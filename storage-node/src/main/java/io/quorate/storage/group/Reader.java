@@ -96,7 +96,7 @@ final class Reader {
       if (wanted == 0) {
         return refused(
             ErrorCode.REVISION_COMPACTED,
-            "the history of this group, or of its replica since its start, is shorter than that");
+            "can't read that far back: the history was compacted, or the replica started later; use a shorter 'before'");
       }
     }
     // Revisions are unsigned in frames: a negative one is beyond all.

@@ -92,7 +92,7 @@ public final class DataDirectory implements AutoCloseable {
     NodeIdentity present = identity;
     if (!present.clusterId().isEmpty() && !present.clusterId().equals(clusterId)) {
       throw new IdentityException(
-          path + " belongs to cluster " + present.clusterId() + ", but met " + clusterId);
+          path + " belongs to cluster " + present.clusterId() + ", but the node received the catalog of cluster " + clusterId);
     }
     NodeIdentity next = present.withCatalog(clusterId, incarnations, addresses);
     if (!next.equals(present)) {
@@ -164,7 +164,7 @@ public final class DataDirectory implements AutoCloseable {
     if (!stored.equals(configured)) {
       throw new IdentityException(
           ("%s belongs to %s \"%s\", but the configuration says \"%s\". Each node needs a data"
-                  + " directory of its own; none can change hands.")
+                  + " directory of its own: correct the configuration, or use another node.data_dir.")
               .formatted(path, what, stored, configured));
     }
   }

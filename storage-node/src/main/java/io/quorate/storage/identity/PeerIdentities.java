@@ -63,8 +63,8 @@ public final class PeerIdentities {
     String expected = recorded != null ? recorded : firstSeen.putIfAbsent(nodeId, incarnation);
     if (expected != null && !expected.equals(incarnation)) {
       return Optional.of(
-          ("node %s comes with another data directory than it had; a node that lost its data may"
-                  + " have voted or acknowledged before. Remove it from the cluster, then add it")
+          ("node %s now uses another data directory; if it lost its data, it lost its votes and"
+                  + " acknowledged writes. Remove it from the cluster, then add it again")
               .formatted(nodeId));
     }
     return Optional.empty();

@@ -58,7 +58,7 @@ final class DiskSpace implements BooleanSupplier {
     long reserve = reserveBytes();
     if (!full && freeBytes < reserve) {
       full = true;
-      LOG.error("{} bytes are free on disk: writes that add data are refused", freeBytes);
+      LOG.error("{} bytes are free on disk: writes that add data are rejected", freeBytes);
     } else if (full && freeBytes > reserve + reserve / 4) {
       full = false;
       LOG.info("{} bytes are free on disk: writes are accepted again", freeBytes);
@@ -83,7 +83,7 @@ final class DiskSpace implements BooleanSupplier {
     return totalBytes;
   }
 
-  /** Whether writes that add data are refused. */
+  /** Whether writes that add data are rejected. */
   @Override
   public boolean getAsBoolean() {
     long now = System.nanoTime();

@@ -24,7 +24,7 @@ record NodeFindings(
       findings.add(
           Findings.error(
               "disk_full",
-              disk.freeBytes() + " bytes are free: writes that add data are refused.",
+              disk.freeBytes() + " bytes are free: writes that add data are rejected.",
               "Free or add disk space; deletions go on. Writes are taken again at %s free bytes."
                   .formatted(2 * disk.reserveBytes())));
     }

@@ -47,7 +47,7 @@ final class NodeReadiness {
   Readiness current() {
     List<Check> checks = new ArrayList<>();
     boolean runs = !stopping.getAsBoolean();
-    checks.add(new Check("running", runs, runs ? "running" : "the node shuts down"));
+    checks.add(new Check("running", runs, runs ? "running" : "the node is shutting down"));
     Optional<CatalogView> view = feed.current();
     checks.add(
         new Check(

@@ -88,7 +88,7 @@ final class Replicas implements Groups, AutoCloseable {
       return "the replica of group " + groupId + " is starting";
     }
     return state instanceof ReplicaState.Closed
-        ? "the node shuts down"
+        ? "the node is shutting down"
         : "the replica of group " + groupId + " failed";
   }
 

@@ -29,7 +29,7 @@ final class FrameMeters {
             .register(registry);
     this.duration =
         Timer.builder("quorate_data_frame_duration")
-            .description("From the frame's arrival to its answer")
+            .description("From the frame's arrival to its reply")
             .tag("kind", kind)
             .serviceLevelObjectives(
                 Duration.ofMillis(1),

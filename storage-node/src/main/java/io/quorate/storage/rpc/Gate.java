@@ -44,7 +44,7 @@ record Gate(
         : key.matches(request.getHeader(ClusterKey.HEADER))) {
       internalServices.handle(request);
     } else {
-      LOG.warn("refused {} from {}", request.path(), request.remoteAddress());
+      LOG.warn("rejected {} from {}", request.path(), request.remoteAddress());
       ErrorCode code = ErrorCode.UNAUTHENTICATED;
       GrpcRequests.reject(
           request,

@@ -116,7 +116,7 @@ final class KvBatch {
 
   private static void requireNone(String requestIdOfOne) {
     if (!requestIdOfOne.isEmpty()) {
-      throw QuorateException.invalid("a batch has one request_id, and its operations none");
+      throw QuorateException.invalid("set request_id on the batch, not on its operations");
     }
   }
 

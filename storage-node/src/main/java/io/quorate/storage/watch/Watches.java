@@ -226,7 +226,7 @@ public final class Watches {
     }
 
     private void refuse() {
-      finish(new Reply.Failed<>(ErrorCode.OVERLOADED, "too many reads run"));
+      finish(new Reply.Failed<>(ErrorCode.OVERLOADED, "too many reads in progress; retry later"));
     }
 
     private void read() {

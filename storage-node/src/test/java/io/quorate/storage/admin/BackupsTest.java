@@ -361,7 +361,7 @@ class BackupsTest {
         .setCron("0 3 * * *")
         .setTimeZone("UTC")
         .setTrial(true);
-    rejects(ErrorCode.INVALID_ARGUMENT, "can't be tried", () -> change(change));
+    rejects(ErrorCode.INVALID_ARGUMENT, "can't be test-restored", () -> change(change));
     change.getScheduleBackupsBuilder().getScheduleBuilder().setTrial(false);
     var unused = change(change);
   }

@@ -266,7 +266,7 @@ class MemberChangesTest {
         CatalogChange.newBuilder()
             .setRestartNodes(RestartNodesRequest.newBuilder().addNodeIds("n2").addNodeIds("n1"));
     JobRecord job = done(restart).getJob();
-    rejects(ErrorCode.CHANGE_IN_PROGRESS, "job 1 restarts nodes already", restart);
+    rejects(ErrorCode.CHANGE_IN_PROGRESS, "job 1 is already restarting nodes", restart);
     job = restarted(job, "n2", 10);
     assertThat(job.getNodeStartedAtMs()).isEqualTo(10);
     assertThat(restarted(job, "n2", 10)).isEqualTo(job);
@@ -326,7 +326,7 @@ class MemberChangesTest {
         join(n5.toBuilder().setIncarnation("b").build(), token));
     rejects(
         ErrorCode.ADDRESS_IN_USE,
-        "n5 has the address",
+        "n5 already has the address",
         join(n5.toBuilder().setNodeId("n6").build(), token));
     rejects(
         ErrorCode.INVALID_ARGUMENT,

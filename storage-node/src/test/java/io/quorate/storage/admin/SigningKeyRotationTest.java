@@ -45,7 +45,7 @@ class SigningKeyRotationTest {
   @Test
   void oneAfterTheOther() {
     var unused = rotate(1_000);
-    assertThatThrownBy(() -> rotate(1_000)).hasMessageContaining("published already");
+    assertThatThrownBy(() -> rotate(1_000)).hasMessageContaining("rotation is already in progress");
   }
 
   @Test

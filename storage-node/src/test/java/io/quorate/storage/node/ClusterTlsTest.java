@@ -39,8 +39,8 @@ class ClusterTlsTest {
       assertThatThrownBy(() -> status(withoutTls, cluster))
           .isInstanceOf(IllegalStateException.class);
 
-      assertThat(raftRefusal(cluster, "gateway")).contains("OU=gateway", "not of node n2");
-      assertThat(raftRefusal(cluster, "n3")).contains("CN=n3", "not of node n2");
+      assertThat(raftRefusal(cluster, "gateway")).contains("OU=gateway", "not to node n2");
+      assertThat(raftRefusal(cluster, "n3")).contains("CN=n3", "not to node n2");
     }
   }
 

@@ -141,7 +141,7 @@ final class TxnIT {
                         + "{'put':{'key':'c','value':''}}]}"),
                 422,
                 "cross_shard_txn"))
-        .contains("\"a\" of shard ", "\"c\" of shard ");
+        .contains("\"a\" in shard ", "\"c\" in shard ");
     expectProblem(txn("{'success':[{'delete_range':{'prefix':'a'}}]}"), 422, "cross_shard_txn");
     expectProblem(txn("{}"), 400, "invalid_argument");
     expectProblem(txn("{'then':[]}"), 400, "invalid_argument");

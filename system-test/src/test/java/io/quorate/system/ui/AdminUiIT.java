@@ -139,7 +139,7 @@ final class AdminUiIT {
     cluster.stallNode("n3");
     try {
       screen.heading("Degraded").waitFor();
-      screen.waitForText("n3 does not answer");
+      screen.waitForText("n3 does not respond");
       screen.shoot("8-degraded");
       assertThat(screen.axe()).isEmpty();
 

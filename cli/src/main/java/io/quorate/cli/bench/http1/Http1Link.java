@@ -51,7 +51,7 @@ final class Http1Link extends SocketLink {
     }
     Call call = current;
     if (call == null) {
-      throw new IOException("an answer that nobody asked for");
+      throw new IOException("a response without a request");
     }
     current = null;
     if (reader.isClosing()) {

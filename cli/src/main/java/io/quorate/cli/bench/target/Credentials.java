@@ -51,7 +51,7 @@ public final class Credentials implements Supplier<String>, AutoCloseable {
       authorization = "Bearer " + token.get();
       lastComplaint = "";
     } catch (QuorateException e) {
-      String complaint = "can't renew the sign-in: " + e.code().code() + ": " + e.detail();
+      String complaint = "can't refresh the access token: " + e.code().code() + ": " + e.detail();
       if (!complaint.equals(lastComplaint)) {
         lastComplaint = complaint;
         complaints.accept(complaint);

@@ -113,7 +113,7 @@ class QuorateHttpTest {
             complaints::add,
             Duration.ofMillis(1))) {
       assertThat(later.await(60, TimeUnit.SECONDS)).isTrue();
-      assertThat(complaints).containsExactly("can't renew the sign-in: unavailable: not now");
+      assertThat(complaints).containsExactly("can't refresh the access token: unavailable: not now");
       assertThat(credentials.get()).matches("Bearer t\\d+");
     }
     assertThatThrownBy(

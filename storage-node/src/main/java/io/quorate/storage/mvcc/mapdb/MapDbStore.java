@@ -205,7 +205,7 @@ final class MapDbStore implements MvccStore {
       if (isTreeClosed && isHistoryClosed) {
         writeMarker();
       } else {
-        LOG.warn("{}: a read is still under way, so the files won't be trusted", directory);
+        LOG.warn("{}: a read is still in flight, so the shutdown is not marked clean", directory);
       }
     } catch (IOException | RuntimeException e) {
       throw new StoreFailedException("can't close " + directory.getFileName() + " cleanly", e);

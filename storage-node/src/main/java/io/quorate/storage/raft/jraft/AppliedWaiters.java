@@ -86,7 +86,7 @@ final class AppliedWaiters {
     synchronized (this) {
       refused = ended;
       if (refused == null && waiting.size() >= MAX_WAITING) {
-        refused = new Ended(Rejection.BUSY, "too many rounds wait");
+        refused = new Ended(Rejection.BUSY, "too many reads are waiting for the log to be applied");
       }
       if (refused == null) {
         waiting.add(entry);

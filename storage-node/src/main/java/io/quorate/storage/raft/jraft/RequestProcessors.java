@@ -103,7 +103,7 @@ final class RequestProcessors implements PeerListener, AutoCloseable {
         workers.execute(() -> group.checkReplicator(PeerIds.of(nodeId), true));
       } catch (RejectedExecutionException e) {
         // Shutting down, or flooded with requests: a leader's step-down timer checks as well.
-        LOG.debug("no thread told a group that node {} is connected", nodeId, e);
+        LOG.debug("can't notify a group that node {} is connected", nodeId, e);
       }
     }
   }

@@ -127,7 +127,7 @@ final class LogReplay {
         if (opener != null) {
           LOG.error(
               "the log ends at record {}, unless the power failed during a write that is damage;"
-                  + " a replica that lost something is refused",
+                  + " a replica that lost entries is rejected",
               next - 1);
           break;
         }

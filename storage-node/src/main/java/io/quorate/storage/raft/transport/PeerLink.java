@@ -291,9 +291,9 @@ final class PeerLink {
         return;
       }
       if (!hello.getRefused().isEmpty()) {
-        refused("it refused this node: " + hello.getRefused());
+        refused("it rejected this node: " + hello.getRefused());
       } else if (!hello.getNodeId().equals(peer)) {
-        refused("node " + hello.getNodeId() + " answered at its address");
+        refused("node " + hello.getNodeId() + " responded at its address");
       } else {
         String refusal = options.refusal(hello);
         if (refusal != null) {

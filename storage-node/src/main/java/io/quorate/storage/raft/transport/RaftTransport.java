@@ -108,7 +108,7 @@ public final class RaftTransport implements AutoCloseable {
 
   private void accept(GrpcServerRequest<Buffer, Buffer> request) {
     if (!options.clusterKey().matches(request.headers().get(ClusterKey.HEADER))) {
-      LOG.warn("a Raft stream without the cluster's key was refused");
+      LOG.warn("a Raft stream without the cluster secret was rejected");
       request.response().status(GrpcStatus.UNAUTHENTICATED).statusMessage("cluster key").end();
       return;
     }
@@ -151,7 +151,7 @@ public final class RaftTransport implements AutoCloseable {
       if (refusal != null) {
         // A removed node that still runs tries again and again.
         if (!refusal.equals(refusals.put(peer, refusal))) {
-          LOG.warn("a Raft stream of node {} was refused: {}", peer, refusal);
+          LOG.warn("a Raft stream of node {} was rejected: {}", peer, refusal);
         }
         response.write(bytes(answer.setRefused(refusal)));
         response.status(GrpcStatus.PERMISSION_DENIED).statusMessage("refused").end();
