@@ -82,7 +82,7 @@ public final class Admin {
   @SuppressWarnings({"unchecked", "NullAway"}) // As the request declares it; Void is always null.
   public <R> R call(AdminRequest<R> request) {
     AdminAction<R> action = AdminAction.of(typeOf(request));
-    byte[] body = transport.await(callOf(action, request), Answer.BODY);
+    byte[] body = transport.await(callOf(action, request), ResponseDecoder.BODY);
     if (action.response().hasRawClass(byte[].class)) {
       return (R) body;
     }
@@ -96,7 +96,7 @@ public final class Admin {
     return (Class<? extends AdminRequest<R>>) request.getClass();
   }
 
-  private static Call callOf(AdminAction<?> action, AdminRequest<?> request) {
+  private static HttpCall callOf(AdminAction<?> action, AdminRequest<?> request) {
     ObjectNode members = ApiJson.MAPPER.valueToTree(request);
     ObjectNode body = ApiJson.MAPPER.createObjectNode();
     String path = action.path();
@@ -122,12 +122,12 @@ public final class Admin {
     }
     String method = action.method();
     return switch (method) {
-      case "GET" -> Call.get(path + query);
-      case "DELETE" -> Call.delete(path + query);
+      case "GET" -> HttpCall.get(path + query);
+      case "DELETE" -> HttpCall.delete(path + query);
       // These say what something is to be: the same again changes nothing.
       case "PUT", "PATCH" ->
-          new Call(method, path + query, Call.Effect.REPEATABLE).json(Json.body(body));
-      default -> Call.post(path + query).json(Json.body(body));
+          new HttpCall(method, path + query, HttpCall.Effect.REPEATABLE).json(Json.body(body));
+      default -> HttpCall.post(path + query).json(Json.body(body));
     };
   }
 

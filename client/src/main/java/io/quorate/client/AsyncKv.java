@@ -36,9 +36,9 @@ public final class AsyncKv {
 
   public CompletableFuture<Optional<KeyValue>> get(byte[] key, ReadOptions options) {
     byte[] asked = key.clone();
-    Answer<Optional<KeyValue>> found =
-        Answer.of(response -> Optional.of(SingleKey.found(asked, response)));
-    Call call = Call.get(path(asked) + options.query());
+    ResponseDecoder<Optional<KeyValue>> found =
+        ResponseDecoder.of(response -> Optional.of(SingleKey.found(asked, response)));
+    HttpCall call = HttpCall.get(path(asked) + options.query());
     return transport.send(
         call, found.orIfAbsent(Optional.empty()), () -> NodeOperations.get(asked, options));
   }
@@ -61,14 +61,14 @@ public final class AsyncKv {
 
   /** Writes; as {@link Kv#put(byte[], byte[], PutOptions)}. The value must not change meanwhile. */
   public CompletableFuture<WriteResult> put(byte[] key, byte[] value, PutOptions options) {
-    Call call =
+    HttpCall call =
         conditional(
-                new Call("PUT", path(key) + options.query(), Call.Effect.ONCE).bytes(value),
+                new HttpCall("PUT", path(key) + options.query(), HttpCall.Effect.ONCE).bytes(value),
                 options.condition())
             .once();
     return transport.send(
         call,
-        Answer.of(SingleKey::written),
+        ResponseDecoder.of(SingleKey::written),
         () -> NodeOperations.put(key.clone(), value, options, call.requestId()));
   }
 
@@ -78,8 +78,8 @@ public final class AsyncKv {
 
   /** Whether there was something to delete. */
   public CompletableFuture<Boolean> delete(byte[] key, Condition condition) {
-    Call call = conditional(Call.delete(path(key)), condition).once();
-    Answer<Boolean> deleted = Answer.of(response -> true);
+    HttpCall call = conditional(HttpCall.delete(path(key)), condition).once();
+    ResponseDecoder<Boolean> deleted = ResponseDecoder.of(response -> true);
     return transport.send(
         call,
         deleted.orIfAbsent(false),
@@ -96,10 +96,10 @@ public final class AsyncKv {
 
   /** Adds to a counter; as {@link Kv#increment(byte[], long, Condition)}. */
   public CompletableFuture<Counted> increment(byte[] key, long by, Condition condition) {
-    Call call = ofOneRevision(Call.post(path(key) + "?op=increment&by=" + by), condition).once();
+    HttpCall call = ofOneRevision(HttpCall.post(path(key) + "?op=increment&by=" + by), condition).once();
     return transport.send(
         call,
-        Answer.of(SingleKey::counted),
+        ResponseDecoder.of(SingleKey::counted),
         () -> NodeOperations.increment(key.clone(), by, condition, call.requestId()));
   }
 
@@ -113,20 +113,20 @@ public final class AsyncKv {
 
   /** Adds at a value's end; as {@link Kv#append(byte[], byte[], Condition)}. */
   public CompletableFuture<WriteResult> append(byte[] key, byte[] suffix, Condition condition) {
-    Call call = ofOneRevision(Call.post(path(key) + "?op=append").bytes(suffix), condition).once();
+    HttpCall call = ofOneRevision(HttpCall.post(path(key) + "?op=append").bytes(suffix), condition).once();
     return transport.send(
         call,
-        Answer.of(SingleKey::written),
+        ResponseDecoder.of(SingleKey::written),
         () -> NodeOperations.append(key.clone(), suffix, condition, call.requestId()));
   }
 
   /** Compares and changes, atomically; as {@link Kv#commit}. */
   public CompletableFuture<TransactionResult> commit(Transaction transaction) {
-    Call call =
-        new Call("POST", "/v1/txn", transaction.effect()).json(transaction.publisher()).once();
+    HttpCall call =
+        new HttpCall("POST", "/v1/txn", transaction.effect()).json(transaction.publisher()).once();
     return transport.send(
         call,
-        Answer.ofBody(body -> Answers.transaction(body, transaction)),
+        ResponseDecoder.ofBody(body -> KvResponses.transaction(body, transaction)),
         () -> NodeOperations.commit(transaction, call.requestId()));
   }
 
@@ -134,16 +134,16 @@ public final class AsyncKv {
   public CompletableFuture<Long> deletePrefix(byte[] prefix) {
     String encoded = PercentEncoding.query(prefix);
     // Deleting again deletes what is left, so an unknown outcome is no reason to stop.
-    Call call =
-        new Call(
-            "DELETE", ROOT + "?prefix=" + encoded + "&confirm=" + encoded, Call.Effect.REPEATABLE);
-    return transport.send(call, Answer.ofBody(body -> Json.object(body).path("deleted").asLong()));
+    HttpCall call =
+        new HttpCall(
+            "DELETE", ROOT + "?prefix=" + encoded + "&confirm=" + encoded, HttpCall.Effect.REPEATABLE);
+    return transport.send(call, ResponseDecoder.ofBody(body -> Json.object(body).path("deleted").asLong()));
   }
 
   /** One page of at most so many rows; {@code pageToken} is null for the first. */
   public CompletableFuture<Page> page(ScanRequest request, int rows, @Nullable String pageToken) {
     return transport.send(
-        Call.get(ROOT + request.query(rows, pageToken)), Answer.ofBody(Answers::page));
+        HttpCall.get(ROOT + request.query(rows, pageToken)), ResponseDecoder.ofBody(KvResponses::page));
   }
 
   /**
@@ -169,15 +169,15 @@ public final class AsyncKv {
 
   /** Sends the operations once; as {@link Kv#batch}. */
   public CompletableFuture<List<BatchResult>> batch(Batch batch) {
-    return send(batch, Call.Effect.ONCE);
+    return send(batch, HttpCall.Effect.ONCE);
   }
 
   /** Sends operations that may be applied more than once; as {@link Kv#batchRepeatable}. */
   public CompletableFuture<List<BatchResult>> batchRepeatable(Batch batch) {
-    return send(batch, Call.Effect.REPEATABLE);
+    return send(batch, HttpCall.Effect.REPEATABLE);
   }
 
-  private CompletableFuture<List<BatchResult>> send(Batch batch, Call.Effect effect) {
+  private CompletableFuture<List<BatchResult>> send(Batch batch, HttpCall.Effect effect) {
     Direct direct = transport.direct();
     Routes routes = direct == null ? null : direct.routes();
     List<int[]> split = routes == null ? null : DirectBatch.split(batch.messages(), routes);
@@ -186,13 +186,13 @@ public final class AsyncKv {
         : sendWhole(batch, effect);
   }
 
-  private CompletableFuture<List<BatchResult>> sendWhole(Batch batch, Call.Effect effect) {
+  private CompletableFuture<List<BatchResult>> sendWhole(Batch batch, HttpCall.Effect effect) {
     int size = batch.size();
-    Call call = new Call("POST", "/v1/batch", effect).json(batch.body().publisher());
-    Call sent = effect == Call.Effect.ONCE ? call.once() : call;
+    HttpCall call = new HttpCall("POST", "/v1/batch", effect).json(batch.body().publisher());
+    HttpCall sent = effect == HttpCall.Effect.ONCE ? call.once() : call;
     return transport.send(
         sent,
-        Answer.ofBody(body -> Answers.batch(body, size)),
+        ResponseDecoder.ofBody(body -> KvResponses.batch(body, size)),
         () -> NodeOperations.batch(batch.messages(), sent.requestId()));
   }
 

@@ -59,14 +59,14 @@ public final class AsyncLeases {
     body.put("ttl", ttl.toMillis() + "ms");
     body.putAll(options);
     return transport.send(
-        Call.post(ROOT).json(Json.body(body)).once(),
-        Answer.ofBody(json -> granted.apply(Answers.leaseId(Json.object(json).path("id")))));
+        HttpCall.post(ROOT).json(Json.body(body)).once(),
+        ResponseDecoder.ofBody(json -> granted.apply(KvResponses.leaseId(Json.object(json).path("id")))));
   }
 
   /** Renews a lease for its full TTL; completes with that time in milliseconds. */
   public CompletableFuture<Long> keepAlive(long leaseId) {
-    Call call = new Call("PUT", path(leaseId), Call.Effect.REPEATABLE);
-    return transport.send(call, Answer.ofBody(body -> Answers.number(Json.object(body), "ttl_ms")));
+    HttpCall call = new HttpCall("PUT", path(leaseId), HttpCall.Effect.REPEATABLE);
+    return transport.send(call, ResponseDecoder.ofBody(body -> KvResponses.number(Json.object(body), "ttl_ms")));
   }
 
   /** The same, within a time of its own. */
@@ -76,7 +76,7 @@ public final class AsyncLeases {
 
   /** Ends a lease, and deletes its keys. */
   public CompletableFuture<Void> revoke(long leaseId) {
-    return transport.send(Call.delete(path(leaseId)).once(), Answer.NOTHING);
+    return transport.send(HttpCall.delete(path(leaseId)).once(), ResponseDecoder.NOTHING);
   }
 
   public CompletableFuture<LeaseInfo> info(long leaseId) {
@@ -90,7 +90,7 @@ public final class AsyncLeases {
 
   private CompletableFuture<LeaseInfo> info(String target) {
     return transport.send(
-        Call.get(target), Answer.ofBody(body -> Answers.lease(Json.object(body))));
+        HttpCall.get(target), ResponseDecoder.ofBody(body -> KvResponses.lease(Json.object(body))));
   }
 
   /** All leases of the tenant, by their numbers, without their keys. */
@@ -102,10 +102,10 @@ public final class AsyncLeases {
       @Nullable String token, List<LeaseInfo> before) {
     String target = ROOT + "?limit=" + PAGE + (token == null ? "" : "&page_token=" + token);
     return transport
-        .send(Call.get(target), Answer.ofBody(Json::object))
+        .send(HttpCall.get(target), ResponseDecoder.ofBody(Json::object))
         .thenCompose(
             page -> {
-              before.addAll(Answers.list(page, "items", Answers::lease));
+              before.addAll(KvResponses.list(page, "items", KvResponses::lease));
               String next = page.path("next_page_token").textValue();
               return next == null
                   ? CompletableFuture.completedFuture(before)

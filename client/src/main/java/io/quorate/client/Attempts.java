@@ -9,17 +9,17 @@ import org.jspecify.annotations.Nullable;
  * The retry loop of a call, as the future that its caller holds: backoff, token refresh, and one
  * deadline for all attempts.
  *
- * <p>A write must never be applied twice. So a retry needs both a {@link Failure} that permits it
- * and a {@link Call.Effect} that makes it safe. Blocking calls wait for this future, so the rules
+ * <p>A write must never be applied twice. So a retry needs both a {@link FailedAttempt} that permits it
+ * and a {@link HttpCall.Effect} that makes it safe. Blocking calls wait for this future, so the rules
  * exist only here.
  *
  * <p>Each attempt runs on the thread that completed the previous one; no thread waits. Cancelling
  * the future, or a timeout on it, cancels the request in flight.
  */
-final class Attempts<T> extends Steps<T> {
-  private final Way<T> way;
-  private final Call.Effect effect;
-  private final @Nullable Credentials credentials;
+final class Attempts<T> extends AsyncChain<T> {
+  private final AttemptSender<T> way;
+  private final HttpCall.Effect effect;
+  private final @Nullable TokenSupplier credentials;
   private final RetryPolicy retries;
   private final long deadlineNanos;
   private int attempt = 1;
@@ -32,9 +32,9 @@ final class Attempts<T> extends Steps<T> {
    * @param credentials null for a call that needs no sign-in
    */
   Attempts(
-      Way<T> way,
-      Call.Effect effect,
-      @Nullable Credentials credentials,
+      AttemptSender<T> way,
+      HttpCall.Effect effect,
+      @Nullable TokenSupplier credentials,
       RetryPolicy retries,
       Duration timeout) {
     this.way = way;
@@ -62,18 +62,18 @@ final class Attempts<T> extends Steps<T> {
     follow(
         way.attempt(tokens, remaining),
         tried -> {
-          if (tried instanceof Tried.Answered<T> answered) {
+          if (tried instanceof AttemptResult.Answered<T> answered) {
             complete(answered.answer());
-          } else if (tried instanceof Tried.Failed<T> failed) {
+          } else if (tried instanceof AttemptResult.Failed<T> failed) {
             retryOrFail(failed.failure(), tokens);
           }
         });
   }
 
-  private void retryOrFail(Failure last, @Nullable Tokens tokens) {
+  private void retryOrFail(FailedAttempt last, @Nullable Tokens tokens) {
     // What an earlier attempt may have done is not undone by a later one's refusal.
     isUnknown |= last.applied();
-    Failure failure = isUnknown ? last.afterUnknown() : last;
+    FailedAttempt failure = isUnknown ? last.afterUnknown() : last;
     boolean refused = failure.error().code() == ErrorCode.UNAUTHENTICATED;
     if (refused && !renewed && credentials != null && tokens != null && tokens.renewable()) {
       renewed = true;

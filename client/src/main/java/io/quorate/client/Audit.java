@@ -62,15 +62,15 @@ public final class Audit {
    *     stays
    */
   public AuditSettings update(Map<String, Object> changes) {
-    Call call =
-        new Call("PATCH", ROOT + "/settings", Call.Effect.REPEATABLE).json(Json.body(changes));
-    return Json.read(transport.await(call, Answer.BODY), AuditSettings.class);
+    HttpCall call =
+        new HttpCall("PATCH", ROOT + "/settings", HttpCall.Effect.REPEATABLE).json(Json.body(changes));
+    return Json.read(transport.await(call, ResponseDecoder.BODY), AuditSettings.class);
   }
 
   private byte[] get(Map<String, String> parameters, String type) {
     StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
     new TreeMap<>(parameters)
         .forEach((name, value) -> query.add(name + "=" + PercentEncoding.query(value)));
-    return transport.await(Call.get(ROOT + query).with("Accept", type), Answer.BODY);
+    return transport.await(HttpCall.get(ROOT + query).with("Accept", type), ResponseDecoder.BODY);
   }
 }

@@ -31,7 +31,7 @@ public final class Auth {
 
   /** Signs in and stores the tokens; {@code tenant} is {@code system} for staff. */
   public Tokens login(String tenant, String username, String password) {
-    return stored(ask(Call.post("/v1/auth/login"), new Login(tenant, username, password)));
+    return stored(ask(HttpCall.post("/v1/auth/login"), new Login(tenant, username, password)));
   }
 
   /**
@@ -55,7 +55,7 @@ public final class Auth {
     if (tenant != null) {
       body.put("tenant", tenant);
     }
-    return stored(ask(Call.post("/v1/auth/token"), body));
+    return stored(ask(HttpCall.post("/v1/auth/token"), body));
   }
 
   /**
@@ -65,7 +65,7 @@ public final class Auth {
   public Tokens changePassword(
       String tenant, String username, String password, String newPassword) {
     PasswordChange change = new PasswordChange(tenant, username, password, newPassword);
-    return stored(ask(Call.post("/v1/auth/password"), change));
+    return stored(ask(HttpCall.post("/v1/auth/password"), change));
   }
 
   /**
@@ -82,8 +82,8 @@ public final class Auth {
             .isPresent();
     try {
       if (hasSession) {
-        Call call = new Call("POST", "/v1/auth/logout", Call.Effect.REPEATABLE);
-        transport.await(call, Answer.NOTHING);
+        HttpCall call = new HttpCall("POST", "/v1/auth/logout", HttpCall.Effect.REPEATABLE);
+        transport.await(call, ResponseDecoder.NOTHING);
       }
     } catch (QuorateException e) {
       if (e.code() != ErrorCode.UNAUTHENTICATED) {
@@ -96,7 +96,7 @@ public final class Auth {
 
   public Identity whoami() {
     return transport.await(
-        Call.get("/v1/auth/whoami"), Answer.ofBody(body -> Json.read(body, Identity.class)));
+        HttpCall.get("/v1/auth/whoami"), ResponseDecoder.ofBody(body -> Json.read(body, Identity.class)));
   }
 
   /**
@@ -129,15 +129,15 @@ public final class Auth {
   private Tokens exchange(String secret) {
     boolean isKey = secret.startsWith(API_KEY);
     String kind = isKey ? "api_key" : "refresh_token";
-    Call call = new Call("POST", "/v1/auth/token", Call.Effect.REPEATABLE);
+    HttpCall call = new HttpCall("POST", "/v1/auth/token", HttpCall.Effect.REPEATABLE);
     Tokens tokens = ask(call, Map.of("grant_type", kind, kind, secret));
     return isKey ? new Tokens(tokens.accessToken(), secret, tokens.expiresAt()) : tokens;
   }
 
   /** Requests for tokens are sent without one. */
-  private Tokens ask(Call call, Object body) {
+  private Tokens ask(HttpCall call, Object body) {
     return Blocking.write(
-        transport.sendAnonymous(call.json(Json.body(body)), Answer.ofBody(Auth::tokens)));
+        transport.sendAnonymous(call.json(Json.body(body)), ResponseDecoder.ofBody(Auth::tokens)));
   }
 
   private Tokens stored(Tokens tokens) {

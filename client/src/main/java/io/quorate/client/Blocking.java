@@ -11,25 +11,25 @@ final class Blocking {
 
   /** A call without effect. */
   static <T> T read(CompletableFuture<T> call) {
-    return await(call, Call.Effect.NONE);
+    return await(call, HttpCall.Effect.NONE);
   }
 
   /** A call that may have happened though nobody waits for it any more. */
   static <T> T write(CompletableFuture<T> call) {
-    return await(call, Call.Effect.ONCE);
+    return await(call, HttpCall.Effect.ONCE);
   }
 
-  static <T> T await(CompletableFuture<T> call, Call.Effect effect) {
+  static <T> T await(CompletableFuture<T> call, HttpCall.Effect effect) {
     try {
       return call.get();
     } catch (InterruptedException e) {
       call.cancel(true);
       Thread.currentThread().interrupt();
       ErrorCode code =
-          effect == Call.Effect.NONE ? ErrorCode.DEADLINE_EXCEEDED : ErrorCode.OUTCOME_UNKNOWN;
+          effect == HttpCall.Effect.NONE ? ErrorCode.DEADLINE_EXCEEDED : ErrorCode.OUTCOME_UNKNOWN;
       throw code.error("interrupted while waiting for the server", e).thrownHere();
     } catch (ExecutionException e) {
-      Throwable cause = Steps.unwrapped(e.getCause() == null ? e : e.getCause());
+      Throwable cause = AsyncChain.unwrapped(e.getCause() == null ? e : e.getCause());
       if (cause instanceof QuorateException error) {
         throw error.thrownHere();
       }

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>A fallback after a node may have applied a write could apply it twice. So an unknown outcome
  * ends the attempt, and {@link Attempts} decides on a retry.
  */
-final class DirectAttempt<R, T> extends Steps<Tried<T>> {
+final class DirectAttempt<R, T> extends AsyncChain<AttemptResult<T>> {
   private static final int MAX_REDIRECTS = 3;
 
   /** A node that is stopped, or cut off, must not cost a call its whole time. */
@@ -32,20 +32,20 @@ final class DirectAttempt<R, T> extends Steps<Tried<T>> {
   record Place(Routes routes, String groupId, AtomicBoolean isLost) {}
 
   private final Direct direct;
-  private final OnNode<?, R, T> call;
-  private final Call.Effect effect;
+  private final DirectCall<?, R, T> call;
+  private final HttpCall.Effect effect;
   private final Place place;
-  private final Way<T> gateway;
+  private final AttemptSender<T> gateway;
   private final Tokens tokens;
   private final long deadlineNanos;
   private int redirects;
 
   DirectAttempt(
       Direct direct,
-      OnNode<?, R, T> call,
-      Call.Effect effect,
+      DirectCall<?, R, T> call,
+      HttpCall.Effect effect,
       Place place,
-      Way<T> gateway,
+      AttemptSender<T> gateway,
       Tokens tokens,
       Duration remaining) {
     this.direct = direct;
@@ -57,7 +57,7 @@ final class DirectAttempt<R, T> extends Steps<Tried<T>> {
     this.deadlineNanos = System.nanoTime() + remaining.toNanos();
   }
 
-  CompletableFuture<Tried<T>> start() {
+  CompletableFuture<AttemptResult<T>> start() {
     String group = place.groupId();
     List<String> replicas = place.routes().replicas(group);
     guarded(() -> ask(direct.leader(group, leader -> leader.target(replicas, System.nanoTime()))));
@@ -76,7 +76,7 @@ final class DirectAttempt<R, T> extends Steps<Tried<T>> {
     }
   }
 
-  private <Q> void ask(String address, OnNode<Q, R, T> asked) {
+  private <Q> void ask(String address, DirectCall<Q, R, T> asked) {
     Duration remaining = remaining();
     Duration patience = remaining.compareTo(PATIENCE) < 0 ? remaining : PATIENCE;
     follow(
@@ -101,15 +101,15 @@ final class DirectAttempt<R, T> extends Steps<Tried<T>> {
       if (lost.isSilent()) {
         direct.rest(address);
       }
-      complete(new Tried.Failed<>(Failure.lost(lost.why(), null, effect, ErrorCode.UNAVAILABLE)));
+      complete(new AttemptResult.Failed<>(FailedAttempt.lost(lost.why(), null, effect, ErrorCode.UNAVAILABLE)));
     }
   }
 
-  private Tried<T> read(R message) {
+  private AttemptResult<T> read(R message) {
     try {
-      return new Tried.Answered<>(call.read().apply(message));
+      return new AttemptResult.Answered<>(call.read().apply(message));
     } catch (QuorateException e) {
-      return new Tried.Failed<>(new Failure(e, false, 0));
+      return new AttemptResult.Failed<>(new FailedAttempt(e, false, 0));
     }
   }
 
@@ -128,13 +128,13 @@ final class DirectAttempt<R, T> extends Steps<Tried<T>> {
         T absent = call.absent();
         if (refused.code() == ErrorCode.NOT_FOUND && absent != null) {
           leads(address);
-          complete(new Tried.Answered<>(absent));
+          complete(new AttemptResult.Answered<>(absent));
         } else {
           ProblemDetails details =
               new ProblemDetails(refused.code().httpStatus(), null, refused.currentRevision());
           complete(
-              new Tried.Failed<>(
-                  Failure.refused(refused.code(), refused.detail(), details, 0, effect)));
+              new AttemptResult.Failed<>(
+                  FailedAttempt.refused(refused.code(), refused.detail(), details, 0, effect)));
         }
       }
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Splits a batch by group, since a node only serves the groups it leads. Each part is a separate
  * call with its own request id and retries. Operations on one key stay in one part, in order.
  */
-final class DirectBatch extends Steps<List<BatchResult>> {
+final class DirectBatch extends AsyncChain<List<BatchResult>> {
   private final int size;
   private final List<Part> parts = new ArrayList<>();
 

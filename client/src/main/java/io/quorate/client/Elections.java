@@ -60,10 +60,10 @@ public final class Elections {
     return leader.isObject()
         ? Optional.of(
             new Leader(
-                Answers.leaseId(leader.path("lease")),
-                Answers.number(leader, "fencing_token"),
-                Answers.bytes(leader.path("value")),
-                Answers.number(leader, "mod_revision")))
+                KvResponses.leaseId(leader.path("lease")),
+                KvResponses.number(leader, "fencing_token"),
+                KvResponses.bytes(leader.path("value")),
+                KvResponses.number(leader, "mod_revision")))
         : Optional.empty();
   }
 

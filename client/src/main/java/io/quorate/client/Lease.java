@@ -96,7 +96,7 @@ public final class Lease implements AutoCloseable {
                     aliveSinceNanos = calledNanos;
                     keepAliveLater();
                   } else {
-                    failed(Steps.unwrapped(error));
+                    failed(AsyncChain.unwrapped(error));
                   }
                 });
   }

@@ -87,7 +87,7 @@ public final class Locks {
 
   private static LockHolder holder(JsonNode place) {
     return new LockHolder(
-        Answers.leaseId(place.path("lease")), Answers.number(place, "fencing_token"));
+        KvResponses.leaseId(place.path("lease")), KvResponses.number(place, "fencing_token"));
   }
 
   /**

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class NodeOperations {
   private NodeOperations() {}
 
-  static OnNode<?, ?, Optional<KeyValue>> get(byte[] key, ReadOptions options) {
-    return new OnNode<>(
+  static DirectCall<?, ?, Optional<KeyValue>> get(byte[] key, ReadOptions options) {
+    return new DirectCall<>(
         key,
         Methods.KV_GET,
         GetRequest.newBuilder()
@@ -33,23 +33,23 @@ final class NodeOperations {
         Optional.empty());
   }
 
-  static @Nullable OnNode<?, ?, WriteResult> put(
+  static @Nullable DirectCall<?, ?, WriteResult> put(
       byte[] key, byte[] value, PutOptions options, String requestId) {
     PutRequest.Builder put = NodeMessages.put(key, value, options, requestId);
     return put == null
         ? null
-        : new OnNode<>(key, Methods.KV_PUT, put.build(), NodeMessages::written, null);
+        : new DirectCall<>(key, Methods.KV_PUT, put.build(), NodeMessages::written, null);
   }
 
-  static @Nullable OnNode<?, ?, Boolean> delete(byte[] key, Condition condition, String requestId) {
+  static @Nullable DirectCall<?, ?, Boolean> delete(byte[] key, Condition condition, String requestId) {
     DeleteRequest.Builder delete = NodeMessages.delete(key, condition, requestId);
     return delete == null
         ? null
-        : new OnNode<>(
+        : new DirectCall<>(
             key, Methods.KV_DELETE, delete.build(), response -> response.getDeleted(), false);
   }
 
-  static @Nullable OnNode<?, ?, Counted> increment(
+  static @Nullable DirectCall<?, ?, Counted> increment(
       byte[] key, long by, Condition condition, String requestId) {
     TxnOperation.Builder step = TxnOperation.newBuilder();
     step.getIncrementBuilder().setKey(ByteString.copyFrom(key)).setBy(by);
@@ -57,7 +57,7 @@ final class NodeOperations {
         key, condition, step, requestId, result -> NodeMessages.counted(result.getIncrement()));
   }
 
-  static @Nullable OnNode<?, ?, WriteResult> append(
+  static @Nullable DirectCall<?, ?, WriteResult> append(
       byte[] key, byte[] suffix, Condition condition, String requestId) {
     TxnOperation.Builder step = TxnOperation.newBuilder();
     step.getAppendBuilder().setKey(ByteString.copyFrom(key)).setValue(ByteString.copyFrom(suffix));
@@ -65,7 +65,7 @@ final class NodeOperations {
   }
 
   /** A read-modify-write of one key: the same transaction that a gateway builds for it. */
-  private static <T> @Nullable OnNode<?, ?, T> update(
+  private static <T> @Nullable DirectCall<?, ?, T> update(
       byte[] key,
       Condition condition,
       TxnOperation.Builder step,
@@ -82,7 +82,7 @@ final class NodeOperations {
     } else if (!(condition instanceof Condition.Always)) {
       txn.addComparesBuilder().setKey(bytes).setExists(condition instanceof Condition.Exists);
     }
-    return new OnNode<>(
+    return new DirectCall<>(
         key,
         Methods.KV_TXN,
         txn.build(),
@@ -91,14 +91,14 @@ final class NodeOperations {
   }
 
   /** A transaction that was made by JSON, or has no key of its own, is for the gateway. */
-  static @Nullable OnNode<?, ?, TransactionResult> commit(
+  static @Nullable DirectCall<?, ?, TransactionResult> commit(
       Transaction transaction, String requestId) {
     TxnRequest message = transaction.message();
     byte[] key = message == null ? null : keyOf(message);
     if (message == null || key == null) {
       return null;
     }
-    return new OnNode<>(
+    return new DirectCall<>(
         key,
         Methods.KV_TXN,
         message.toBuilder().setRequestId(requestId).build(),
@@ -130,12 +130,12 @@ final class NodeOperations {
   }
 
   /** Of operations of one group. */
-  static @Nullable OnNode<?, ?, List<BatchResult>> batch(
+  static @Nullable DirectCall<?, ?, List<BatchResult>> batch(
       List<BatchOperation> operations, String requestId) {
     if (operations.isEmpty()) {
       return null;
     }
-    return new OnNode<>(
+    return new DirectCall<>(
         DirectBatch.keyOf(operations.get(0)),
         Methods.KV_BATCH,
         BatchRequest.newBuilder().addAllOperations(operations).setRequestId(requestId).build(),

@@ -84,7 +84,7 @@ final class QueueCalls {
     long waitMs = Math.min(leftMs, MAX_WAIT_MS);
     String query =
         "?lease=" + lease.id() + "&wait=" + waitMs + "ms" + (leftMs > waitMs ? "&keep=true" : "");
-    Call call = new Call("POST", path(name) + query, Call.Effect.REPEATABLE);
+    HttpCall call = new HttpCall("POST", path(name) + query, HttpCall.Effect.REPEATABLE);
     JsonNode answer = send(value == null ? call : call.bytes(value), ANSWER.plusMillis(waitMs));
     return answer.path("fencing_token").asLong();
   }
@@ -107,7 +107,7 @@ final class QueueCalls {
   /** Gives a place up; nothing when there is none. */
   void leave(QueueName name, Lease lease) {
     try {
-      JsonNode unused = send(Call.delete(path(name) + "?lease=" + lease.id()).once(), ANSWER);
+      JsonNode unused = send(HttpCall.delete(path(name) + "?lease=" + lease.id()).once(), ANSWER);
     } catch (QuorateException e) {
       if (e.code() != ErrorCode.LOCK_NOT_HELD && e.code() != ErrorCode.NOT_A_CANDIDATE) {
         throw e;
@@ -131,16 +131,16 @@ final class QueueCalls {
   }
 
   JsonNode get(String target) {
-    return send(Call.get(target), ANSWER);
+    return send(HttpCall.get(target), ANSWER);
   }
 
   JsonNode put(String target, byte[] body) {
-    return send(new Call("PUT", target, Call.Effect.ONCE).bytes(body).once(), ANSWER);
+    return send(new HttpCall("PUT", target, HttpCall.Effect.ONCE).bytes(body).once(), ANSWER);
   }
 
-  private JsonNode send(Call call, Duration timeout) {
-    Answer<JsonNode> json =
-        Answer.ofBody(body -> body.length == 0 ? Json.MAPPER.nullNode() : Json.object(body));
+  private JsonNode send(HttpCall call, Duration timeout) {
+    ResponseDecoder<JsonNode> json =
+        ResponseDecoder.ofBody(body -> body.length == 0 ? Json.MAPPER.nullNode() : Json.object(body));
     return transport.withTimeout(timeout).await(call, json);
   }
 

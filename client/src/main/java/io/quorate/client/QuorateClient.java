@@ -205,13 +205,13 @@ public final class QuorateClient implements AutoCloseable {
           new Transport(
               http.build(),
               server,
-              new Credentials(tokens, stale -> stale),
+              new TokenSupplier(tokens, stale -> stale),
               retries,
               timeout,
               userAgent,
               null);
       Auth auth = new Auth(anonymous);
-      Transport gateway = anonymous.withCredentials(new Credentials(tokens, auth::refresh));
+      Transport gateway = anonymous.withCredentials(new TokenSupplier(tokens, auth::refresh));
       return new QuorateClient(isDirect ? gateway.by(new Direct(gateway, nodeTls)) : gateway);
     }
   }

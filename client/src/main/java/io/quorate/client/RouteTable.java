@@ -58,11 +58,11 @@ final class RouteTable {
     }
     lookedNanos = System.nanoTime();
     Known before = known;
-    Call call = Call.get("/v1/routing");
-    Call conditional = before.etag().isEmpty() ? call : call.with("If-None-Match", before.etag());
+    HttpCall call = HttpCall.get("/v1/routing");
+    HttpCall conditional = before.etag().isEmpty() ? call : call.with("If-None-Match", before.etag());
     var unused =
         gateway
-            .send(conditional, Answer.of(response -> answered(response, before)))
+            .send(conditional, ResponseDecoder.of(response -> answered(response, before)))
             .whenComplete(
                 (now, error) -> {
                   if (error == null) {

@@ -32,7 +32,7 @@ final class ScanFeed implements Emitter.Source {
         page.whenComplete(
             (fetched, error) -> {
               if (error != null) {
-                emitter.end(Steps.unwrapped(error));
+                emitter.end(AsyncChain.unwrapped(error));
               } else {
                 take(fetched);
               }

@@ -20,7 +20,7 @@ final class SingleKey {
   private SingleKey() {}
 
   /** The call with its condition as headers. */
-  static Call conditional(Call call, Condition condition) {
+  static HttpCall conditional(HttpCall call, Condition condition) {
     if (condition instanceof Condition.Absent) {
       return call.with("If-None-Match", "*");
     }
@@ -38,7 +38,7 @@ final class SingleKey {
   }
 
   /** The same for requests that know no more than one revision. */
-  static Call ofOneRevision(Call call, Condition condition) {
+  static HttpCall ofOneRevision(HttpCall call, Condition condition) {
     if (condition instanceof Condition.Revisions wanted && wanted.revisions().length > 1) {
       throw new IllegalArgumentException("the condition of an increment or append can have only one revision");
     }

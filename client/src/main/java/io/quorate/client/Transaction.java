@@ -87,10 +87,10 @@ public final class Transaction {
   }
 
   /** What only reads can be sent as often as a get can. */
-  Call.Effect effect() {
+  HttpCall.Effect effect() {
     boolean writes = success.stream().anyMatch(Operations.Kind::writes);
     return writes || failure.stream().anyMatch(Operations.Kind::writes)
-        ? Call.Effect.ONCE
-        : Call.Effect.NONE;
+        ? HttpCall.Effect.ONCE
+        : HttpCall.Effect.NONE;
   }
 }

@@ -1,7 +1,7 @@
 package io.quorate.client;
 
-import io.quorate.client.Tried.Answered;
-import io.quorate.client.Tried.Failed;
+import io.quorate.client.AttemptResult.Answered;
+import io.quorate.client.AttemptResult.Failed;
 import io.quorate.proto.error.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 record Transport(
     HttpClient http,
     URI server,
-    Credentials credentials,
+    TokenSupplier credentials,
     RetryPolicy retries,
     Duration timeout,
     String userAgent,
@@ -39,7 +39,7 @@ record Transport(
     return new Transport(http, server, credentials, retries, newTimeout, userAgent, direct);
   }
 
-  Transport withCredentials(Credentials newCredentials) {
+  Transport withCredentials(TokenSupplier newCredentials) {
     return new Transport(http, server, newCredentials, retries, timeout, userAgent, direct);
   }
 
@@ -49,18 +49,18 @@ record Transport(
   }
 
   /** Sends a call and waits for its result. */
-  <T> T await(Call call, Answer<T> answer) {
+  <T> T await(HttpCall call, ResponseDecoder<T> answer) {
     return Blocking.await(send(call, answer), call.effect());
   }
 
   /** Sends a request for tokens, which carries none. */
-  <T> CompletableFuture<T> sendAnonymous(Call call, Answer<T> answer) {
+  <T> CompletableFuture<T> sendAnonymous(HttpCall call, ResponseDecoder<T> answer) {
     return new Attempts<>(throughGateway(call, answer), call.effect(), null, retries, timeout)
         .start();
   }
 
   /** Completes with what the answer says, or with a QuorateException for every other end. */
-  <T> CompletableFuture<T> send(Call call, Answer<T> answer) {
+  <T> CompletableFuture<T> send(HttpCall call, ResponseDecoder<T> answer) {
     return start(call, throughGateway(call, answer));
   }
 
@@ -70,43 +70,43 @@ record Transport(
    * @param onNode how a node takes the call; null when it can't
    */
   <T> CompletableFuture<T> send(
-      Call call, Answer<T> answer, Supplier<? extends @Nullable OnNode<?, ?, T>> onNode) {
-    Way<T> gateway = throughGateway(call, answer);
-    OnNode<?, ?, T> forNode = direct == null ? null : onNode.get();
+      HttpCall call, ResponseDecoder<T> answer, Supplier<? extends @Nullable DirectCall<?, ?, T>> onNode) {
+    AttemptSender<T> gateway = throughGateway(call, answer);
+    DirectCall<?, ?, T> forNode = direct == null ? null : onNode.get();
     return start(
         call,
         direct == null || forNode == null ? gateway : direct.way(forNode, call.effect(), gateway));
   }
 
-  private <T> Way<T> throughGateway(Call call, Answer<T> answer) {
+  private <T> AttemptSender<T> throughGateway(HttpCall call, ResponseDecoder<T> answer) {
     return (tokens, remaining) ->
         exchange(call, BodyHandlers.ofByteArray(), tokens, remaining, read(call, answer));
   }
 
   /** The body of a successful answer, as it comes: for streams, whose bodies have no deadline. */
-  CompletableFuture<Flow.Publisher<List<ByteBuffer>>> stream(Call call) {
-    Function<HttpResponse<StreamBody>, Tried<Flow.Publisher<List<ByteBuffer>>>> read =
+  CompletableFuture<Flow.Publisher<List<ByteBuffer>>> stream(HttpCall call) {
+    Function<HttpResponse<StreamBody>, AttemptResult<Flow.Publisher<List<ByteBuffer>>>> read =
         response -> {
           var content = response.body().content();
           return content != null
               ? new Answered<>(content)
-              : new Failed<>(Failure.of(response, response.body().refusal(), call.effect()));
+              : new Failed<>(FailedAttempt.of(response, response.body().refusal(), call.effect()));
         };
     return start(
         call, (tokens, remaining) -> exchange(call, StreamBody.HANDLER, tokens, remaining, read));
   }
 
-  private <T> CompletableFuture<T> start(Call call, Way<T> way) {
+  private <T> CompletableFuture<T> start(HttpCall call, AttemptSender<T> way) {
     return new Attempts<>(way, call.effect(), credentials, retries, timeout).start();
   }
 
-  private static <T> Function<HttpResponse<byte[]>, Tried<T>> read(Call call, Answer<T> answer) {
+  private static <T> Function<HttpResponse<byte[]>, AttemptResult<T>> read(HttpCall call, ResponseDecoder<T> answer) {
     return response -> {
       // 304 is the response to a conditional GET.
       if (response.statusCode() / 100 == 2 || response.statusCode() == 304) {
         return new Answered<>(answer.read().apply(response));
       }
-      Failure failure = Failure.of(response, response.body(), call.effect());
+      FailedAttempt failure = FailedAttempt.of(response, response.body(), call.effect());
       T absent = answer.absent();
       return absent != null && failure.error().code() == ErrorCode.NOT_FOUND
           ? new Answered<>(absent)
@@ -114,20 +114,20 @@ record Transport(
     };
   }
 
-  private <B, T> CompletableFuture<Tried<T>> exchange(
-      Call call,
+  private <B, T> CompletableFuture<AttemptResult<T>> exchange(
+      HttpCall call,
       BodyHandler<B> handler,
       @Nullable Tokens tokens,
       Duration remaining,
-      Function<HttpResponse<B>, Tried<T>> read) {
+      Function<HttpResponse<B>, AttemptResult<T>> read) {
     CompletableFuture<HttpResponse<B>> sent = http.sendAsync(request(call, tokens), handler);
-    CompletableFuture<Tried<T>> tried =
+    CompletableFuture<AttemptResult<T>> tried =
         sent.handle(
             (response, error) ->
                 error == null ? read.apply(response) : new Failed<>(failure(error, call)));
     Future<?> late =
         Timer.in(
-            remaining, () -> tried.complete(new Failed<>(Failure.late(call.effect(), server))));
+            remaining, () -> tried.complete(new Failed<>(FailedAttempt.late(call.effect(), server))));
     var unused =
         tried.whenComplete(
             (result, error) -> {
@@ -137,7 +137,7 @@ record Transport(
     return tried;
   }
 
-  private HttpRequest request(Call call, @Nullable Tokens tokens) {
+  private HttpRequest request(HttpCall call, @Nullable Tokens tokens) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(server + call.target())).header("User-Agent", userAgent);
     call.applyTo(request);
@@ -147,13 +147,13 @@ record Transport(
     return request.build();
   }
 
-  private Failure failure(Throwable error, Call call) {
-    Throwable cause = Steps.unwrapped(error);
+  private FailedAttempt failure(Throwable error, HttpCall call) {
+    Throwable cause = AsyncChain.unwrapped(error);
     if (cause instanceof UncheckedIOException unchecked && unchecked.getCause() != null) {
       cause = unchecked.getCause();
     }
     if (cause instanceof IOException lost) {
-      return Failure.of(lost, call.effect(), server);
+      return FailedAttempt.of(lost, call.effect(), server);
     }
     throw new IllegalStateException("the HTTP client failed", cause);
   }

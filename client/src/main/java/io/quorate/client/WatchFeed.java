@@ -62,7 +62,7 @@ final class WatchFeed implements Emitter.Source {
         opening.whenComplete(
             (body, error) -> {
               if (error != null) {
-                Emitter.refuse(subscriber, Steps.unwrapped(error));
+                Emitter.refuse(subscriber, AsyncChain.unwrapped(error));
                 return;
               }
               feed.scheduleIdleCheck();
@@ -73,7 +73,7 @@ final class WatchFeed implements Emitter.Source {
   }
 
   private CompletableFuture<Flow.Publisher<List<ByteBuffer>>> open() {
-    return transport.stream(Call.get(request.target(token)));
+    return transport.stream(HttpCall.get(request.target(token)));
   }
 
   private void attach(Flow.Publisher<List<ByteBuffer>> body) {
@@ -122,12 +122,12 @@ final class WatchFeed implements Emitter.Source {
                 if (closed) {
                   cancel();
                 }
-              } else if (Steps.unwrapped(error) instanceof QuorateException refusal
+              } else if (AsyncChain.unwrapped(error) instanceof QuorateException refusal
                   && ErrorCodes.isTransient(refusal.code())) {
                 failures.incrementAndGet();
                 reopen();
               } else {
-                end(Steps.unwrapped(error));
+                end(AsyncChain.unwrapped(error));
               }
             });
   }
@@ -204,9 +204,9 @@ final class WatchFeed implements Emitter.Source {
     private void take(List<EventReader.Event> events, List<WatchEvent> changes) {
       for (EventReader.Event event : events) {
         if (event.name().equals("change")) {
-          changes.add(Answers.change(event));
+          changes.add(KvResponses.change(event));
         } else if (event.name().equals("resync") || event.name().equals("ended")) {
-          QuorateException why = Answers.end(event);
+          QuorateException why = KvResponses.end(event);
           if (why.code() == ErrorCode.REVISION_COMPACTED) {
             emitter.add(changes);
             end(why);

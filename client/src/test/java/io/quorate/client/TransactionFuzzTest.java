@@ -72,7 +72,7 @@ class TransactionFuzzTest {
   private static void answer(byte[] body) {
     TransactionResult result;
     try {
-      result = Answers.transaction(body, ASKED);
+      result = KvResponses.transaction(body, ASKED);
     } catch (QuorateException unreadable) {
       assertThat(unreadable.code()).isEqualTo(ErrorCode.INTERNAL);
       return;

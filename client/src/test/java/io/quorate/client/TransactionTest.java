@@ -133,10 +133,10 @@ class TransactionTest {
   @Test
   void onlyATransactionWithoutWritesIsWithoutEffect() {
     assertThat(Transaction.when().exists("a").then().get("a").otherwise().get("b").build().effect())
-        .isEqualTo(Call.Effect.NONE);
+        .isEqualTo(HttpCall.Effect.NONE);
     assertThat(Transaction.always().get("a").otherwise().delete("a").build().effect())
-        .isEqualTo(Call.Effect.ONCE);
-    assertThat(Transaction.always().increment("a", 0).build().effect()).isEqualTo(Call.Effect.ONCE);
+        .isEqualTo(HttpCall.Effect.ONCE);
+    assertThat(Transaction.always().increment("a", 0).build().effect()).isEqualTo(HttpCall.Effect.ONCE);
   }
 
   @Test

@@ -35,9 +35,9 @@ class WatchAnswerFuzzTest {
     byte[] data = Arrays.copyOfRange(input, 1, input.length);
     try {
       if ((input[0] & 1) == 0) {
-        says(data, Answers.change(new EventReader.Event("g1:1", "change", data)));
+        says(data, KvResponses.change(new EventReader.Event("g1:1", "change", data)));
       } else {
-        QuorateException why = Answers.end(new EventReader.Event("g1:1", "resync", data));
+        QuorateException why = KvResponses.end(new EventReader.Event("g1:1", "resync", data));
         assertThat(why.detail()).isNotNull();
       }
     } catch (QuorateException unreadable) {

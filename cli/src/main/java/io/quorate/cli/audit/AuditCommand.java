@@ -3,7 +3,7 @@ package io.quorate.cli.audit;
 import io.quorate.cli.CliException;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.Usage;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ConnectionOptions.Audience;
 import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.context.ResultOptions;
@@ -60,14 +60,14 @@ public final class AuditCommand extends CommandGroup {
       })
   void list(
       @Mixin ResultOptions options,
-      @Mixin AuditFilter filter,
+      @Mixin AuditFilterOptions filter,
       @Option(
               names = "--limit",
               paramLabel = "N",
               defaultValue = "50",
               description = "Maximum number of entries (default: ${DEFAULT-VALUE}).")
           int limit) {
-    Usage.check("--limit", limit, 1, Integer.MAX_VALUE);
+    UsageChecks.check("--limit", limit, 1, Integer.MAX_VALUE);
     Table<AuditEntry> table =
         Table.of(AuditEntry.class)
             .number("LINE", AuditEntry::sequence)
@@ -115,7 +115,7 @@ public final class AuditCommand extends CommandGroup {
       })
   void export(
       @Mixin GatewayOptions options,
-      @Mixin AuditFilter filter,
+      @Mixin AuditFilterOptions filter,
       @Option(
               names = "--after",
               paramLabel = "LINE",

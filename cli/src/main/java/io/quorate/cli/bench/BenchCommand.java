@@ -2,7 +2,7 @@ package io.quorate.cli.bench;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.Usage;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.bench.BenchCommand.ProtocolName;
 import io.quorate.cli.bench.direct.DirectProtocol;
 import io.quorate.cli.bench.grpc.GrpcProtocol;
@@ -14,11 +14,11 @@ import io.quorate.cli.bench.load.LoadResult;
 import io.quorate.cli.bench.load.Protocol;
 import io.quorate.cli.bench.report.BenchReport;
 import io.quorate.cli.bench.report.ReportText;
-import io.quorate.cli.bench.target.Credentials;
+import io.quorate.cli.bench.target.RenewedToken;
 import io.quorate.cli.bench.target.QuorateGrpc;
 import io.quorate.cli.bench.target.QuorateHttp;
 import io.quorate.cli.bench.wire.Server;
-import io.quorate.cli.bench.workload.Values;
+import io.quorate.cli.bench.workload.ValuePool;
 import io.quorate.cli.bench.workload.Workload;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.output.StatusLine;
@@ -109,12 +109,12 @@ public final class BenchCommand extends ResultCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Usage.check(
+    UsageChecks.check(
         load.streams == 1 || direct || protocol == ProtocolName.GRPC,
         "--streams is for --protocol grpc: HTTP/1.1 has one request at a time on a connection");
-    Usage.check("--streams", load.streams, 1, 1_000);
-    Usage.check(direct || nodes.isEmpty(), "--node requires --direct");
-    Usage.check(
+    UsageChecks.check("--streams", load.streams, 1, 1_000);
+    UsageChecks.check(direct || nodes.isEmpty(), "--node requires --direct");
+    UsageChecks.check(
         !direct || !name.scans(),
         "--direct can't scan: a storage node rejects a scan unless it leads all groups");
     try {
@@ -135,7 +135,7 @@ public final class BenchCommand extends ResultCommand {
     List<String> targets = direct ? storageNodes() : List.of();
     BenchReport.@Nullable Stored stored = noLoad ? null : store(work, client);
     LoadResult result;
-    try (Credentials credentials = new Credentials(client.auth()::accessToken, this::complain)) {
+    try (RenewedToken credentials = new RenewedToken(client.auth()::accessToken, this::complain)) {
       Protocol opened = open(work, client.server(), targets, credentials);
       result = new LoadGenerator(plan, opened, this::second).run();
     } finally {
@@ -196,7 +196,7 @@ public final class BenchCommand extends ResultCommand {
 
   private Protocol open(
       Workload work, URI url, List<String> targets, Supplier<String> authorization) {
-    Values values = work.values();
+    ValuePool values = work.values();
     Supplier<GrpcTarget> grpc = () -> new QuorateGrpc(work, values, authorization);
     if (direct) {
       return new DirectProtocol(targets, load.streams, work.keySpace(), grpc);

@@ -1,7 +1,7 @@
 package io.quorate.cli.bench;
 
-import io.quorate.cli.TimeSpan;
-import io.quorate.cli.Usage;
+import io.quorate.cli.TimeSpanArgument;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.bench.load.LoadPlan;
 import io.quorate.cli.bench.workload.Workload;
 import java.time.Duration;
@@ -47,7 +47,7 @@ final class LoadOptions {
       names = "--duration",
       paramLabel = "TIME",
       defaultValue = "10s",
-      converter = TimeSpan.class,
+      converter = TimeSpanArgument.class,
       description = "How long to measure: 10s, 500ms, 5m (default: ${DEFAULT-VALUE}).")
   Duration duration;
 
@@ -55,7 +55,7 @@ final class LoadOptions {
       names = "--warmup",
       paramLabel = "TIME",
       defaultValue = "2s",
-      converter = TimeSpan.class,
+      converter = TimeSpanArgument.class,
       description = "How long to warm up before that (default: ${DEFAULT-VALUE}).")
   Duration warmUp;
 
@@ -66,13 +66,13 @@ final class LoadOptions {
   @Nullable Long operations;
 
   LoadPlan plan(Workload workload, Duration timeout) {
-    Usage.check("--connections", connections, 1, MAX_CONNECTIONS);
-    Usage.check("--threads", threads, 1, Math.min(MAX_THREADS, connections));
-    Usage.check(
+    UsageChecks.check("--connections", connections, 1, MAX_CONNECTIONS);
+    UsageChecks.check("--threads", threads, 1, Math.min(MAX_THREADS, connections));
+    UsageChecks.check(
         rate == null || (rate >= 0.1 && rate <= 10_000_000),
         "--rate must be from 0.1 to 10,000,000");
-    Usage.check("--operations", operations, 1, Long.MAX_VALUE);
-    Usage.check(operations != null || !duration.isZero(), "--duration is 0");
+    UsageChecks.check("--operations", operations, 1, Long.MAX_VALUE);
+    UsageChecks.check(operations != null || !duration.isZero(), "--duration is 0");
     return new LoadPlan(
         workload,
         connections,

@@ -2,7 +2,7 @@ package io.quorate.cli.bench;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.bench.workload.Values;
+import io.quorate.cli.bench.workload.ValuePool;
 import io.quorate.cli.bench.workload.Workload;
 import io.quorate.cli.bulk.BatchSender;
 import io.quorate.client.Batch;
@@ -23,7 +23,7 @@ public final class Preload {
   private static final Duration RETRY_FOR = Duration.ofSeconds(60);
 
   private final Workload workload;
-  private final Values values;
+  private final ValuePool values;
   private final BatchSender sender;
   private final LongConsumer progress;
   private final AtomicLong next = new AtomicLong();

@@ -1,7 +1,7 @@
 package io.quorate.cli.bench;
 
 import io.quorate.cli.ByteSize;
-import io.quorate.cli.Usage;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.bench.workload.Distribution;
 import io.quorate.cli.bench.workload.KeySpace;
 import io.quorate.cli.bench.workload.Mix;
@@ -74,21 +74,21 @@ final class WorkloadOptions {
   Workload workload(WorkloadName name) {
     Mix mix = name.mix;
     if (reads != null) {
-      Usage.check(name == WorkloadName.MIXED, "--reads is only valid with the workload \"mixed\"");
-      Usage.check("--reads", reads, 0, 100);
+      UsageChecks.check(name == WorkloadName.MIXED, "--reads is only valid with the workload \"mixed\"");
+      UsageChecks.check("--reads", reads, 0, 100);
       mix = Mix.reads(reads);
     }
-    Usage.check("--keys", keys, 1, MAX_KEYS);
-    Usage.check("--value-size", valueBytes, 0, Limits.MAX_VALUE_BYTES);
-    Usage.check(
+    UsageChecks.check("--keys", keys, 1, MAX_KEYS);
+    UsageChecks.check("--value-size", valueBytes, 0, Limits.MAX_VALUE_BYTES);
+    UsageChecks.check(
         prefix.getBytes(StandardCharsets.UTF_8).length <= Limits.MAX_KEY_BYTES / 2,
         "--prefix is too long");
     if (name.scans()) {
-      Usage.check("--rows", rows, 1, Limits.MAX_SCAN_ROWS);
-      Usage.check(
+      UsageChecks.check("--rows", rows, 1, Limits.MAX_SCAN_ROWS);
+      UsageChecks.check(
           rows * valueBytes <= MAX_SCAN_BYTES,
           "one scan would exceed the limit of 4 MiB; lower --rows or --value-size");
-      Usage.check(
+      UsageChecks.check(
           keys % rows == 0,
           "--keys must be a multiple of --rows, so that all scans have the same size");
     }

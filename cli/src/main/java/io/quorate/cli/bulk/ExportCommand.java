@@ -2,7 +2,7 @@ package io.quorate.cli.bulk;
 
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.Signals;
-import io.quorate.cli.Usage;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ConnectionOptions;
 import io.quorate.cli.context.GatewayCommand;
 import io.quorate.client.ScanRequest;
@@ -54,7 +54,7 @@ public final class ExportCommand extends GatewayCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Usage.check(file != null || state == null, "--state is for an export into a file: give -o");
+    UsageChecks.check(file != null || state == null, "--state is for an export into a file: give -o");
     var target = connection.open(shell, ConnectionOptions.Audience.DATA);
     ScanRequest request =
         prefix == null

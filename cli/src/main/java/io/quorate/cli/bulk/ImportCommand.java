@@ -3,7 +3,7 @@ package io.quorate.cli.bulk;
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.Signals;
-import io.quorate.cli.Usage;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ConnectionOptions;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.proto.error.QuorateException;
@@ -85,8 +85,8 @@ public final class ImportCommand extends ResultCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Usage.check("--connections", connections, 1, 64);
-    Usage.check("--retry-for", retryForSeconds, 0, Integer.MAX_VALUE);
+    UsageChecks.check("--connections", connections, 1, 64);
+    UsageChecks.check("--retry-for", retryForSeconds, 0, Integer.MAX_VALUE);
     boolean fromStdin = input.equals("-");
     Path file = Path.of(input);
     if (!fromStdin && !dryRun && !keepGoing && Files.isRegularFile(file)) {
@@ -102,8 +102,8 @@ public final class ImportCommand extends ResultCommand {
   private int run(InputStream in, Progress progress) throws IOException, InterruptedException {
     var target = connection.open(shell, ConnectionOptions.Audience.DATA);
     LineReader reader = new LineReader(in);
-    Resumption resumption = new Resumption(stateFile(target.label()), progress);
-    Position start = resumption.start(reader, restart);
+    ImportCheckpoint resumption = new ImportCheckpoint(stateFile(target.label()), progress);
+    InputPosition start = resumption.start(reader, restart);
     if (start.lines() > 0) {
       shell.say("continuing after line " + start.lines());
     }
@@ -157,7 +157,7 @@ public final class ImportCommand extends ResultCommand {
   }
 
   /** Runs while the process is being ended by a signal; the exit code is the signal's. */
-  private void interrupted(Importer importer, Resumption resumption, Progress progress) {
+  private void interrupted(Importer importer, ImportCheckpoint resumption, Progress progress) {
     try {
       importer.stop(Duration.ofSeconds(3));
     } catch (InterruptedException e) {
@@ -171,7 +171,7 @@ public final class ImportCommand extends ResultCommand {
   /** Imports into nowhere. */
   private int check(InputStream in, Progress progress) throws IOException, InterruptedException {
     Importer.Sender discard = (puts, lines, rejections) -> {};
-    Resumption unsaved = new Resumption(null, progress);
+    ImportCheckpoint unsaved = new ImportCheckpoint(null, progress);
     Importer.Outcome outcome =
         new Importer(new LineReader(in), discard, unsaved, progress, true, 1).run();
     progress.clear();

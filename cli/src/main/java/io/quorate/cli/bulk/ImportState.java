@@ -20,12 +20,12 @@ record ImportState(
     }
   }
 
-  static ImportState of(String owner, Position position) {
+  static ImportState of(String owner, InputPosition position) {
     String crc32c = HexFormat.of().toHexDigits(position.crc32c());
     return new ImportState(owner, position.lines(), position.bytes(), crc32c, position.rejected());
   }
 
-  Position position() {
-    return new Position(lines, bytes, HexFormat.fromHexDigits(crc32c), rejected);
+  InputPosition position() {
+    return new InputPosition(lines, bytes, HexFormat.fromHexDigits(crc32c), rejected);
   }
 }

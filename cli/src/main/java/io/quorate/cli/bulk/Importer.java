@@ -43,7 +43,7 @@ final class Importer {
 
   private final LineReader reader;
   private final Sender sender;
-  private final Resumption resumption;
+  private final ImportCheckpoint resumption;
   private final Progress progress;
   private final boolean keepGoing;
   private final int connections;
@@ -69,7 +69,7 @@ final class Importer {
   Importer(
       LineReader reader,
       Sender sender,
-      Resumption resumption,
+      ImportCheckpoint resumption,
       Progress progress,
       boolean keepGoing,
       int connections) {
@@ -143,7 +143,7 @@ final class Importer {
     current.add(put, key, reader.line());
   }
 
-  private void dispatch(ExecutorService senders, Position end) throws InterruptedException {
+  private void dispatch(ExecutorService senders, InputPosition end) throws InterruptedException {
     if (current.batch.isEmpty()) {
       return;
     }
@@ -161,7 +161,7 @@ final class Importer {
     senders.execute(() -> send(batch, number, end));
   }
 
-  private void send(PendingBatch batch, long number, Position end) {
+  private void send(PendingBatch batch, long number, InputPosition end) {
     try {
       int before = batch.rejections.get();
       sender.send(batch.batch, batch.lines(), (line, why) -> reject(batch, line, why));

@@ -30,7 +30,7 @@ final class LineReader {
   private int filled;
   private long lines;
   private long bytes;
-  private Position before = Position.START;
+  private InputPosition before = InputPosition.START;
 
   LineReader(InputStream in) {
     this.in = in;
@@ -131,12 +131,12 @@ final class LineReader {
   }
 
   /** The position behind the line. */
-  Position position() {
-    return new Position(lines, bytes, (int) crc.getValue(), 0);
+  InputPosition position() {
+    return new InputPosition(lines, bytes, (int) crc.getValue(), 0);
   }
 
   /** The position in front of the line. */
-  Position positionBefore() {
+  InputPosition positionBefore() {
     return before;
   }
 }

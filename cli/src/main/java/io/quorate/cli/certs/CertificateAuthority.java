@@ -70,7 +70,7 @@ public record CertificateAuthority(Path directory) {
    * @return the certificate's file
    */
   public Path issue(
-      Holder holder, String name, List<String> hosts, List<String> addresses, Duration lifetime)
+      CertificateKind holder, String name, List<String> hosts, List<String> addresses, Duration lifetime)
       throws IOException {
     List<GeneralName> names = new ArrayList<>();
     hosts.forEach(host -> names.add(new GeneralName(GeneralName.dNSName, host)));

@@ -3,7 +3,7 @@ package io.quorate.cli.certs;
 import io.quorate.cli.CliException;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.Usage;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.output.OutputOptions;
 import io.quorate.cli.output.Table;
 import java.io.IOException;
@@ -71,7 +71,7 @@ public final class CertsCommand extends CommandGroup {
           boolean force)
       throws IOException {
     CertificateAuthority authority = new CertificateAuthority(directory.path);
-    Usage.check(
+    UsageChecks.check(
         Stream.of(rotate, retire, force).filter(Boolean::booleanValue).count() <= 1,
         "--rotate, --retire and --force exclude each other");
     if ((rotate || retire) && !authority.exists()) {
@@ -107,7 +107,7 @@ public final class CertsCommand extends CommandGroup {
       })
   void issue(
       @Parameters(index = "0", paramLabel = "KIND", description = "node, gateway or client.")
-          Holder holder,
+          CertificateKind holder,
       @Parameters(index = "1", paramLabel = "NAME", description = "A node's id, or any name.")
           String name,
       @Mixin Directory directory,
@@ -132,10 +132,10 @@ public final class CertsCommand extends CommandGroup {
       throws IOException {
     CertificateAuthority authority = new CertificateAuthority(directory.path);
     boolean isHere = hosts == null && addresses == null && holder.isServer();
-    Usage.check(
+    UsageChecks.check(
         NAME.matcher(name).matches() && !name.equals("ca"), "\"" + name + "\" is not a valid name");
-    Usage.check("--days", days, 1, 3_650);
-    Usage.check(
+    UsageChecks.check("--days", days, 1, 3_650);
+    UsageChecks.check(
         holder.isServer() || (hosts == null && addresses == null),
         "--host and --ip are not valid for a client certificate");
     if (Files.exists(authority.certificate(name)) && !force) {

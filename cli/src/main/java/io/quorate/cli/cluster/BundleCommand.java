@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.context.GatewayOptions;
-import io.quorate.cli.output.Json;
+import io.quorate.cli.output.JsonOutput;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.AdminRequest;
 import io.quorate.client.admin.BackupRequests.ListBackupSchedules;
@@ -56,7 +56,7 @@ public final class BundleCommand extends GatewayOptions implements Runnable {
 
   private static JsonNode part(Admin admin, AdminRequest<?> request) {
     try {
-      return Json.tree(admin.call(request));
+      return JsonOutput.tree(admin.call(request));
     } catch (QuorateException failure) {
       return JsonNodeFactory.instance.objectNode().put("error", failure.getMessage());
     }

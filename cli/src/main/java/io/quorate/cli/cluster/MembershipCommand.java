@@ -2,7 +2,7 @@ package io.quorate.cli.cluster;
 
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.Usage;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.output.Units;
 import io.quorate.client.Admin;
@@ -308,7 +308,7 @@ abstract class MembershipCommand extends ResultCommand {
 
     @Override
     public Integer call() {
-      Usage.check(waitOption.waits, "decommission does not support --no-wait; use drain --no-wait, and later remove-node");
+      UsageChecks.check(waitOption.waits, "decommission does not support --no-wait; use drain --no-wait, and later remove-node");
       int drained = super.call();
       if (drained == ExitCode.OK && !dryRun) {
         var unused = admin().call(new RemoveNode(node));

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.context.ResultOptions;
-import io.quorate.cli.output.Json;
+import io.quorate.cli.output.JsonOutput;
 import io.quorate.cli.output.Table;
 import io.quorate.cli.output.Units;
 import io.quorate.client.Admin;
@@ -77,8 +77,8 @@ public final class RestoreCommand extends CommandGroup {
           @Nullable String target) {
     Admin admin = options.admin();
     RestorePlan plan = admin.call(new PlanRestore(backup, into, source, target));
-    ObjectNode result = (ObjectNode) Json.tree(admin.call(new GetBackup(backup)));
-    result.setAll((ObjectNode) Json.tree(plan));
+    ObjectNode result = (ObjectNode) JsonOutput.tree(admin.call(new GetBackup(backup)));
+    result.setAll((ObjectNode) JsonOutput.tree(plan));
     options.print(result, unused -> text(plan));
   }
 

@@ -1,7 +1,7 @@
 package io.quorate.cli.cluster;
 
 import io.quorate.cli.CommandGroup;
-import io.quorate.cli.Usage;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Table;
@@ -182,7 +182,7 @@ public final class SnapshotCommand extends CommandGroup {
               paramLabel = "AGE",
               description = "Only delete snapshots older than AGE, such as 12h or 7d.")
           @Nullable String olderThan) {
-    Usage.check(
+    UsageChecks.check(
         keep != null || olderThan != null, "say which to delete, by --keep or --older-than");
     DeleteSnapshots delete = new DeleteSnapshots(group, keep, olderThan);
     options.print(table(), options.admin().call(delete).items());

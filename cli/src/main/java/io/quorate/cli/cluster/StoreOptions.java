@@ -2,7 +2,7 @@ package io.quorate.cli.cluster;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.Usage;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.GatewayOptions;
 import io.quorate.client.admin.AdminRequest;
 import io.quorate.proto.admin.StoredBackups;
@@ -50,7 +50,7 @@ final class StoreOptions {
 
   /** Empty when no store is named. */
   Optional<StoredBackups> open() {
-    Usage.check(
+    UsageChecks.check(
         directory == null ? keyFile == null : config == null,
         "give --directory, with --key-file if it is encrypted, or --config");
     if (directory == null && config == null) {

@@ -3,8 +3,8 @@ package io.quorate.cli.context;
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
-import io.quorate.cli.Usage;
-import io.quorate.cli.Version;
+import io.quorate.cli.UsageChecks;
+import io.quorate.cli.BuildVersion;
 import io.quorate.client.Admin;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.TokenStore;
@@ -140,7 +140,7 @@ public final class ConnectionOptions {
 
   /** How long one request may take. */
   public Duration timeout() {
-    Usage.check("--timeout", timeoutSeconds, 1, Integer.MAX_VALUE);
+    UsageChecks.check("--timeout", timeoutSeconds, 1, Integer.MAX_VALUE);
     return Duration.ofSeconds(timeoutSeconds);
   }
 
@@ -151,7 +151,7 @@ public final class ConnectionOptions {
           QuorateClient.builder(URI.create(server))
               .tokens(tokens)
               .timeout(timeout)
-              .userAgent("quorate-cli/" + Version.current());
+              .userAgent("quorate-cli/" + BuildVersion.current());
       return (caFile == null ? builder : builder.ca(Path.of(caFile))).build();
     } catch (IllegalArgumentException e) {
       throw new CliException(ExitCode.USAGE, e.getMessage() == null ? server : e.getMessage(), e);

@@ -3,7 +3,7 @@ package io.quorate.cli.dev;
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.PrivateFiles;
-import io.quorate.cli.Usage;
+import io.quorate.cli.UsageChecks;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.admin.MemberRequests.CreateJoinToken;
 import io.quorate.proto.config.HostPort;
@@ -76,7 +76,7 @@ final class DevCluster {
    * there is no progress for a time, the processes that this call started are stopped again.
    */
   Started start(
-      Wishes wishes, Starter starter, @Nullable ProcessRecord supervisor, Duration patience)
+      Wishes wishes, ProcessStarter starter, @Nullable ProcessRecord supervisor, Duration patience)
       throws IOException, InterruptedException {
     Files.createDirectories(layout.directory());
     Map<String, Process> children = new LinkedHashMap<>();
@@ -84,12 +84,12 @@ final class DevCluster {
     try {
       Started started = launch(wishes, starter, supervisor, children);
       // Without the lock: other commands may look at the cluster meanwhile, or stop it.
-      new Readiness(layout, progress).await(started.topology(), running(), children, patience);
+      new ReadinessWait(layout, progress).await(started.topology(), running(), children, patience);
       int nodes = Objects.requireNonNullElse(wishes.nodes(), 0);
       if (nodes > started.topology().nodes().size()) {
         addNodes(started.topology(), nodes);
         started = launch(wishes, starter, supervisor, children);
-        new Readiness(layout, progress).await(started.topology(), running(), children, patience);
+        new ReadinessWait(layout, progress).await(started.topology(), running(), children, patience);
       }
       serves = true;
       return started;
@@ -124,7 +124,7 @@ final class DevCluster {
 
   private Started launch(
       Wishes wishes,
-      Starter starter,
+      ProcessStarter starter,
       @Nullable ProcessRecord supervisor,
       Map<String, Process> children)
       throws IOException, InterruptedException {
@@ -164,7 +164,7 @@ final class DevCluster {
     try (DirectoryLock lock = DirectoryLock.acquire(layout.lockFile(), LOCK_PATIENCE)) {
       RunningCluster cluster = running();
       boolean any = cluster.anyAlive();
-      Stopper.stop(cluster, STOP_PATIENCE);
+      ProcessStopper.stop(cluster, STOP_PATIENCE);
       Files.deleteIfExists(layout.clusterFile());
       return any;
     }
@@ -225,7 +225,7 @@ final class DevCluster {
     }
     Map<String, ProcessRecord> stopped = new LinkedHashMap<>(cluster.processes());
     stopped.keySet().retainAll(services);
-    Stopper.stop(new RunningCluster(stopped, null), STOP_PATIENCE);
+    ProcessStopper.stop(new RunningCluster(stopped, null), STOP_PATIENCE);
     if (!cluster.anyAlive()) {
       Files.deleteIfExists(layout.clusterFile());
     }
@@ -254,7 +254,7 @@ final class DevCluster {
       require("nodes", wishes.nodes(), topology.nodes().size());
     }
     require("groups", wishes.groups(), topology.groups());
-    Usage.check(
+    UsageChecks.check(
         !wishes.tls() || topology.tls(),
         "the cluster in %s was created without TLS; for a cluster with TLS, use another --data directory"
             .formatted(layout.directory()));
@@ -301,7 +301,7 @@ final class DevCluster {
   }
 
   private void require(String what, @Nullable Integer wished, int present) {
-    Usage.check(
+    UsageChecks.check(
         wished == null || wished == present,
         "the cluster in %s has %s %s, not %s; give another --data for a new one"
             .formatted(layout.directory(), present, what, wished));

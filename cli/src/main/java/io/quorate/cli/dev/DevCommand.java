@@ -4,7 +4,7 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.ShellCommand;
 import io.quorate.cli.Signals;
-import io.quorate.cli.Usage;
+import io.quorate.cli.UsageChecks;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,12 +86,12 @@ public final class DevCommand extends ShellCommand implements Callable<Integer> 
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Usage.check("--nodes", nodes, 1, 9);
-    Usage.check("--groups", groups, 1, 64);
-    Usage.check("--port", port, 0, 65_535);
+    UsageChecks.check("--nodes", nodes, 1, 9);
+    UsageChecks.check("--groups", groups, 1, 64);
+    UsageChecks.check("--port", port, 0, 65_535);
     DevLayout layout = new DevLayout(data);
     DevCluster cluster = new DevCluster(layout, shell::say);
-    Starter starter = new Starter(layout, property("quorate.launcher"), property("quorate.lib"));
+    ProcessStarter starter = new ProcessStarter(layout, property("quorate.launcher"), property("quorate.lib"));
     Thread onSignal = new Thread(cluster::stopOnSignal, "stop");
     ProcessRecord self = detach ? null : ProcessRecord.of(ProcessHandle.current());
     // From before the first process is started: Ctrl-C must leave none behind.
@@ -111,13 +111,13 @@ public final class DevCommand extends ShellCommand implements Callable<Integer> 
       return ExitCode.OK;
     }
     double seconds = (System.nanoTime() - begun) / 1e9;
-    shell.out().print(Welcome.text(layout, started.topology(), seconds, detach));
+    shell.out().print(StartupBanner.text(layout, started.topology(), seconds, detach));
     shell.out().flush();
     if (detach || started.supervised()) {
       Signals.release(onSignal);
       return ExitCode.OK;
     }
-    cluster.watch(Welcome.LAUNCHER + " dev --data " + layout.directory());
+    cluster.watch(StartupBanner.LAUNCHER + " dev --data " + layout.directory());
     Signals.release(onSignal);
     cluster.stop();
     throw new CliException(ExitCode.ERROR, "all processes have ended; see their logs");

@@ -52,7 +52,7 @@ public final class DevStopCommand extends ShellCommand implements Callable<Integ
     boolean stopped = false;
     if (supervisor != null && supervisor.alive()) {
       supervisor.process().ifPresent(ProcessHandle::destroy);
-      stopped = Stopper.await(List.of(supervisor), SUPERVISOR_PATIENCE);
+      stopped = ProcessStopper.await(List.of(supervisor), SUPERVISOR_PATIENCE);
     }
     boolean any = cluster.stop();
     shell.say(stopped || any ? "stopped" : "nothing was running");

@@ -5,7 +5,7 @@ import com.password4j.Password;
 import com.password4j.types.Argon2;
 import io.quorate.cli.PrivateFiles;
 import io.quorate.cli.certs.CertificateAuthority;
-import io.quorate.cli.certs.Holder;
+import io.quorate.cli.certs.CertificateKind;
 import io.quorate.proto.secret.MasterKeys;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,7 +70,7 @@ final class Secrets {
     for (String service : services) {
       Path unused =
           authority.issue(
-              service.equals(Topology.GATEWAY) ? Holder.GATEWAY : Holder.NODE,
+              service.equals(Topology.GATEWAY) ? CertificateKind.GATEWAY : CertificateKind.NODE,
               service,
               List.of("localhost"),
               List.of("127.0.0.1", "::1"),

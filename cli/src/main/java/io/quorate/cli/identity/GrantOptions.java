@@ -1,6 +1,6 @@
 package io.quorate.cli.identity;
 
-import io.quorate.cli.Usage;
+import io.quorate.cli.UsageChecks;
 import io.quorate.client.admin.GrantInfo;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -52,7 +52,7 @@ final class GrantOptions {
       grants.add(
           new GrantInfo(false, true, bytes(writeRange.get(i)), bytes(writeRange.get(i + 1))));
     }
-    Usage.check(
+    UsageChecks.check(
         !grants.isEmpty(), "a role needs a grant: --read, --write, --read-range or --write-range");
     return grants;
   }

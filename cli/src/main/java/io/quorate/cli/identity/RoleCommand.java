@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.context.ResultOptions;
-import io.quorate.cli.output.Show;
+import io.quorate.cli.output.RecordFormatter;
 import io.quorate.cli.output.Table;
 import io.quorate.client.admin.GrantInfo;
 import io.quorate.client.admin.KeyGrant;
@@ -104,10 +104,10 @@ public final class RoleCommand extends CommandGroup {
     String verbs = grant.read() && grant.write() ? "read, write" : grant.read() ? "read" : "write";
     if (grant.isPrefix()) {
       return verbs
-          + (grant.start().length == 0 ? " all keys" : " " + Show.text(grant.start()) + "*");
+          + (grant.start().length == 0 ? " all keys" : " " + RecordFormatter.text(grant.start()) + "*");
     }
-    String end = grant.end().length == 0 ? "the end" : "before " + Show.text(grant.end());
-    return verbs + " from " + Show.text(grant.start()) + " to " + end;
+    String end = grant.end().length == 0 ? "the end" : "before " + RecordFormatter.text(grant.end());
+    return verbs + " from " + RecordFormatter.text(grant.start()) + " to " + end;
   }
 
   /** As the API has it. */

@@ -32,7 +32,7 @@ final class AppendCommand extends KeyCommand {
 
   @Override
   public Integer call() throws IOException {
-    byte[] suffix = Values.read(shell, value);
+    byte[] suffix = ValueInput.read(shell, value);
     WriteResult result =
         client().kv().append(keys.bytes(key), suffix, ConditionOptions.parse(condition));
     print(result, r -> (r.created() ? "created" : "appended") + " at revision " + r.modRevision());

@@ -3,7 +3,7 @@ package io.quorate.cli.kv;
 import io.quorate.cli.CliException;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.Usage;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.client.Kv;
 import io.quorate.client.ScanRequest;
@@ -61,9 +61,9 @@ final class DeleteCommand extends ResultCommand {
   @Override
   public Integer call() {
     String prefix = target.prefix;
-    Usage.check(
+    UsageChecks.check(
         prefix == null || revision == null, "--if-revision is for one key, not for a prefix");
-    Usage.check(prefix == null || !prefix.isEmpty(), "an empty prefix would delete all keys");
+    UsageChecks.check(prefix == null || !prefix.isEmpty(), "an empty prefix would delete all keys");
     Kv kv = client().kv();
     long count =
         prefix == null ? deleteKey(kv, String.valueOf(target.key)) : deletePrefix(kv, prefix);

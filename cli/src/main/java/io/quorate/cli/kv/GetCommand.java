@@ -2,9 +2,9 @@ package io.quorate.cli.kv;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.Usage;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.output.Format;
-import io.quorate.cli.output.Show;
+import io.quorate.cli.output.RecordFormatter;
 import io.quorate.client.KeyValue;
 import io.quorate.client.ReadOptions;
 import java.util.List;
@@ -37,7 +37,7 @@ final class GetCommand extends KeyCommand {
 
   @Override
   public Integer call() {
-    Usage.check("--revision", revision, 0, Long.MAX_VALUE);
+    UsageChecks.check("--revision", revision, 0, Long.MAX_VALUE);
     KeyValue record =
         client()
             .kv()
@@ -54,7 +54,7 @@ final class GetCommand extends KeyCommand {
     } else if (format == Format.TABLE) {
       print(ScanCommand.ROWS, List.of(record));
     } else {
-      print(Show.json(record), String::valueOf);
+      print(RecordFormatter.json(record), String::valueOf);
     }
     return ExitCode.OK;
   }

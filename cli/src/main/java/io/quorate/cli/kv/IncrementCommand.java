@@ -1,7 +1,7 @@
 package io.quorate.cli.kv;
 
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.output.Show;
+import io.quorate.cli.output.RecordFormatter;
 import io.quorate.client.Counted;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
@@ -43,7 +43,7 @@ final class IncrementCommand extends KeyCommand {
     byte[] name = keys.bytes(key);
     try {
       Counted counted = kv.increment(name, by, ConditionOptions.parse(condition));
-      print(Show.json(counted), json -> json.path("value").asText());
+      print(RecordFormatter.json(counted), json -> json.path("value").asText());
       return ExitCode.OK;
     } catch (QuorateException e) {
       if (e.code() != ErrorCode.NOT_A_COUNTER) {
@@ -59,7 +59,7 @@ final class IncrementCommand extends KeyCommand {
         .code()
         .error(
             "%s: \"%s\". To replace it: quorate kv put %s 0"
-                .formatted(refusal.detail(), Show.shortText(present.requireValue()), key),
+                .formatted(refusal.detail(), RecordFormatter.shortText(present.requireValue()), key),
             refusal.getCause());
   }
 }

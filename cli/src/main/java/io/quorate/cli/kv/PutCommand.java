@@ -1,7 +1,7 @@
 package io.quorate.cli.kv;
 
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.TimeSpan;
+import io.quorate.cli.TimeSpanArgument;
 import io.quorate.client.PutOptions;
 import io.quorate.client.WriteResult;
 import java.io.IOException;
@@ -45,7 +45,7 @@ final class PutCommand extends KeyCommand {
   @Option(
       names = "--ttl",
       paramLabel = "TIME",
-      converter = TimeSpan.class,
+      converter = TimeSpanArgument.class,
       description = "Time to live, such as 30s, 5m, 2h or 1d.")
   @Nullable Duration ttl;
 
@@ -57,7 +57,7 @@ final class PutCommand extends KeyCommand {
 
   @Override
   public Integer call() throws IOException {
-    byte[] content = Values.read(shell, value);
+    byte[] content = ValueInput.read(shell, value);
     WriteResult result = client().kv().put(keys.bytes(key), content, options());
     print(result, r -> (r.created() ? "created" : "updated") + " at revision " + r.modRevision());
     return ExitCode.OK;

@@ -2,7 +2,7 @@ package io.quorate.cli.kv;
 
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.TimeSpan;
+import io.quorate.cli.TimeSpanArgument;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
@@ -49,7 +49,7 @@ final class RevertCommand extends ResultCommand {
       names = "--before",
       paramLabel = "TIME",
       required = true,
-      converter = TimeSpan.class,
+      converter = TimeSpanArgument.class,
       description = "How long ago, such as 5m.")
   Duration before;
 

@@ -1,11 +1,11 @@
 package io.quorate.cli.kv;
 
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.TimeSpan;
-import io.quorate.cli.Usage;
+import io.quorate.cli.TimeSpanArgument;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.output.RowWriter;
-import io.quorate.cli.output.Show;
+import io.quorate.cli.output.RecordFormatter;
 import io.quorate.cli.output.Table;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Scan;
@@ -32,12 +32,12 @@ import picocli.CommandLine.Option;
     })
 final class ScanCommand extends ResultCommand {
   private static final Table<KeyValue> KEYS =
-      Table.<KeyValue>of(Show::json)
-          .text("KEY", row -> Show.text(row.key()))
+      Table.<KeyValue>of(RecordFormatter::json)
+          .text("KEY", row -> RecordFormatter.text(row.key()))
           .number("REVISION", KeyValue::modRevision)
           .number("VERSION", KeyValue::version);
 
-  static final Table<KeyValue> ROWS = KEYS.text("VALUE", row -> Show.shortText(row.requireValue()));
+  static final Table<KeyValue> ROWS = KEYS.text("VALUE", row -> RecordFormatter.shortText(row.requireValue()));
 
   @Mixin RangeOptions keys = new RangeOptions();
 
@@ -50,7 +50,7 @@ final class ScanCommand extends ResultCommand {
   @Option(
       names = "--before",
       paramLabel = "TIME",
-      converter = TimeSpan.class,
+      converter = TimeSpanArgument.class,
       description = "List the keys as they were that long ago, such as 5m.")
   Duration before = Duration.ZERO;
 
@@ -62,10 +62,10 @@ final class ScanCommand extends ResultCommand {
 
   @Override
   public Integer call() {
-    Usage.check(
+    UsageChecks.check(
         keys.prefix == null || !keys.isRange(),
         "--prefix can't be combined with --start and --end");
-    Usage.check("--limit", limit, 0, Long.MAX_VALUE);
+    UsageChecks.check("--limit", limit, 0, Long.MAX_VALUE);
     ScanRequest range = keys.select(ScanRequest::prefix, ScanRequest::range);
     range = range.withLimit(limit).withKeysOnly(keysOnly).withReverse(reverse);
     Scan scan = client().kv().scan(range.withBefore(before));

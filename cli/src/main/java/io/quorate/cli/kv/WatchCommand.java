@@ -6,10 +6,10 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.Usage;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.GatewayCommand;
-import io.quorate.cli.output.Json;
-import io.quorate.cli.output.Show;
+import io.quorate.cli.output.JsonOutput;
+import io.quorate.cli.output.RecordFormatter;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Watch;
 import io.quorate.client.WatchEvent;
@@ -81,12 +81,12 @@ final class WatchCommand extends GatewayCommand {
   }
 
   private WatchRequest request() {
-    Usage.check(
+    UsageChecks.check(
         (key == null ? 0 : 1) + (keys.prefix == null ? 0 : 1) + (keys.isRange() ? 1 : 0) <= 1,
         "give only one of KEY, --prefix, and --start with --end");
-    Usage.check("--count", count, 0, Long.MAX_VALUE);
-    Usage.check("--start-revision", startRevision, 0, Long.MAX_VALUE);
-    Usage.check(
+    UsageChecks.check("--count", count, 0, Long.MAX_VALUE);
+    UsageChecks.check("--start-revision", startRevision, 0, Long.MAX_VALUE);
+    UsageChecks.check(
         after == null || startRevision == 0, "--after can't be combined with --start-revision");
     WatchRequest request =
         key != null
@@ -123,13 +123,13 @@ final class WatchCommand extends GatewayCommand {
     KeyValue put = change.put();
     KeyValue before = change.previous();
     StringBuilder line = new StringBuilder();
-    line.append(put == null ? "delete " : "put    ").append(Show.text(change.key()));
+    line.append(put == null ? "delete " : "put    ").append(RecordFormatter.text(change.key()));
     line.append("  ").append(event.group()).append(':').append(event.revision());
     if (put != null) {
-      line.append("  ").append(Show.shortText(put.requireValue()));
+      line.append("  ").append(RecordFormatter.shortText(put.requireValue()));
     }
     if (before != null) {
-      line.append("  was ").append(Show.shortText(before.requireValue()));
+      line.append("  was ").append(RecordFormatter.shortText(before.requireValue()));
     }
     return line.toString();
   }
@@ -143,12 +143,12 @@ final class WatchCommand extends GatewayCommand {
       KeyValue before = change.previous();
       ObjectNode item = changes.addObject().put("type", put == null ? "delete" : "put");
       if (put == null) {
-        item.set("key", Json.bytes(change.key()));
+        item.set("key", JsonOutput.bytes(change.key()));
       } else {
-        item.setAll((ObjectNode) Show.json(put));
+        item.setAll((ObjectNode) RecordFormatter.json(put));
       }
       if (before != null) {
-        item.set("previous", Show.json(before));
+        item.set("previous", RecordFormatter.json(before));
       }
     }
     return json.put("resume_token", event.resumeToken());

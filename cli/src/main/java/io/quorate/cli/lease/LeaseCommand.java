@@ -4,12 +4,12 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.CommandGroup;
-import io.quorate.cli.TimeSpan;
-import io.quorate.cli.Usage;
+import io.quorate.cli.TimeSpanArgument;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.context.ResultOptions;
-import io.quorate.cli.output.Json;
-import io.quorate.cli.output.Show;
+import io.quorate.cli.output.JsonOutput;
+import io.quorate.cli.output.RecordFormatter;
 import io.quorate.cli.output.Table;
 import io.quorate.client.LeaseInfo;
 import io.quorate.client.Leases;
@@ -51,7 +51,7 @@ public final class LeaseCommand extends CommandGroup {
               names = "--ttl",
               required = true,
               paramLabel = "TIME",
-              converter = TimeSpan.class,
+              converter = TimeSpanArgument.class,
               description = "Time to live without a keep-alive, such as 30s, 5m, 2h or 1d.")
           Duration ttl,
       @Option(
@@ -64,7 +64,7 @@ public final class LeaseCommand extends CommandGroup {
               paramLabel = "KEY",
               description = "Allow only keys in the same shard as KEY; renewals are then cheaper.")
           @Nullable String scope) {
-    Usage.check(id == null || scope == null, "--id can't be combined with --scope");
+    UsageChecks.check(id == null || scope == null, "--id can't be combined with --scope");
     Leases leases = options.client().leases();
     long granted =
         id != null
@@ -126,13 +126,13 @@ public final class LeaseCommand extends CommandGroup {
   }
 
   private static JsonNode withoutKeys(LeaseInfo info) {
-    return ((ObjectNode) Json.tree(info)).without(List.of("keys", "more_keys"));
+    return ((ObjectNode) JsonOutput.tree(info)).without(List.of("keys", "more_keys"));
   }
 
   private static String text(LeaseInfo info) {
     StringBuilder text = new StringBuilder();
     text.append("%s left of %s".formatted(text(info.remainingMs()), text(info.ttlMs())));
-    info.keys().forEach(key -> text.append('\n').append(Show.text(key)));
+    info.keys().forEach(key -> text.append('\n').append(RecordFormatter.text(key)));
     return text.append(info.moreKeys() ? "\n…" : "").toString();
   }
 

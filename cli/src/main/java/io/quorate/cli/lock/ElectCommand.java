@@ -2,10 +2,10 @@ package io.quorate.cli.lock;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.Usage;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.GatewayCommand;
-import io.quorate.cli.output.Json;
-import io.quorate.cli.output.Show;
+import io.quorate.cli.output.JsonOutput;
+import io.quorate.cli.output.RecordFormatter;
 import io.quorate.client.Elections;
 import io.quorate.client.Leader;
 import io.quorate.client.Leadership;
@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
       "  quorate elect scheduler --show"
     })
 public final class ElectCommand extends GatewayCommand {
-  @Mixin TenureOptions time = new TenureOptions();
+  @Mixin LockOptions time = new LockOptions();
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The election.")
   String name = "";
@@ -77,9 +77,9 @@ public final class ElectCommand extends GatewayCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     boolean isReader = listen || show;
-    Usage.check(
+    UsageChecks.check(
         isReader == (value == null) && !(listen && show), "give one of VALUE, --listen and --show");
-    Usage.check("--count", count, 0, Long.MAX_VALUE);
+    UsageChecks.check("--count", count, 0, Long.MAX_VALUE);
     Elections elections = client().elections();
     if (listen) {
       return listen(elections);
@@ -88,7 +88,7 @@ public final class ElectCommand extends GatewayCommand {
       leader.ifPresent(this::print);
       return leader.isPresent() ? ExitCode.OK : ExitCode.NOT_FOUND;
     }
-    return Tenure.run(shell, () -> campaign(elections), command);
+    return GuardedCommand.run(shell, () -> campaign(elections), command);
   }
 
   private Leadership campaign(Elections elections) {
@@ -123,8 +123,8 @@ public final class ElectCommand extends GatewayCommand {
         .out()
         .println(
             json
-                ? Json.tree(leader)
-                : leader.fencingToken() + "  " + Show.shortText(leader.value()));
+                ? JsonOutput.tree(leader)
+                : leader.fencingToken() + "  " + RecordFormatter.shortText(leader.value()));
     shell.out().flush();
   }
 }

@@ -2,7 +2,7 @@ package io.quorate.cli.lock;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.Usage;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.output.Table;
 import io.quorate.client.Lock;
@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
       "  quorate lock deploy --show"
     })
 public final class LockCommand extends ResultCommand {
-  @Mixin TenureOptions time = new TenureOptions();
+  @Mixin LockOptions time = new LockOptions();
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The lock.")
   String name = "";
@@ -54,11 +54,11 @@ public final class LockCommand extends ResultCommand {
   public Integer call() throws IOException, InterruptedException {
     Locks locks = client().locks();
     if (show) {
-      Usage.check(command.isEmpty(), "--show can't be combined with a command");
+      UsageChecks.check(command.isEmpty(), "--show can't be combined with a command");
       print(TABLE, locks.queue(name));
       return ExitCode.OK;
     }
-    return Tenure.run(shell, () -> take(locks), command);
+    return GuardedCommand.run(shell, () -> take(locks), command);
   }
 
   private Lock take(Locks locks) {

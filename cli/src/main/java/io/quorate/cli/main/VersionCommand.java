@@ -1,7 +1,7 @@
 package io.quorate.cli.main;
 
 import io.quorate.cli.ShellCommand;
-import io.quorate.cli.Version;
+import io.quorate.cli.BuildVersion;
 import picocli.CommandLine.Command;
 
 /** {@code quorate version}. */
@@ -9,6 +9,6 @@ import picocli.CommandLine.Command;
 final class VersionCommand extends ShellCommand implements Runnable {
   @Override
   public void run() {
-    shell.out().println("quorate " + Version.current() + " (Java " + Runtime.version() + ")");
+    shell.out().println("quorate " + BuildVersion.current() + " (Java " + Runtime.version() + ")");
   }
 }

@@ -52,9 +52,9 @@ public final class OutputOptions {
     Format chosen = format();
     switch (chosen == null ? Format.TABLE : chosen) {
       case TABLE -> shell.out().println(text.apply(result));
-      case JSON -> shell.out().println(Json.tree(result).toPrettyString());
-      case JSONL -> shell.out().println(Json.tree(result));
-      case YAML -> shell.out().print(Yaml.document(Json.tree(result)));
+      case JSON -> shell.out().println(JsonOutput.tree(result).toPrettyString());
+      case JSONL -> shell.out().println(JsonOutput.tree(result));
+      case YAML -> shell.out().print(Yaml.document(JsonOutput.tree(result)));
     }
   }
 

@@ -23,7 +23,7 @@ public record Table<T>(List<Column<T>> columns, Function<T, JsonNode> json) {
 
   /** A table whose rows are records that become JSON as they are. */
   public static <T> Table<T> of(Class<T> rows) {
-    return new Table<>(List.of(), Json::tree);
+    return new Table<>(List.of(), JsonOutput::tree);
   }
 
   public static <T> Table<T> of(Function<T, JsonNode> json) {

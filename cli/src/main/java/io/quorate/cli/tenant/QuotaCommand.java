@@ -1,7 +1,7 @@
 package io.quorate.cli.tenant;
 
 import io.quorate.cli.CommandGroup;
-import io.quorate.cli.Usage;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.StorageQuota;
@@ -51,7 +51,7 @@ public final class QuotaCommand extends CommandGroup {
               paramLabel = "N",
               description = "Usage in percent at which a warning is raised.")
           @Nullable Integer warnPercent) {
-    Usage.check(
+    UsageChecks.check(
         quota.maxBytes != null || quota.maxKeys != null || warnPercent != null,
         "nothing to set: give --max-bytes, --max-keys or --warn-percent");
     Admin admin = options.admin();

@@ -2,7 +2,7 @@ package io.quorate.cli.txn;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.quorate.cli.output.Show;
+import io.quorate.cli.output.RecordFormatter;
 import io.quorate.client.ByteSink;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Keys;
@@ -45,7 +45,7 @@ final class TxnLine {
 
     /** For messages. */
     String shown() {
-      return '"' + Show.shortText(bytes) + '"';
+      return '"' + RecordFormatter.shortText(bytes) + '"';
     }
   }
 

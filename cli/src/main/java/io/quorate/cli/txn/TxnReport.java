@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.cli.output.Show;
+import io.quorate.cli.output.RecordFormatter;
 import io.quorate.client.Counted;
 import io.quorate.client.Transaction;
 import io.quorate.client.TransactionResult;
@@ -45,7 +45,7 @@ final class TxnReport {
     json.put("succeeded", result.succeeded()).put("revision", result.revision());
     var results = json.putArray("results");
     for (int i = 0; i < result.results().size(); i++) {
-      results.addObject().set(name(i), Show.json(result.results().get(i)));
+      results.addObject().set(name(i), RecordFormatter.json(result.results().get(i)));
     }
     return json;
   }
@@ -69,7 +69,7 @@ final class TxnReport {
   private static String outcome(String name, Step step) {
     if (step instanceof Got got) {
       return got.item()
-          .map(item -> item.value() == null ? "there" : Show.shortText(item.requireValue()))
+          .map(item -> item.value() == null ? "there" : RecordFormatter.shortText(item.requireValue()))
           .orElse("absent");
     } else if (step instanceof Deleted deleted) {
       return name.equals("delete")
@@ -94,7 +94,7 @@ final class TxnReport {
 
   private static String shown(JsonNode bytes) {
     return bytes.isTextual()
-        ? Show.shortText(bytes.textValue().getBytes(UTF_8))
+        ? RecordFormatter.shortText(bytes.textValue().getBytes(UTF_8))
         : "base64:" + bytes.path("base64").asText();
   }
 }

@@ -114,7 +114,7 @@ class ImportInputFuzzTest {
     Files.write(file, content);
     try {
       if (ofImport) {
-        Position position =
+        InputPosition position =
             new StateFile<>(file, ImportState.class, "t").load().orElseThrow().position();
         assertThat(Math.min(position.lines(), position.bytes())).isNotNegative();
       } else {

@@ -81,7 +81,7 @@ class CopiedClusterTest {
       var unused =
           cluster.start(
               new DevCluster.Wishes(2, 1, 0, false),
-              new Starter(layout, launcher, parent),
+              new ProcessStarter(layout, launcher, parent),
               null,
               Duration.ofSeconds(10));
       assertThat(readyz.isReady()).isTrue();

@@ -31,7 +31,7 @@ class DevClusterTest {
 
   @Test
   void aProcessThatEndsEarlyIsShownAndTheOthersAreStopped() throws IOException {
-    Starter starter =
+    ProcessStarter starter =
         starter("case $3 in */n2/*) echo 'no space left'; exit 3;; esac; exec sleep 100");
     assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(3, 2, 0, false)))
         .isInstanceOf(CliException.class)
@@ -43,7 +43,7 @@ class DevClusterTest {
 
   @Test
   void aClusterThatDoesNotServeInTimeIsStopped() throws IOException {
-    Starter starter = starter("exec sleep 100");
+    ProcessStarter starter = starter("exec sleep 100");
     assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(1, 1, 0, false)))
         .isInstanceOf(CliException.class)
         .hasMessageContaining("does not serve")
@@ -66,7 +66,7 @@ class DevClusterTest {
 
   @Test
   void aClusterThatRunsIsWaitedForToo() throws Exception {
-    Starter starter = starter("exec sleep 100");
+    ProcessStarter starter = starter("exec sleep 100");
     try (Readyz readyz = new Readyz(directory, 0)) {
       start(starter, new DevCluster.Wishes(1, 1, 0, false));
       assertThat(readyz.isReady()).isTrue();
@@ -84,7 +84,7 @@ class DevClusterTest {
 
   @Test
   void secretsAreMadeOnceAndForTheOwnerOnly() throws IOException {
-    Starter starter = starter("exit 1");
+    ProcessStarter starter = starter("exit 1");
     assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(1, 1, 0, false)))
         .isInstanceOf(CliException.class);
     String password = Files.readString(directory.resolve("admin.password"));
@@ -105,7 +105,7 @@ class DevClusterTest {
 
   @Test
   void anotherShapeIsAnotherCluster() throws IOException {
-    Starter starter = starter("exit 1");
+    ProcessStarter starter = starter("exit 1");
     assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(2, 1, 0, false)))
         .isInstanceOf(CliException.class);
     assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(1, 1, 0, false)))
@@ -121,7 +121,7 @@ class DevClusterTest {
       ProcessRecord mistaken =
           new ProcessRecord(stranger.pid(), Instant.now().minus(Duration.ofHours(1)));
       assertThat(mistaken.alive()).isFalse();
-      Stopper.stop(new RunningCluster(Map.of("n1", mistaken), null), Duration.ofSeconds(1));
+      ProcessStopper.stop(new RunningCluster(Map.of("n1", mistaken), null), Duration.ofSeconds(1));
       assertThat(stranger.isAlive()).isTrue();
       assertThat(ProcessRecord.of(stranger.toHandle()).alive()).isTrue();
     } finally {
@@ -135,7 +135,7 @@ class DevClusterTest {
         new ProcessBuilder("sh", "-c", "trap '' TERM; while :; do sleep 1; done").start();
     Thread.sleep(100);
     ProcessRecord record = ProcessRecord.of(deaf.toHandle());
-    Stopper.stop(new RunningCluster(Map.of("n1", record), null), Duration.ofMillis(300));
+    ProcessStopper.stop(new RunningCluster(Map.of("n1", record), null), Duration.ofMillis(300));
     assertThat(record.alive()).isFalse();
   }
 
@@ -157,15 +157,15 @@ class DevClusterTest {
     return new DevCluster(new DevLayout(directory), said::add);
   }
 
-  private void start(Starter starter, DevCluster.Wishes wishes)
+  private void start(ProcessStarter starter, DevCluster.Wishes wishes)
       throws IOException, InterruptedException {
     var unused = cluster().start(wishes, starter, null, PATIENCE);
   }
 
-  private Starter starter(String script) throws IOException {
+  private ProcessStarter starter(String script) throws IOException {
     Path launcher = directory.resolveSibling(directory.getFileName() + "-launcher");
     Files.writeString(launcher, "#!/bin/sh\n" + script + "\n");
     Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
-    return new Starter(new DevLayout(directory), launcher, directory);
+    return new ProcessStarter(new DevLayout(directory), launcher, directory);
   }
 }

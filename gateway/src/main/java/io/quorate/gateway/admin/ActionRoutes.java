@@ -5,11 +5,11 @@ import io.quorate.client.admin.AdminRequest;
 import io.quorate.client.admin.AdminRoute;
 import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.auth.Access;
-import io.quorate.gateway.catalog.Origin;
+import io.quorate.gateway.catalog.RequestOrigin;
 import io.quorate.gateway.http.Exchange;
-import io.quorate.gateway.http.JsonAnswer;
+import io.quorate.gateway.http.JsonResponse;
 import io.quorate.gateway.http.RequestReader;
-import io.quorate.gateway.problem.RequestId;
+import io.quorate.gateway.problem.CorrelationId;
 import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.AuditEvent;
 import io.quorate.proto.admin.AdminAction;
@@ -74,7 +74,7 @@ public record ActionRoutes(Router router, Access access, AuditTrail trail, Runna
         context -> {
           Principal caller = access.require(context.request(), permission);
           Q request = RequestReader.read(type, action, context);
-          Call<Q> call = new Call<>(request, caller, Origin.of(context).actor(caller));
+          Call<Q> call = new Call<>(request, caller, RequestOrigin.of(context).actor(caller));
           Future<R> done =
               action.route().audit().isEmpty() || request.dryRun()
                   ? handler.apply(call, context)
@@ -99,7 +99,7 @@ public record ActionRoutes(Router router, Access access, AuditTrail trail, Runna
 
   private static void fail(RoutingContext context, Throwable failure) {
     if (context.response().headWritten()) {
-      log.warn("download aborted request={} error={}", RequestId.of(context), failure.toString());
+      log.warn("download aborted request={} error={}", CorrelationId.of(context), failure.toString());
       Exchange.abort(context.response());
     } else {
       context.fail(failure);
@@ -145,7 +145,7 @@ public record ActionRoutes(Router router, Access access, AuditTrail trail, Runna
       return;
     }
     Object whole = response instanceof List<?> items ? Map.of("items", items) : response;
-    JsonAnswer.send(context, route.status(), json(whole));
+    JsonResponse.send(context, route.status(), json(whole));
   }
 
   static Buffer json(Object response) {

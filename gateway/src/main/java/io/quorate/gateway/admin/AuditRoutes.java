@@ -14,10 +14,10 @@ import io.quorate.gateway.audit.AuditReader.Range;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.http.Exchange;
-import io.quorate.gateway.http.JsonAnswer;
+import io.quorate.gateway.http.JsonResponse;
 import io.quorate.gateway.http.MediaTypes;
 import io.quorate.gateway.http.RawQuery;
-import io.quorate.gateway.problem.RequestId;
+import io.quorate.gateway.problem.CorrelationId;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.AuditPosition;
 import io.quorate.internal.v1.CatalogChange;
@@ -110,7 +110,7 @@ record AuditRoutes(
             timeMs(query, "since", Long.MIN_VALUE),
             timeMs(query, "until", Long.MAX_VALUE));
     if (isExport) {
-      Exchange exchange = new Exchange(context.request(), RequestId.of(context));
+      Exchange exchange = new Exchange(context.request(), CorrelationId.of(context));
       long lines = query.number("limit", 1, MAX_LIMIT, Long.MAX_VALUE);
       range
           .onSuccess(found -> new AuditExport(exchange, reader, filter, found, lines).start())
@@ -122,7 +122,7 @@ record AuditRoutes(
     range
         .map(all -> new Range(all.tenantId(), all.first(), Math.min(all.end(), before)))
         .compose(rest -> reader.newestFirst(rest, filter, limit))
-        .onComplete(page -> JsonAnswer.send(context, 200, json(page)), context::fail);
+        .onComplete(page -> JsonResponse.send(context, 200, json(page)), context::fail);
   }
 
   private int logOf(Principal caller, @Nullable String tenant) {

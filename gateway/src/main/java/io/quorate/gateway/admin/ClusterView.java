@@ -106,7 +106,7 @@ record ClusterView(
 
   private static List<Finding> findings(
       List<NodeInfo> nodes, List<GroupInfo> groups, TreeSet<String> versions) {
-    Findings findings = new Findings();
+    FindingCollector findings = new FindingCollector();
     nodes.forEach(node -> findings.addAll(node.findings()));
     if (versions.size() > 1) {
       List<String> outdated =

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.http.Exchange;
-import io.quorate.gateway.problem.RequestId;
+import io.quorate.gateway.problem.CorrelationId;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.error.ErrorCode;
@@ -135,7 +135,7 @@ final class EventStreams {
       throw ErrorCode.TOO_MANY_REQUESTS.error(
           "too many event streams at this gateway; close one, or retry later");
     }
-    RequestId.of(context);
+    CorrelationId.of(context);
     Client client = new Client(context.request(), job);
     HttpServerResponse response = client.response();
     response

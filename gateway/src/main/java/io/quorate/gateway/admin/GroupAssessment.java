@@ -44,7 +44,7 @@ final class GroupAssessment {
   private final int votersUp;
   private final int quorum;
   private final boolean isChanging;
-  private final Findings findings = new Findings();
+  private final FindingCollector findings = new FindingCollector();
 
   private GroupAssessment(GroupRecord group, ClusterObservation observation) {
     this.groupId = group.getGroupId();
@@ -210,7 +210,7 @@ final class GroupAssessment {
   private Optional<String> replacedDirectory(String nodeId) {
     return observation.statusOf(nodeId).stream()
         .flatMap(status -> status.getFindingsList().stream())
-        .map(finding -> Findings.of(finding, nodeId))
+        .map(finding -> FindingCollector.of(finding, nodeId))
         .filter(finding -> finding.code().equals("data_directory_replaced"))
         .map(Finding::remedy)
         .findFirst();
@@ -220,7 +220,7 @@ final class GroupAssessment {
     String subject = groupId + "@" + member.nodeId();
     findings.addAll(member.findings());
     if (member.state().equals(NodeAssessment.FAILED)
-        && member.findings().stream().noneMatch(f -> f.severity().equals(Findings.ERROR))) {
+        && member.findings().stream().noneMatch(f -> f.severity().equals(FindingCollector.ERROR))) {
       findings.error(
           "replica_failed",
           subject,

@@ -133,7 +133,7 @@ final class GroupMembers {
     }
     String subject = group.getGroupId() + "@" + nodeId;
     List<Finding> findings =
-        replica.getFindingsList().stream().map(f -> Findings.of(f, subject)).toList();
+        replica.getFindingsList().stream().map(f -> FindingCollector.of(f, subject)).toList();
     long match = nodeId.equals(leader) ? replica.getLogLastIndex() : member.getMatchIndex();
     long lag = lag(member, replica);
     return new MemberInfo(

@@ -39,11 +39,11 @@ final class NodeAssessment {
 
   private static NodeInfo answered(NodeRecord record, NodeStatus status, String clusterId) {
     List<Finding> findings = new ArrayList<>();
-    status.getFindingsList().forEach(f -> findings.add(Findings.of(f, record.getNodeId())));
+    status.getFindingsList().forEach(f -> findings.add(FindingCollector.of(f, record.getNodeId())));
     if (!status.getClusterId().equals(clusterId)) {
       findings.add(
           new Finding(
-              Findings.ERROR,
+              FindingCollector.ERROR,
               "wrong_cluster",
               record.getNodeId(),
               record.getNodeId() + " belongs to another cluster",
@@ -82,7 +82,7 @@ final class NodeAssessment {
     }
     double free = (double) status.getDiskFreeBytes() / status.getDiskTotalBytes();
     if (free < DISK_LOW) {
-      String severity = free < DISK_VERY_LOW ? Findings.ERROR : Findings.WARNING;
+      String severity = free < DISK_VERY_LOW ? FindingCollector.ERROR : FindingCollector.WARNING;
       findings.add(
           new Finding(
               severity,
@@ -111,7 +111,7 @@ final class NodeAssessment {
                 .count();
     Finding finding =
         new Finding(
-            Findings.ERROR,
+            FindingCollector.ERROR,
             "node_unreachable",
             nodeId,
             nodeId + " does not respond at " + record.getAddress() + ": " + reason,

@@ -1,6 +1,6 @@
 package io.quorate.gateway.admin;
 
-import io.quorate.gateway.http.JsonAnswer;
+import io.quorate.gateway.http.JsonResponse;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.upstream.NodeClient;
@@ -52,7 +52,7 @@ public final class OperatorHealth implements RouteModule {
                           own.runOnContext(
                               here -> {
                                 if (view.succeeded()) {
-                                  JsonAnswer.send(
+                                  JsonResponse.send(
                                       context, 200, ActionRoutes.json(view.result().health()));
                                 } else {
                                   context.fail(view.cause());

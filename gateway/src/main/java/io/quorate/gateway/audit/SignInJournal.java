@@ -2,8 +2,8 @@ package io.quorate.gateway.audit;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.quorate.gateway.audit.RefusedSignIns.Attempt;
-import io.quorate.gateway.audit.RefusedSignIns.Summary;
+import io.quorate.gateway.audit.FailedSignIns.Attempt;
+import io.quorate.gateway.audit.FailedSignIns.Summary;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.routing.CatalogSource;
@@ -38,7 +38,7 @@ public final class SignInJournal {
   private final Vertx vertx;
   private final CatalogSource catalogs;
   private final CatalogClient catalog;
-  private final RefusedSignIns refused = new RefusedSignIns();
+  private final FailedSignIns refused = new FailedSignIns();
   private final Cache<Actor, Boolean> written =
       Caffeine.newBuilder()
           .maximumSize(MAX_REMEMBERED)

@@ -1,9 +1,9 @@
 package io.quorate.gateway.auth;
 
 import io.quorate.gateway.audit.SignInJournal;
-import io.quorate.gateway.auth.Tokens.Session;
+import io.quorate.gateway.auth.SessionTokens.Session;
 import io.quorate.gateway.catalog.CatalogClient;
-import io.quorate.gateway.catalog.Origin;
+import io.quorate.gateway.catalog.RequestOrigin;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.ApiKeyRecord;
 import io.quorate.internal.v1.IdentityChange;
@@ -40,7 +40,7 @@ record ApiKeySignIn(
    *
    * @return fails with UNAUTHENTICATED, whatever is wrong with the key or its user
    */
-  Future<Session> byKey(String text, Origin origin) {
+  Future<Session> byKey(String text, RequestOrigin origin) {
     ApiKey key;
     SignInThrottle.Attempt attempt;
     try {
@@ -64,7 +64,7 @@ record ApiKeySignIn(
         .orElseGet(() -> Future.failedFuture(refusal()));
   }
 
-  private Future<Session> session(ApiKey key, String tenant, Origin origin) {
+  private Future<Session> session(ApiKey key, String tenant, RequestOrigin origin) {
     return catalog
         .get(CatalogKeys.apiKey(key.tenantId(), key.id()), ApiKeyRecord.parser())
         .map(
@@ -112,7 +112,7 @@ record ApiKeySignIn(
   }
 
   /** Nobody waits for that; what was not noted is at the next use. */
-  private void note(String tenant, ApiKeyRecord key, Origin origin) {
+  private void note(String tenant, ApiKeyRecord key, RequestOrigin origin) {
     if (clock.millis() - key.getLastUsedAtMs() < NOTED_EVERY_MS) {
       return;
     }

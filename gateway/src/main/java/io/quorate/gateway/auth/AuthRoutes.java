@@ -6,11 +6,11 @@ import io.quorate.client.admin.AccessToken;
 import io.quorate.client.admin.Schema;
 import io.quorate.gateway.audit.SignInJournal;
 import io.quorate.gateway.auth.SignIn.Credentials;
-import io.quorate.gateway.auth.Tokens.Issued;
-import io.quorate.gateway.auth.Tokens.Session;
+import io.quorate.gateway.auth.SessionTokens.Issued;
+import io.quorate.gateway.auth.SessionTokens.Session;
 import io.quorate.gateway.catalog.CatalogClient;
-import io.quorate.gateway.catalog.Origin;
-import io.quorate.gateway.http.JsonAnswer;
+import io.quorate.gateway.catalog.RequestOrigin;
+import io.quorate.gateway.http.JsonResponse;
 import io.quorate.gateway.http.RequestReader;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.issuer.TokenExchange;
@@ -43,7 +43,7 @@ public final class AuthRoutes implements RouteModule {
 
   private final CatalogSource catalogs;
   private final Access access;
-  private final Tokens tokens;
+  private final SessionTokens tokens;
   private final SignIn signIn;
   private final ApiKeySignIn apiKeys;
   private final ExternalSignIn external;
@@ -67,7 +67,7 @@ public final class AuthRoutes implements RouteModule {
     this.catalogs = catalogs;
     this.access = access;
     this.tokens =
-        new Tokens(
+        new SessionTokens(
             new TokenVerifier(catalogs::current, () -> clock.millis() / 1_000, check -> {}),
             new TokenSigner(vertx, catalogs, config.masterKeys()),
             clock);
@@ -125,18 +125,18 @@ public final class AuthRoutes implements RouteModule {
 
   private void login(RoutingContext context) {
     Credentials claimed = RequestReader.read(Credentials.class, context);
-    answer(context, signIn.byPassword(claimed, Origin.of(context)));
+    answer(context, signIn.byPassword(claimed, RequestOrigin.of(context)));
   }
 
   private void changePassword(RoutingContext context) {
     PasswordChange change = RequestReader.read(PasswordChange.class, context);
     Credentials claimed = new Credentials(change.tenant(), change.username(), change.password());
-    answer(context, signIn.byNewPassword(claimed, change.newPassword(), Origin.of(context)));
+    answer(context, signIn.byNewPassword(claimed, change.newPassword(), RequestOrigin.of(context)));
   }
 
   private void token(RoutingContext context) {
     TokenRequest request = RequestReader.read(TokenRequest.class, context);
-    Origin origin = Origin.of(context);
+    RequestOrigin origin = RequestOrigin.of(context);
     switch (request.grantType()) {
       case "refresh_token" -> {
         String token = required("refresh_token", request.refreshToken());
@@ -189,7 +189,7 @@ public final class AuthRoutes implements RouteModule {
     Principal caller = access.caller(context.request());
     boolean everywhere = RequestReader.read(LogoutRequest.class, context).everywhere();
     signIn
-        .logout(caller, everywhere, Origin.of(context))
+        .logout(caller, everywhere, RequestOrigin.of(context))
         .onComplete(ended -> context.response().setStatusCode(204).end(), context::fail);
   }
 
@@ -215,7 +215,7 @@ public final class AuthRoutes implements RouteModule {
 
   static void send(RoutingContext context, Future<JsonObject> response) {
     response.onComplete(
-        json -> JsonAnswer.send(context, 200, json.toBuffer()),
+        json -> JsonResponse.send(context, 200, json.toBuffer()),
         failure -> {
           if (failure instanceof ThrottledException throttled) {
             context

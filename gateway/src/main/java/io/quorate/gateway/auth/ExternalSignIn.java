@@ -1,8 +1,8 @@
 package io.quorate.gateway.auth;
 
 import io.quorate.gateway.audit.SignInJournal;
-import io.quorate.gateway.auth.Tokens.Session;
-import io.quorate.gateway.catalog.Origin;
+import io.quorate.gateway.auth.SessionTokens.Session;
+import io.quorate.gateway.catalog.RequestOrigin;
 import io.quorate.gateway.issuer.ExternalIdentity;
 import io.quorate.gateway.issuer.TokenExchange;
 import io.quorate.proto.auth.TokenClaims;
@@ -25,7 +25,7 @@ record ExternalSignIn(TokenExchange exchange, SignInJournal journal, Clock clock
    *
    * @param tenant empty: the only one that the token gives
    */
-  Future<Session> byToken(String token, Optional<String> tenant, Origin origin) {
+  Future<Session> byToken(String token, Optional<String> tenant, RequestOrigin origin) {
     return exchange
         .identify(token, tenant)
         .onFailure(refusal -> journal.refused(origin.actor(tenant.orElse(""), ""), refusal))

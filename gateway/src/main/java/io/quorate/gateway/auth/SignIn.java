@@ -4,10 +4,10 @@ import static io.quorate.proto.error.QuorateException.invalid;
 
 import io.quorate.client.admin.Schema;
 import io.quorate.gateway.audit.SignInJournal;
-import io.quorate.gateway.auth.Tokens.Renewal;
-import io.quorate.gateway.auth.Tokens.Session;
+import io.quorate.gateway.auth.SessionTokens.Renewal;
+import io.quorate.gateway.auth.SessionTokens.Session;
 import io.quorate.gateway.catalog.CatalogClient;
-import io.quorate.gateway.catalog.Origin;
+import io.quorate.gateway.catalog.RequestOrigin;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.LoginOutcome;
 import io.quorate.gateway.problem.Problems;
@@ -36,7 +36,7 @@ record SignIn(
     CatalogClient catalog,
     PasswordVerifier passwords,
     SignInThrottle throttle,
-    Tokens tokens,
+    SessionTokens tokens,
     SignInJournal journal,
     Clock clock,
     GatewayMetrics metrics) {
@@ -52,7 +52,7 @@ record SignIn(
     static final int MAX_TENANT_LENGTH = 64;
     static final int MAX_PASSWORD_LENGTH = 1_024;
 
-    Actor actor(Origin origin) {
+    Actor actor(RequestOrigin origin) {
       return origin.actor(tenant, username);
     }
 
@@ -62,12 +62,12 @@ record SignIn(
     }
   }
 
-  Future<Session> byPassword(Credentials claimed, Origin origin) {
+  Future<Session> byPassword(Credentials claimed, RequestOrigin origin) {
     return byPassword(claimed, origin, user -> start(claimed, user.getPasswordHash(), origin));
   }
 
   /** Signs in with a password that is changed by that, also when it is a one-time one. */
-  Future<Session> byNewPassword(Credentials claimed, String chosen, Origin origin) {
+  Future<Session> byNewPassword(Credentials claimed, String chosen, RequestOrigin origin) {
     NewPassword.require(chosen, claimed.username());
     if (chosen.equals(claimed.password())) {
       throw ErrorCode.WEAK_PASSWORD.error("the new password must differ from the current one");
@@ -76,23 +76,23 @@ record SignIn(
   }
 
   private Future<Session> byPassword(
-      Credentials claimed, Origin origin, Function<UserRecord, Future<Session>> next) {
+      Credentials claimed, RequestOrigin origin, Function<UserRecord, Future<Session>> next) {
     return counted(LoginOutcome.ACCEPTED, () -> verified(claimed, origin, next))
         .onFailure(refusal -> journal.refused(claimed.actor(origin), refusal));
   }
 
-  Future<Session> byRefreshToken(String token, Origin origin) {
+  Future<Session> byRefreshToken(String token, RequestOrigin origin) {
     return counted(LoginOutcome.RENEWED, () -> renew(tokens.readRefresh(token), origin));
   }
 
   /** By the cookie's own access token, while it has not expired. */
-  Future<Session> byUiToken(String token, Origin origin) {
+  Future<Session> byUiToken(String token, RequestOrigin origin) {
     return counted(LoginOutcome.RENEWED, () -> renew(tokens.readUiAccess(token), origin));
   }
 
   /** Goes on with the user whose password it is. */
   private Future<Session> verified(
-      Credentials claimed, Origin origin, Function<UserRecord, Future<Session>> next) {
+      Credentials claimed, RequestOrigin origin, Function<UserRecord, Future<Session>> next) {
     SignInThrottle.Attempt attempt =
         throttle.begin(claimed.tenant() + "/" + claimed.username(), origin.address());
     return passwords
@@ -121,7 +121,7 @@ record SignIn(
     return user.getOneTimeUntilMs() != 0 && user.getOneTimeUntilMs() <= clock.millis();
   }
 
-  private Future<Session> start(Credentials claimed, String verifiedHash, Origin origin) {
+  private Future<Session> start(Credentials claimed, String verifiedHash, RequestOrigin origin) {
     StartSessionRequest request =
         StartSessionRequest.newBuilder()
             .setUsername(claimed.username())
@@ -134,7 +134,7 @@ record SignIn(
   }
 
   private Future<Session> change(
-      Credentials claimed, UserRecord user, String chosen, Origin origin) {
+      Credentials claimed, UserRecord user, String chosen, RequestOrigin origin) {
     SetPasswordRequest.Builder request =
         SetPasswordRequest.newBuilder()
             .setUsername(claimed.username())
@@ -164,7 +164,7 @@ record SignIn(
             failure));
   }
 
-  private Future<Session> renew(Renewal renewal, Origin origin) {
+  private Future<Session> renew(Renewal renewal, RequestOrigin origin) {
     RenewSessionRequest request =
         RenewSessionRequest.newBuilder()
             .setUsername(renewal.username())
@@ -178,7 +178,7 @@ record SignIn(
         .map(
             renewed -> {
               if (!renewed.hasSession()) {
-                throw Tokens.refusal();
+                throw SessionTokens.refusal();
               }
               return Session.of(renewal.tenant(), renewed.getSession());
             });
@@ -190,7 +190,7 @@ record SignIn(
    *
    * @throws QuorateException INVALID_ARGUMENT for an API key, which has no session
    */
-  Future<Void> logout(Principal caller, boolean everywhere, Origin origin) {
+  Future<Void> logout(Principal caller, boolean everywhere, RequestOrigin origin) {
     if (!everywhere && ApiKey.isId(caller.sessionId())) {
       throw invalid("an API key has no session to log out of; revoke the API key instead");
     }

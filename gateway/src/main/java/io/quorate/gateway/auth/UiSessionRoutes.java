@@ -1,9 +1,9 @@
 package io.quorate.gateway.auth;
 
 import io.quorate.gateway.auth.SignIn.Credentials;
-import io.quorate.gateway.auth.Tokens.Issued;
-import io.quorate.gateway.auth.Tokens.Session;
-import io.quorate.gateway.catalog.Origin;
+import io.quorate.gateway.auth.SessionTokens.Issued;
+import io.quorate.gateway.auth.SessionTokens.Session;
+import io.quorate.gateway.catalog.RequestOrigin;
 import io.quorate.gateway.http.RequestReader;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.error.ErrorCode;
@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The admin UI's session: the same as a program's, in a cookie. One per event loop. */
-record UiSessionRoutes(SignIn signIn, Tokens tokens, Access access) {
+record UiSessionRoutes(SignIn signIn, SessionTokens tokens, Access access) {
   private static final Logger log = LoggerFactory.getLogger(UiSessionRoutes.class);
 
   void mount(Router router) {
@@ -33,7 +33,7 @@ record UiSessionRoutes(SignIn signIn, Tokens tokens, Access access) {
   private void start(RoutingContext context) {
     SessionCookie.requireUi(context.request());
     Credentials claimed = RequestReader.read(Credentials.class, context);
-    answer(context, signIn.byPassword(claimed, Origin.of(context)));
+    answer(context, signIn.byPassword(claimed, RequestOrigin.of(context)));
   }
 
   private void prolong(RoutingContext context) {
@@ -42,7 +42,7 @@ record UiSessionRoutes(SignIn signIn, Tokens tokens, Access access) {
             .orElseThrow(
                 () ->
                     ErrorCode.UNAUTHENTICATED.error("the request has no session cookie; sign in"));
-    answer(context, signIn.byUiToken(token, Origin.of(context)));
+    answer(context, signIn.byUiToken(token, RequestOrigin.of(context)));
   }
 
   private void answer(RoutingContext context, Future<Session> signedIn) {
@@ -79,7 +79,7 @@ record UiSessionRoutes(SignIn signIn, Tokens tokens, Access access) {
     Optional<Principal> caller = caller(context);
     SessionCookie.clear(context.request());
     caller
-        .map(known -> signIn.logout(known, false, Origin.of(context)))
+        .map(known -> signIn.logout(known, false, RequestOrigin.of(context)))
         .orElseGet(Future::succeededFuture)
         .onComplete(
             ended -> {

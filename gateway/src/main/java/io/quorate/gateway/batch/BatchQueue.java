@@ -21,7 +21,7 @@ final class BatchQueue<O, R> {
 
   private final BatchLimits limits;
   private final BatchCoalescer.Member coalescer;
-  private final FairQueue<Pending<O, R>> waiting = new FairQueue<>(TURN_COST, BatchQueue::costOf);
+  private final FairQueue<PendingOperation<O, R>> waiting = new FairQueue<>(TURN_COST, BatchQueue::costOf);
   private long bytes;
 
   BatchQueue(BatchLimits limits, BatchCoalescer.Member coalescer) {
@@ -29,7 +29,7 @@ final class BatchQueue<O, R> {
     this.coalescer = coalescer;
   }
 
-  private static long costOf(Pending<?, ?> pending) {
+  private static long costOf(PendingOperation<?, ?> pending) {
     return OPERATION_COST + pending.bytes + pending.answerBytes;
   }
 
@@ -42,10 +42,10 @@ final class BatchQueue<O, R> {
    *
    * @return what there is no room for: this one, or others of tenants who have more waiting
    */
-  List<Pending<O, R>> add(Pending<O, R> pending) {
-    List<Pending<O, R>> shed = new ArrayList<>(0);
+  List<PendingOperation<O, R>> add(PendingOperation<O, R> pending) {
+    List<PendingOperation<O, R>> shed = new ArrayList<>(0);
     while (isFull(pending)) {
-      Pending<O, R> displaced = waiting.displace(pending.tenantId, costOf(pending));
+      PendingOperation<O, R> displaced = waiting.displace(pending.tenantId, costOf(pending));
       if (displaced == null) {
         shed.add(pending);
         return shed;
@@ -58,15 +58,15 @@ final class BatchQueue<O, R> {
     return shed;
   }
 
-  private boolean isFull(Pending<O, R> pending) {
+  private boolean isFull(PendingOperation<O, R> pending) {
     return waiting.size() >= limits.groupOperations()
         || bytes + pending.bytes > limits.groupBytes();
   }
 
   /** Adds operations again that were sent in vain: to the front, in their order. */
-  void putBack(List<Pending<O, R>> operations) {
+  void putBack(List<PendingOperation<O, R>> operations) {
     for (int i = operations.size() - 1; i >= 0; i--) {
-      Pending<O, R> pending = operations.get(i);
+      PendingOperation<O, R> pending = operations.get(i);
       if (!pending.done()) {
         waiting.putBack(pending.tenantId, pending);
         entered(pending);
@@ -75,8 +75,8 @@ final class BatchQueue<O, R> {
   }
 
   /** Removes what is past its deadline. */
-  List<Pending<O, R>> takeOverdue(long nowNanos) {
-    List<Pending<O, R>> overdue = new ArrayList<>(0);
+  List<PendingOperation<O, R>> takeOverdue(long nowNanos) {
+    List<PendingOperation<O, R>> overdue = new ArrayList<>(0);
     waiting.removeIf(
         pending -> {
           boolean isOver = pending.done() || pending.overdue(nowNanos);
@@ -90,11 +90,11 @@ final class BatchQueue<O, R> {
   }
 
   /** Removes the operations of the next batch. */
-  List<Pending<O, R>> take(int maxOperations) {
-    List<Pending<O, R>> taken = new ArrayList<>(Math.min(waiting.size(), maxOperations));
+  List<PendingOperation<O, R>> take(int maxOperations) {
+    List<PendingOperation<O, R>> taken = new ArrayList<>(Math.min(waiting.size(), maxOperations));
     long takenBytes = 0;
     long answerBytes = 0;
-    Pending<O, R> next = waiting.peek();
+    PendingOperation<O, R> next = waiting.peek();
     while (next != null
         && taken.size() < maxOperations
         && (taken.isEmpty()
@@ -112,12 +112,12 @@ final class BatchQueue<O, R> {
     return taken;
   }
 
-  private void entered(Pending<O, R> pending) {
+  private void entered(PendingOperation<O, R> pending) {
     bytes += pending.bytes;
     coalescer.waiting(1);
   }
 
-  private void left(Pending<O, R> pending) {
+  private void left(PendingOperation<O, R> pending) {
     bytes -= pending.bytes;
     coalescer.waiting(-1);
   }

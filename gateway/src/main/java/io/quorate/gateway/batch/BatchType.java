@@ -45,7 +45,7 @@ interface BatchType<O, R> {
   /** About what an operation takes in a batch. */
   int bytesOf(O operation);
 
-  Buffer encode(String groupId, List<Pending<O, R>> operations);
+  Buffer encode(String groupId, List<PendingOperation<O, R>> operations);
 
   /**
    * Reads the response to a batch.

@@ -2,7 +2,7 @@ package io.quorate.gateway.batch;
 
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.routing.GroupRoute;
-import io.quorate.gateway.routing.Routing;
+import io.quorate.gateway.routing.CurrentRouting;
 import io.quorate.gateway.routing.RoutingTable;
 import io.quorate.gateway.routing.TenantRoute;
 import io.quorate.gateway.trace.SlowLog;
@@ -48,9 +48,9 @@ public final class Dispatcher {
   private final GroupBatcher.Shared shared;
   private final TenantLoad load;
   private final LongPolls longPolls;
-  private final AnswerSizes values = new AnswerSizes();
-  private final AnswerSizes pages = new AnswerSizes();
-  private final AnswerSizes outcomes = new AnswerSizes();
+  private final ResponseSizes values = new ResponseSizes();
+  private final ResponseSizes pages = new ResponseSizes();
+  private final ResponseSizes outcomes = new ResponseSizes();
   private final WriteBatches writes = new WriteBatches();
   private final Map<String, Group> groups = new HashMap<>();
 
@@ -60,7 +60,7 @@ public final class Dispatcher {
   }
 
   public Dispatcher(
-      Routing routing,
+      CurrentRouting routing,
       NodeClient nodes,
       LoopTimer timer,
       BatchLimits limits,
@@ -85,7 +85,7 @@ public final class Dispatcher {
 
   /** A put of a key that may expire. */
   public Future<Outcome> put(
-      Origin origin,
+      WriteOrigin origin,
       Condition condition,
       byte[] key,
       byte[] value,
@@ -109,12 +109,12 @@ public final class Dispatcher {
    *
    * @param operation of the tenant and that shard, under whatever epoch
    */
-  public Future<Outcome> lease(Origin origin, Operation.OfLease operation, long deadlineNanos) {
+  public Future<Outcome> lease(WriteOrigin origin, Operation.OfLease operation, long deadlineNanos) {
     return write(origin, (tenantId, shards, epoch) -> operation.withEpoch(epoch), deadlineNanos);
   }
 
   public Future<Outcome> delete(
-      Origin origin, Condition condition, byte[] key, long deadlineNanos) {
+      WriteOrigin origin, Condition condition, byte[] key, long deadlineNanos) {
     return write(
         origin,
         (tenantId, shards, epoch) ->
@@ -123,7 +123,7 @@ public final class Dispatcher {
   }
 
   /** Runs a transaction in the shard that its keys are of. */
-  public Future<Outcome> transact(Origin origin, Txn txn, long deadlineNanos) {
+  public Future<Outcome> transact(WriteOrigin origin, Txn txn, long deadlineNanos) {
     return write(
         origin,
         (tenantId, shards, epoch) ->
@@ -133,7 +133,7 @@ public final class Dispatcher {
 
   /** One step of a range's deletion in one shard. */
   public Future<Outcome> deleteRange(
-      Origin origin, int shard, byte[] start, byte[] end, int limit, long deadlineNanos) {
+      WriteOrigin origin, int shard, byte[] start, byte[] end, int limit, long deadlineNanos) {
     return write(
         origin,
         (tenantId, shards, epoch) ->
@@ -148,7 +148,7 @@ public final class Dispatcher {
   }
 
   /** Sends a write to the group of its shard, which follows from how many the tenant has. */
-  private Future<Outcome> write(Origin origin, Routed routed, long deadlineNanos) {
+  private Future<Outcome> write(WriteOrigin origin, Routed routed, long deadlineNanos) {
     return route(
         origin.tenantId(),
         (table, tenant) -> {
@@ -288,7 +288,7 @@ public final class Dispatcher {
     return shared.timer();
   }
 
-  public Routing routing() {
+  public CurrentRouting routing() {
     return shared.routing();
   }
 
@@ -325,8 +325,8 @@ public final class Dispatcher {
       O operation,
       long deadlineNanos,
       BooleanSupplier isWanted) {
-    Pending<O, R> pending =
-        new Pending<>(
+    PendingOperation<O, R> pending =
+        new PendingOperation<>(
             operation,
             tenantId,
             type.bytesOf(operation),
@@ -348,7 +348,7 @@ public final class Dispatcher {
   }
 
   /** Gets of a tenant bring what its gets brought, and scans what its scans did. */
-  private AnswerSizes sizes(BatchType<?, ?> type) {
+  private ResponseSizes sizes(BatchType<?, ?> type) {
     if (type.traits().writes()) {
       return outcomes;
     }
@@ -372,7 +372,7 @@ public final class Dispatcher {
   }
 
   /** Waits a little for a newer catalog, then sends the operations where it says. */
-  private <O, R> void reroute(BatchType<O, R> type, List<Pending<O, R>> operations, int attempt) {
+  private <O, R> void reroute(BatchType<O, R> type, List<PendingOperation<O, R>> operations, int attempt) {
     routing().suspectStale();
     // Only what is in a queue is ended at its deadline.
     long now = timer().nanoTime();
@@ -383,7 +383,7 @@ public final class Dispatcher {
             () -> operations.forEach(pending -> resubmit(type, pending)));
   }
 
-  private <O, R> void resubmit(BatchType<O, R> type, Pending<O, R> pending) {
+  private <O, R> void resubmit(BatchType<O, R> type, PendingOperation<O, R> pending) {
     if (pending.done()) {
       return;
     }

@@ -2,8 +2,8 @@ package io.quorate.gateway.batch;
 
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.routing.GroupRoute;
-import io.quorate.gateway.routing.Routing;
-import io.quorate.gateway.trace.AnsweredBatch;
+import io.quorate.gateway.routing.CurrentRouting;
+import io.quorate.gateway.trace.BatchTiming;
 import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
 import io.quorate.gateway.upstream.NodeClient;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupBatcher<O, R> {
   /** What batchers of one event loop share. */
   record Shared(
-      Routing routing,
+      CurrentRouting routing,
       NodeClient nodes,
       LoopTimer timer,
       BatchLimits limits,
@@ -58,12 +58,12 @@ final class GroupBatcher<O, R> {
 
   /** Takes operations whose group has to be looked up anew. */
   interface Rerouter<O, R> {
-    void reroute(List<Pending<O, R>> operations, int attempt);
+    void reroute(List<PendingOperation<O, R>> operations, int attempt);
   }
 
   private record Frame<O, R>(
       String nodeId,
-      List<Pending<O, R>> operations,
+      List<PendingOperation<O, R>> operations,
       long sinceNanos,
       long queuedNanos,
       long sentNanos) {}
@@ -75,7 +75,7 @@ final class GroupBatcher<O, R> {
   private final Shared shared;
   private final LoopTimer timer;
   private final GroupLeader leader;
-  private final AnswerSizes answers;
+  private final ResponseSizes answers;
   private final Rerouter<O, R> rerouter;
   private final BatchQueue<O, R> queue;
   private final Set<Frame<O, R>> inFlight = new LinkedHashSet<>();
@@ -94,7 +94,7 @@ final class GroupBatcher<O, R> {
       BatchType<O, R> type,
       Shared shared,
       GroupLeader leader,
-      AnswerSizes answers,
+      ResponseSizes answers,
       Rerouter<O, R> rerouter) {
     this.group = group;
     this.type = type;
@@ -109,10 +109,10 @@ final class GroupBatcher<O, R> {
   }
 
   /** Adds an operation that the group, as the newest table has it, should get. */
-  void submit(GroupRoute route, Pending<O, R> pending) {
+  void submit(GroupRoute route, PendingOperation<O, R> pending) {
     group = route;
     pending.queuedNanos = timer.nanoTime();
-    for (Pending<O, R> shed : queue.add(pending)) {
+    for (PendingOperation<O, R> shed : queue.add(pending)) {
       shared.metrics().queueRefused(traits.queueKind());
       shed.fail(ErrorCode.OVERLOADED, "the request queue for group " + group.groupId() + " is full; retry later");
     }
@@ -128,7 +128,7 @@ final class GroupBatcher<O, R> {
     // Told after they have left: who hears of it may come again at once.
     queue.takeOverdue(nowNanos).forEach(this::expire);
     for (Frame<O, R> frame : inFlight) {
-      for (Pending<O, R> pending : frame.operations()) {
+      for (PendingOperation<O, R> pending : frame.operations()) {
         if (pending.overdue(nowNanos)) {
           pending.fail(
               traits.writes() ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.DEADLINE_EXCEEDED,
@@ -138,7 +138,7 @@ final class GroupBatcher<O, R> {
     }
   }
 
-  private void expire(Pending<O, R> pending) {
+  private void expire(PendingOperation<O, R> pending) {
     QuorateException failure = lastFailure;
     if (failure == null) {
       pending.fail(ErrorCode.OVERLOADED, "the request timed out in the queue for group " + group.groupId() + " and was not sent; retry later");
@@ -170,7 +170,7 @@ final class GroupBatcher<O, R> {
   private void pump() {
     pumpDue = false;
     while (maySend() && !pause()) {
-      List<Pending<O, R>> operations = queue.take(traits.maxOperations());
+      List<PendingOperation<O, R>> operations = queue.take(traits.maxOperations());
       if (!operations.isEmpty()) {
         send(operations);
       }
@@ -194,12 +194,12 @@ final class GroupBatcher<O, R> {
     return nanos > 0;
   }
 
-  private void send(List<Pending<O, R>> operations) {
+  private void send(List<PendingOperation<O, R>> operations) {
     long now = timer.nanoTime();
     long since = operations.get(0).sinceNanos;
     long queued = operations.get(0).queuedNanos;
     long latest = operations.get(0).deadlineNanos;
-    for (Pending<O, R> pending : operations) {
+    for (PendingOperation<O, R> pending : operations) {
       since = Math.min(since, pending.sinceNanos);
       queued = Math.min(queued, pending.queuedNanos);
       latest = Math.max(latest, pending.deadlineNanos);
@@ -262,8 +262,8 @@ final class GroupBatcher<O, R> {
 
   /** Before the operations are answered, since that ends the spans of their requests. */
   private void tell(Frame<O, R> frame, @Nullable ErrorCode error, @Nullable NodeTimes times) {
-    AnsweredBatch batch =
-        new AnsweredBatch(
+    BatchTiming batch =
+        new BatchTiming(
             traits.batchKind(),
             group.groupId(),
             frame.nodeId(),
@@ -290,10 +290,10 @@ final class GroupBatcher<O, R> {
       leader.answered(frame.nodeId());
     }
     lastFailure = null;
-    List<Pending<O, R>> stale = new ArrayList<>(0);
-    List<Pending<O, R>> leftOut = new ArrayList<>(0);
+    List<PendingOperation<O, R>> stale = new ArrayList<>(0);
+    List<PendingOperation<O, R>> leftOut = new ArrayList<>(0);
     for (int i = 0; i < results.size(); i++) {
-      Pending<O, R> pending = frame.operations().get(i);
+      PendingOperation<O, R> pending = frame.operations().get(i);
       ErrorCode refusal = type.refusal(results.get(i));
       int answerBytes = type.answerBytes(results.get(i));
       if (answerBytes >= 0) {
@@ -353,7 +353,7 @@ final class GroupBatcher<O, R> {
 
   /** What may be sent again is; of the rest nobody knows. */
   private void repeat(Frame<O, R> frame, String detail) {
-    for (Pending<O, R> pending : frame.operations()) {
+    for (PendingOperation<O, R> pending : frame.operations()) {
       if (!type.repeatable(pending.operation)) {
         pending.fail(ErrorCode.OUTCOME_UNKNOWN, detail);
       } else if (traits.writes()) {
@@ -364,12 +364,12 @@ final class GroupBatcher<O, R> {
   }
 
   private void fail(Frame<O, R> frame, ErrorCode code, String detail) {
-    for (Pending<O, R> pending : frame.operations()) {
+    for (PendingOperation<O, R> pending : frame.operations()) {
       pending.fail(code, detail);
     }
   }
 
-  private void putBack(List<Pending<O, R>> operations) {
+  private void putBack(List<PendingOperation<O, R>> operations) {
     long now = timer.nanoTime();
     operations.forEach(pending -> pending.queuedNanos = now);
     queue.putBack(operations);

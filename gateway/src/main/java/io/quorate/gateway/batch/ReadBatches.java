@@ -75,10 +75,10 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
   }
 
   @Override
-  public Buffer encode(String groupId, List<Pending<ReadOperation, ReadResult>> operations) {
+  public Buffer encode(String groupId, List<PendingOperation<ReadOperation, ReadResult>> operations) {
     List<ReadOperation> reads = new ArrayList<>(operations.size());
     int bytes = OVERHEAD_BYTES;
-    for (Pending<ReadOperation, ReadResult> pending : operations) {
+    for (PendingOperation<ReadOperation, ReadResult> pending : operations) {
       reads.add(pending.operation);
       bytes += pending.bytes;
     }

@@ -39,7 +39,7 @@ final class TenantLoad {
     }
   }
 
-  private record Waiting(Pending<?, ?> pending, Runnable submit, long sinceNanos) {}
+  private record Waiting(PendingOperation<?, ?> pending, Runnable submit, long sinceNanos) {}
 
   private final BatchLimits limits;
   private final LoopTimer timer;
@@ -54,7 +54,7 @@ final class TenantLoad {
    * Counts an operation in and submits it, at once or when others have left; or says why not. Each
    * entry needs a matching {@link #leave}.
    */
-  @Nullable QuorateException enter(Pending<?, ?> pending, Runnable submit) {
+  @Nullable QuorateException enter(PendingOperation<?, ?> pending, Runnable submit) {
     Load load = loads.computeIfAbsent(pending.tenantId, ignored -> new Load(limits.tenantBytes()));
     boolean waits = isLarge(pending.bytes) && !(load.waiting.isEmpty() && hasRoom(load, pending));
     if (load.operations >= limits.tenantOperations()
@@ -75,11 +75,11 @@ final class TenantLoad {
     return bytes >= LARGE_BYTES;
   }
 
-  private static boolean hasRoom(Load load, Pending<?, ?> pending) {
+  private static boolean hasRoom(Load load, PendingOperation<?, ?> pending) {
     return load.bytes == 0 || load.bytes + pending.bytes <= load.window.bytes();
   }
 
-  private void admit(Load load, Pending<?, ?> pending, Runnable submit) {
+  private void admit(Load load, PendingOperation<?, ?> pending, Runnable submit) {
     if (isLarge(pending.bytes)) {
       load.bytes += pending.bytes;
       pending.admittedNanos = OptionalLong.of(timer.nanoTime());
@@ -87,7 +87,7 @@ final class TenantLoad {
     submit.run();
   }
 
-  void leave(Pending<?, ?> pending) {
+  void leave(PendingOperation<?, ?> pending) {
     Load load = loads.get(pending.tenantId);
     if (load == null || load.operations == 0) {
       throw new IllegalStateException("tenant " + pending.tenantId + " has nothing in flight");
@@ -111,7 +111,7 @@ final class TenantLoad {
 
   /** Rejects what has waited for too long. */
   void sweep(long nowNanos) {
-    List<Pending<?, ?>> overdue = new ArrayList<>(0);
+    List<PendingOperation<?, ?>> overdue = new ArrayList<>(0);
     for (Load load : loads.values()) {
       for (Waiting next = load.waiting.peek();
           next != null && nowNanos - next.sinceNanos() >= PATIENCE_NANOS;

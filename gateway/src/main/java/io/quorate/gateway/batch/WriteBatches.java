@@ -45,14 +45,14 @@ final class WriteBatches implements BatchType<Operation, Outcome> {
   }
 
   @Override
-  public Buffer encode(String groupId, List<Pending<Operation, Outcome>> operations) {
+  public Buffer encode(String groupId, List<PendingOperation<Operation, Outcome>> operations) {
     int bytes = OVERHEAD_BYTES + groupId.length();
-    for (Pending<Operation, Outcome> pending : operations) {
+    for (PendingOperation<Operation, Outcome> pending : operations) {
       bytes += pending.bytes;
     }
     ByteWriter out = new ByteWriter(bytes);
     WriteFrames.beginRequest(groupId, operations.size(), out);
-    for (Pending<Operation, Outcome> pending : operations) {
+    for (PendingOperation<Operation, Outcome> pending : operations) {
       out.sized(pending.bytes, operation -> OperationCodec.write(pending.operation, operation));
     }
     return BufferInternal.buffer(Unpooled.wrappedBuffer(out.array(), 0, out.size()));

@@ -219,7 +219,7 @@ public final class CatalogClient {
   public Future<CatalogChanged> change(Actor actor, CatalogChange.Builder change) {
     CatalogChange request = change.setActor(actor).build();
     return once(request)
-        .compose(changed -> untilShown(new MadeChange(request, changed)::isIn).map(changed));
+        .compose(changed -> untilShown(new AppliedChange(request, changed)::isIn).map(changed));
   }
 
   /**

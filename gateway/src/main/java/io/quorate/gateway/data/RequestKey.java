@@ -2,7 +2,7 @@ package io.quorate.gateway.data;
 
 import static io.quorate.proto.error.QuorateException.invalid;
 
-import io.quorate.gateway.batch.Origin;
+import io.quorate.gateway.batch.WriteOrigin;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.error.QuorateException;
@@ -54,15 +54,15 @@ public record RequestKey(int tenantId, @Nullable String key) {
   }
 
   /** Of a request that is one write. */
-  public Origin only() {
+  public WriteOrigin only() {
     return part(0);
   }
 
   /** Of one of several writes, told apart by numbers that are the same when it is sent again. */
-  public Origin part(long part) {
+  public WriteOrigin part(long part) {
     String named = key;
     return named == null
-        ? Origin.of(tenantId)
-        : new Origin(tenantId, RequestId.of(tenantId, named, part));
+        ? WriteOrigin.of(tenantId)
+        : new WriteOrigin(tenantId, RequestId.of(tenantId, named, part));
   }
 }

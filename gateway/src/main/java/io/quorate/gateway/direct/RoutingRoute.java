@@ -1,7 +1,7 @@
 package io.quorate.gateway.direct;
 
 import io.quorate.gateway.auth.Access;
-import io.quorate.gateway.http.JsonAnswer;
+import io.quorate.gateway.http.JsonResponse;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.proto.auth.Permission;
@@ -33,6 +33,6 @@ public record RoutingRoute(Access access, CatalogSource catalogs, boolean isAllo
             ? TenantRouting.of(catalogs.current(), caller.tenantId()).put("tls", isTls)
             : new JsonObject().put("direct", false);
     Buffer body = answer.toBuffer();
-    JsonAnswer.send(context, "private, no-cache", JsonAnswer.etag(body), body);
+    JsonResponse.send(context, "private, no-cache", JsonResponse.etag(body), body);
   }
 }

@@ -7,7 +7,7 @@ import io.vertx.ext.web.Router;
  * event loop and called on it only.
  *
  * <p>When a route runs, the response already has its {@link
- * io.quorate.gateway.problem.RequestId#HEADER}; a body of at most 64 KiB is read ({@code
+ * io.quorate.gateway.problem.CorrelationId#HEADER}; a body of at most 64 KiB is read ({@code
  * context.body()}). A {@code QuorateException} that is thrown, or given to {@code context.fail},
  * becomes a problem by the router's failure handler.
  */

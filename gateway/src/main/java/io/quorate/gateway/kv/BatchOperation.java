@@ -1,7 +1,7 @@
 package io.quorate.gateway.kv;
 
 import io.quorate.gateway.batch.Dispatcher;
-import io.quorate.gateway.batch.Origin;
+import io.quorate.gateway.batch.WriteOrigin;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Principal;
@@ -40,17 +40,17 @@ public sealed interface BatchOperation {
 
   /** A write, which its group applies under a condition. */
   sealed interface Write extends BatchOperation {
-    Future<Outcome> send(Dispatcher dispatcher, Origin origin, long deadlineNanos);
+    Future<Outcome> send(Dispatcher dispatcher, WriteOrigin origin, long deadlineNanos);
   }
 
   record Put(byte[] key, byte[] value, Condition condition, Lifetime lifetime) implements Write {
     @Override
-    public Future<Outcome> send(Dispatcher dispatcher, Origin origin, long deadlineNanos) {
+    public Future<Outcome> send(Dispatcher dispatcher, WriteOrigin origin, long deadlineNanos) {
       return dispatcher.put(origin, condition, key, value, lifetime, deadlineNanos);
     }
 
     /** Sends it when the caller may use its lease. */
-    Future<Outcome> send(DataPlane plane, Principal caller, Origin origin, long deadlineNanos) {
+    Future<Outcome> send(DataPlane plane, Principal caller, WriteOrigin origin, long deadlineNanos) {
       return lifetime.leaseId() == 0
           ? send(plane.dispatcher(), origin, deadlineNanos)
           : plane
@@ -62,7 +62,7 @@ public sealed interface BatchOperation {
 
   record Delete(byte[] key, Condition condition) implements Write {
     @Override
-    public Future<Outcome> send(Dispatcher dispatcher, Origin origin, long deadlineNanos) {
+    public Future<Outcome> send(Dispatcher dispatcher, WriteOrigin origin, long deadlineNanos) {
       return dispatcher.delete(origin, condition, key, deadlineNanos);
     }
   }

@@ -29,7 +29,7 @@ public record BatchRoute(DataPlane plane) {
         "a batch",
         Limits.MAX_REQUEST_BYTES,
         (caller, requestKey, body) ->
-            Batch.run(plane, caller, requestKey, BatchReader.read(body), plane.deadline())
+            BatchExecution.run(plane, caller, requestKey, BatchReader.read(body), plane.deadline())
                 .onComplete(results -> answer(exchange, results), exchange::fail));
   }
 

@@ -2,7 +2,7 @@ package io.quorate.gateway.kv;
 
 import static io.quorate.proto.error.QuorateException.invalid;
 
-import io.quorate.gateway.batch.Origin;
+import io.quorate.gateway.batch.WriteOrigin;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.GrpcMethods;
 import io.quorate.gateway.data.RequestKey;
@@ -60,14 +60,14 @@ public record GrpcKv(DataPlane plane) {
   private Future<PutResponse> put(Principal caller, PutRequest request, long deadline) {
     BatchOperation.Put put = put(request);
     put.requireRights(caller);
-    Origin origin = RequestKey.of(caller.tenantId(), request.getRequestId()).only();
+    WriteOrigin origin = RequestKey.of(caller.tenantId(), request.getRequestId()).only();
     return put.send(plane, caller, origin, deadline).map(KeyMessages::put);
   }
 
   private Future<DeleteResponse> delete(Principal caller, DeleteRequest request, long deadline) {
     BatchOperation.Delete delete = delete(request);
     delete.requireRights(caller);
-    Origin origin = RequestKey.of(caller.tenantId(), request.getRequestId()).only();
+    WriteOrigin origin = RequestKey.of(caller.tenantId(), request.getRequestId()).only();
     return delete.send(plane.dispatcher(), origin, deadline).map(KeyMessages::delete);
   }
 
@@ -78,7 +78,7 @@ public record GrpcKv(DataPlane plane) {
     List<BatchOperation> operations =
         request.getOperationsList().stream().map(GrpcKv::operation).toList();
     RequestKey requestKey = RequestKey.of(caller.tenantId(), request.getRequestId());
-    return Batch.run(plane, caller, requestKey, operations, deadline).map(KeyMessages::batch);
+    return BatchExecution.run(plane, caller, requestKey, operations, deadline).map(KeyMessages::batch);
   }
 
   private Future<TxnResponse> txn(Principal caller, TxnRequest request, long deadline) {

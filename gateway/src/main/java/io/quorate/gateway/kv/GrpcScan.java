@@ -5,7 +5,7 @@ import static io.quorate.proto.error.QuorateException.invalid;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.GrpcCall;
 import io.quorate.gateway.data.GrpcMethods;
-import io.quorate.gateway.scan.KeyRange;
+import io.quorate.gateway.scan.ScanRange;
 import io.quorate.gateway.scan.Scanner;
 import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Permission;
@@ -23,7 +23,7 @@ public final class GrpcScan {
   private static final long CHUNK_BYTES = 256 << 10;
 
   private final GrpcCall<ScanRequest, ScanResponse> call;
-  private final KeyRange range;
+  private final ScanRange range;
   private final Scanner scanner;
   private final long endNanos;
   private long left;
@@ -49,9 +49,9 @@ public final class GrpcScan {
         (call, request) -> new GrpcScan(call, request).next());
   }
 
-  private static KeyRange range(ScanRequest request) {
+  private static ScanRange range(ScanRequest request) {
     if (request.getPrefix().isEmpty()) {
-      return new KeyRange(
+      return new ScanRange(
           request.getStart().toByteArray(),
           request.getEnd().toByteArray(),
           request.getKeysOnly(),
@@ -60,7 +60,7 @@ public final class GrpcScan {
     if (!request.getStart().isEmpty() || !request.getEnd().isEmpty()) {
       throw invalid("give either a prefix, or start and end");
     }
-    return KeyRange.ofPrefix(
+    return ScanRange.ofPrefix(
         request.getPrefix().toByteArray(), request.getKeysOnly(), request.getReverse());
   }
 

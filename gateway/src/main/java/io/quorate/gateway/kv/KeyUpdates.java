@@ -2,7 +2,7 @@ package io.quorate.gateway.kv;
 
 import static io.quorate.proto.error.QuorateException.invalid;
 
-import io.quorate.gateway.batch.Origin;
+import io.quorate.gateway.batch.WriteOrigin;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.RequestKey;
 import io.quorate.gateway.http.Exchange;
@@ -42,7 +42,7 @@ public record KeyUpdates(DataPlane plane) {
     Authorizer.requireWrite(caller, key);
     RawQuery query = exchange.query(PARAMETERS);
     List<Compare> compares = compares(Preconditions.ofWrite(exchange.request().headers()), key);
-    Origin origin = RequestKey.of(caller, exchange).only();
+    WriteOrigin origin = RequestKey.of(caller, exchange).only();
     Function<byte[], TxnStep> step = step(caller, query, key);
     plane.read(
         exchange,

@@ -3,7 +3,7 @@ package io.quorate.gateway.kv;
 import static io.quorate.proto.error.QuorateException.invalid;
 
 import io.netty.buffer.Unpooled;
-import io.quorate.gateway.batch.Origin;
+import io.quorate.gateway.batch.WriteOrigin;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.RequestKey;
 import io.quorate.gateway.http.Exchange;
@@ -52,7 +52,7 @@ public record KvRoutes(DataPlane plane) {
     byte[] key = key(exchange);
     Authorizer.requireWrite(caller, key);
     Condition condition = Preconditions.ofWrite(exchange.request().headers());
-    Origin origin = RequestKey.of(caller, exchange).only();
+    WriteOrigin origin = RequestKey.of(caller, exchange).only();
     plane.read(
         exchange,
         Limits.MAX_VALUE_BYTES,

@@ -7,7 +7,7 @@ import io.quorate.gateway.data.RequestKey;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.RawQuery;
 import io.quorate.gateway.problem.Problems;
-import io.quorate.gateway.scan.KeyRange;
+import io.quorate.gateway.scan.ScanRange;
 import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
@@ -48,7 +48,7 @@ public record PrefixDeletion(DataPlane plane, int timeoutMs) {
       throw invalid("name a key in the path, or a prefix in the query");
     }
     requireConfirmation(prefix, query);
-    KeyRange range = KeyRange.ofPrefix(prefix, true, false);
+    ScanRange range = ScanRange.ofPrefix(prefix, true, false);
     Authorizer.requireWrite(caller, range.start(), range.end());
     int shards = plane.dispatcher().routing().table().tenant(caller.tenantId()).shards();
     RequestKey requestKey = RequestKey.of(caller, exchange);
@@ -70,7 +70,7 @@ public record PrefixDeletion(DataPlane plane, int timeoutMs) {
   private final class Run {
     private final Exchange exchange;
     private final RequestKey requestKey;
-    private final KeyRange range;
+    private final ScanRange range;
     private final int shards;
     private final long endNanos = plane.nanoTime() + timeoutMs * 1_000_000L;
     private int nextShard;
@@ -79,7 +79,7 @@ public record PrefixDeletion(DataPlane plane, int timeoutMs) {
     private boolean finished;
     private @Nullable QuorateException failure;
 
-    Run(Exchange exchange, RequestKey requestKey, KeyRange range, int shards) {
+    Run(Exchange exchange, RequestKey requestKey, ScanRange range, int shards) {
       this.exchange = exchange;
       this.requestKey = requestKey;
       this.range = range;

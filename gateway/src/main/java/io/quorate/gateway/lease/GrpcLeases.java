@@ -26,7 +26,7 @@ import io.quorate.v1.LeaseTimeToLiveResponse;
 import io.vertx.core.Future;
 
 /** {@code quorate.v1.Lease}, by the same rules as the HTTP routes. */
-public record GrpcLeases(Leases leases, DataPlane plane) {
+public record GrpcLeases(LeaseOperations leases, DataPlane plane) {
   private static final int USUAL_PAGE = 100;
   private static final byte[] NO_BOUND = {};
 

@@ -23,7 +23,7 @@ final class KeepAliveStream {
 
   private final GrpcServerRequest<LeaseKeepAliveRequest, LeaseKeepAliveResponse> request;
   private final GrpcReply<LeaseKeepAliveRequest, LeaseKeepAliveResponse> reply;
-  private final Leases leases;
+  private final LeaseOperations leases;
   private final DataPlane plane;
   private int underWay;
 
@@ -31,7 +31,7 @@ final class KeepAliveStream {
   private Future<Void> answered = Future.succeededFuture();
 
   KeepAliveStream(
-      Leases leases,
+      LeaseOperations leases,
       DataPlane plane,
       GrpcServerRequest<LeaseKeepAliveRequest, LeaseKeepAliveResponse> request) {
     this.leases = leases;

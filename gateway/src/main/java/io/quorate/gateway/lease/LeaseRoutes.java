@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 
 /** {@code /v1/leases} and {@code /v1/leases/{id}}. */
-public record LeaseRoutes(Leases leases, DataPlane plane) {
+public record LeaseRoutes(LeaseOperations leases, DataPlane plane) {
   public static final String ROOT = "/v1/leases";
 
   private static final int MAX_BODY_BYTES = 16 << 10;
@@ -89,7 +89,7 @@ public record LeaseRoutes(Leases leases, DataPlane plane) {
     exchange.json(new JsonObject().put("id", Long.toString(leaseId)).put("ttl_ms", ttlMs));
   }
 
-  private static void shown(Exchange exchange, Leases.Info info, boolean withKeys) {
+  private static void shown(Exchange exchange, LeaseOperations.Info info, boolean withKeys) {
     JsonObject lease = json(info.state());
     if (withKeys) {
       lease
@@ -99,7 +99,7 @@ public record LeaseRoutes(Leases leases, DataPlane plane) {
     exchange.json(lease);
   }
 
-  private static void listed(Exchange exchange, Leases.Page page) {
+  private static void listed(Exchange exchange, LeaseOperations.Page page) {
     List<LeaseState> leases = page.leases();
     JsonObject list =
         new JsonObject()

@@ -1,7 +1,7 @@
 package io.quorate.gateway.lock;
 
 import io.quorate.gateway.batch.Dispatcher;
-import io.quorate.gateway.scan.KeyRange;
+import io.quorate.gateway.scan.ScanRange;
 import io.quorate.gateway.scan.Scanner;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -31,7 +31,7 @@ record QueueReader(Dispatcher dispatcher) {
 
   /** Reads until the deadline, over changes of leaders and moves of shards. */
   Future<Snapshot> read(int tenantId, QueueName name, long deadlineNanos) {
-    KeyRange range = KeyRange.ofPrefix(name.prefix(), true, false);
+    ScanRange range = ScanRange.ofPrefix(name.prefix(), true, false);
     return dispatcher.retryStale(
         deadlineNanos,
         () -> {

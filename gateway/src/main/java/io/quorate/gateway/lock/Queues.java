@@ -1,10 +1,10 @@
 package io.quorate.gateway.lock;
 
 import io.quorate.gateway.batch.Dispatcher;
-import io.quorate.gateway.batch.Origin;
+import io.quorate.gateway.batch.WriteOrigin;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.RequestKey;
-import io.quorate.gateway.lease.Leases;
+import io.quorate.gateway.lease.LeaseOperations;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.QueueKind;
 import io.quorate.gateway.routing.RoutingTable;
@@ -60,7 +60,7 @@ public final class Queues {
   private static final ChangeFilter DELETIONS = new ChangeFilter(false, true, false);
 
   private final DataPlane plane;
-  private final Leases leases;
+  private final LeaseOperations leases;
   private final WatchHub hub;
   private final LongSupplier random;
   private final GatewayMetrics metrics;
@@ -78,7 +78,7 @@ public final class Queues {
    */
   public Queues(
       DataPlane plane,
-      Leases leases,
+      LeaseOperations leases,
       WatchHub hub,
       LongSupplier random,
       GatewayMetrics metrics,
@@ -295,8 +295,8 @@ public final class Queues {
   }
 
   /** A write that this gateway may send again until it is answered. */
-  Origin once(int tenantId) {
-    return new Origin(tenantId, new RequestId(random.getAsLong(), random.getAsLong()));
+  WriteOrigin once(int tenantId) {
+    return new WriteOrigin(tenantId, new RequestId(random.getAsLong(), random.getAsLong()));
   }
 
   DataPlane plane() {
@@ -307,7 +307,7 @@ public final class Queues {
     return plane.dispatcher();
   }
 
-  Leases leases() {
+  LeaseOperations leases() {
     return leases;
   }
 

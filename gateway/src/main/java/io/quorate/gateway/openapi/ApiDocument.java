@@ -1,6 +1,6 @@
 package io.quorate.gateway.openapi;
 
-import io.quorate.gateway.http.JsonAnswer;
+import io.quorate.gateway.http.JsonResponse;
 import io.quorate.proto.admin.AdminAction;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -52,7 +52,7 @@ public record ApiDocument(JsonObject json, Buffer body, String etag) {
     }
     add("an admin request", AdminDescription.of(AdminAction.all()), whole);
     Buffer body = whole.toBuffer();
-    return new ApiDocument(whole, body, JsonAnswer.etag(body));
+    return new ApiDocument(whole, body, JsonResponse.etag(body));
   }
 
   private static void add(String capability, JsonObject part, JsonObject whole) {

@@ -1,6 +1,6 @@
 package io.quorate.gateway.openapi;
 
-import io.quorate.gateway.http.JsonAnswer;
+import io.quorate.gateway.http.JsonResponse;
 import io.quorate.gateway.http.RouteModule;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -33,6 +33,6 @@ public final class OpenApiRoute implements RouteModule {
       document = reading;
     }
     reading.onComplete(
-        read -> JsonAnswer.send(context, "no-cache", read.etag(), read.body()), context::fail);
+        read -> JsonResponse.send(context, "no-cache", read.etag(), read.body()), context::fail);
   }
 }

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>One per process. Its streams live on one event loop; readers on all threads see what is
  * published through one volatile field.
  */
-public final class CatalogWatcher implements CatalogSource, Routing {
+public final class CatalogWatcher implements CatalogSource, CurrentRouting {
   private static final Logger log = LoggerFactory.getLogger(CatalogWatcher.class);
 
   private static final int MIN_BACKOFF_MS = 50;

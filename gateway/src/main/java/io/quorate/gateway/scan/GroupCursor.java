@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupCursor {
   private final GroupShards part;
-  private KeyRange rest;
+  private ScanRange rest;
   private long revision;
   private boolean pinned;
   private boolean more;
@@ -27,7 +27,7 @@ final class GroupCursor {
    * @param pinnedRevision of an earlier page, or -1 for a scan that begins
    * @param ageMs how far back the scan begins; 0: at the present
    */
-  GroupCursor(GroupShards part, KeyRange range, long pinnedRevision, long ageMs) {
+  GroupCursor(GroupShards part, ScanRange range, long pinnedRevision, long ageMs) {
     this.part = part;
     this.rest = range;
     this.pinned = pinnedRevision >= 0;

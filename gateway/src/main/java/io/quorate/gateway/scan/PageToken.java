@@ -75,7 +75,7 @@ record PageToken(
    *
    * @throws QuorateException PAGE_TOKEN_INVALID
    */
-  void requireWithin(KeyRange range) {
+  void requireWithin(ScanRange range) {
     if (!range.contains(lastKey)) {
       throw invalid("it belongs to a scan with other parameters", null);
     }

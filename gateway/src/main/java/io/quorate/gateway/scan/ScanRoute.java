@@ -57,7 +57,7 @@ public final class ScanRoute {
   private record Page(
       Exchange exchange,
       int tenantId,
-      KeyRange range,
+      ScanRange range,
       int limit,
       @Nullable PageToken token,
       long ageMs,
@@ -71,7 +71,7 @@ public final class ScanRoute {
   public void handle(Exchange exchange) {
     Principal caller = plane.require(exchange, Permission.DATA_READ);
     RawQuery query = exchange.query(PARAMETERS);
-    KeyRange range = KeyRange.of(query, query.flag("keys_only"), query.flag("reverse"));
+    ScanRange range = ScanRange.of(query, query.flag("keys_only"), query.flag("reverse"));
     Authorizer.requireRead(caller, range.start(), range.end());
     String token = query.text("page_token");
     Page page =

@@ -74,14 +74,14 @@ public final class Scanner {
   Scanner(
       Dispatcher dispatcher,
       int tenantId,
-      KeyRange asked,
+      ScanRange asked,
       boolean stale,
       @Nullable PageToken token,
       long ageMs) {
     // Of an empty range only the revisions are read; its bounds may be the wrong way round.
-    KeyRange range =
+    ScanRange range =
         asked.empty()
-            ? new KeyRange(asked.start(), asked.start(), asked.keysOnly(), asked.reverse())
+            ? new ScanRange(asked.start(), asked.start(), asked.keysOnly(), asked.reverse())
             : asked;
     if (token != null) {
       token.requireWithin(range);
@@ -96,7 +96,7 @@ public final class Scanner {
     this.fingerprint = asked.fingerprint();
     this.stale = stale;
     this.order = range.reverse() ? (a, b) -> Arrays.compareUnsigned(b, a) : Arrays::compareUnsigned;
-    KeyRange rest = token == null ? range : range.after(token.lastKey());
+    ScanRange rest = token == null ? range : range.after(token.lastKey());
     // By the whole range: a page's rest may be narrower, and its token names the groups of all.
     for (TenantRoute.GroupShards part : tenant.groups(range.start(), range.end())) {
       cursors.add(new GroupCursor(part, rest, pinned(token, part.group().groupId()), ageMs));
@@ -108,7 +108,7 @@ public final class Scanner {
   }
 
   /** A scan from its beginning; streams use it. */
-  public static Scanner begin(Dispatcher dispatcher, int tenantId, KeyRange range, boolean stale) {
+  public static Scanner begin(Dispatcher dispatcher, int tenantId, ScanRange range, boolean stale) {
     return new Scanner(dispatcher, tenantId, range, stale, null, 0);
   }
 
@@ -120,7 +120,7 @@ public final class Scanner {
    *     when shards have moved since
    */
   public static Scanner resume(
-      Dispatcher dispatcher, int tenantId, KeyRange range, boolean stale, String token) {
+      Dispatcher dispatcher, int tenantId, ScanRange range, boolean stale, String token) {
     PageToken decoded = PageToken.decode(token, tenantId, range.fingerprint());
     return new Scanner(dispatcher, tenantId, range, stale, decoded, 0);
   }

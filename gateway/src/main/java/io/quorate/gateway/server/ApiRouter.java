@@ -5,7 +5,7 @@ import static io.quorate.proto.error.QuorateException.invalid;
 import io.quorate.gateway.http.Bodies;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.RouteModule;
-import io.quorate.gateway.problem.RequestId;
+import io.quorate.gateway.problem.CorrelationId;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.core.Vertx;
@@ -48,7 +48,7 @@ public final class ApiRouter {
   }
 
   private static void unrouted(RoutingContext context, AllowedMethods allowed) {
-    Exchange exchange = new Exchange(context.request(), RequestId.of(context.response()));
+    Exchange exchange = new Exchange(context.request(), CorrelationId.of(context.response()));
     String methods = allowed.at(context.normalizedPath());
     if (methods.isEmpty()) {
       exchange.fail(ErrorCode.NOT_FOUND.error("there is no such route"));
@@ -59,7 +59,7 @@ public final class ApiRouter {
 
   /** What no module answered: the router's own verdicts, and whatever was thrown. */
   private static void failed(RoutingContext context) {
-    Exchange exchange = new Exchange(context.request(), RequestId.of(context.response()));
+    Exchange exchange = new Exchange(context.request(), CorrelationId.of(context.response()));
     Throwable failure = context.failure();
     switch (context.statusCode()) {
       case 413 ->

@@ -31,7 +31,7 @@ import io.quorate.gateway.kv.PrefixDeletion;
 import io.quorate.gateway.kv.TxnRoute;
 import io.quorate.gateway.lease.GrpcLeases;
 import io.quorate.gateway.lease.LeaseRoutes;
-import io.quorate.gateway.lease.Leases;
+import io.quorate.gateway.lease.LeaseOperations;
 import io.quorate.gateway.lock.GrpcElections;
 import io.quorate.gateway.lock.GrpcLocks;
 import io.quorate.gateway.lock.QueueRoutes;
@@ -57,7 +57,7 @@ final class DataServices {
   private final Vertx vertx;
   private final GatewayConfig.Limits limits;
   private final DataPlane plane;
-  private final Leases leases;
+  private final LeaseOperations leases;
   private final WatchHub watches;
   private final Queues queues;
 
@@ -72,7 +72,7 @@ final class DataServices {
     long bufferedBytes = limits.bufferedBytes();
     this.vertx = vertx;
     this.limits = limits;
-    this.leases = new Leases(dispatcher, random::nextLong);
+    this.leases = new LeaseOperations(dispatcher, random::nextLong);
     this.plane =
         new DataPlane(
             dispatcher,
@@ -95,7 +95,7 @@ final class DataServices {
   }
 
   /** The hot ones first. */
-  List<DataRoute> routes(Health health) {
+  List<DataRoute> routes(HealthProbes health) {
     KvRoutes keys = new KvRoutes(plane);
     LeaseRoutes lease = new LeaseRoutes(leases, plane);
     QueueRoutes locks = new QueueRoutes(plane, queues, QueueName.Kind.LOCK, "/v1/locks/");

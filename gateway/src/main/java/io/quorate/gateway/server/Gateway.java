@@ -2,7 +2,7 @@ package io.quorate.gateway.server;
 
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.RouteModule;
-import io.quorate.gateway.problem.RequestId;
+import io.quorate.gateway.problem.CorrelationId;
 import io.quorate.gateway.quota.TenantMeters;
 import io.quorate.gateway.routing.CatalogWatcher;
 import io.quorate.gateway.trace.SlowLog;
@@ -40,7 +40,7 @@ public final class Gateway {
   private final List<RouteModule> operatorRoutes;
   private final Certificates certificates;
   private final CatalogWatcher catalog;
-  private final Health health;
+  private final HealthProbes health;
   private final Traces traces;
   private final GatewayVerticle.Shared shared;
   private final List<GatewayVerticle> edges = new CopyOnWriteArrayList<>();
@@ -62,7 +62,7 @@ public final class Gateway {
     this.catalog =
         new CatalogWatcher(
             vertx, config.upstream().withTls(certificates.upstream()), config.seeds());
-    this.health = new Health(catalog, certificates, config.limits().eventLoops());
+    this.health = new HealthProbes(catalog, certificates, config.limits().eventLoops());
     GatewayConfig.Telemetry telemetry = config.telemetry();
     this.traces =
         telemetry
@@ -163,7 +163,7 @@ public final class Gateway {
   private Handler<HttpServerRequest> operatorRouter() {
     Router router = ApiRouter.of(vertx, operatorRoutes);
     return request -> {
-      Exchange exchange = new Exchange(request, RequestId.of(request.response()));
+      Exchange exchange = new Exchange(request, CorrelationId.of(request.response()));
       if (InvalidRequests.rejectsFraming(request)) {
         return;
       }

@@ -45,7 +45,7 @@ public final class GatewayMain {
     }
     GatewayConfig config;
     try {
-      config = ConfigFile.read(Path.of(arguments[1]), System.getenv());
+      config = GatewayConfigFile.read(Path.of(arguments[1]), System.getenv());
     } catch (ConfigException e) {
       System.err.println("gateway: " + e.getMessage());
       System.exit(USAGE);

@@ -4,7 +4,7 @@ import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.batch.LoopTimer;
 import io.quorate.gateway.catalog.CatalogClient;
-import io.quorate.gateway.quota.Admission;
+import io.quorate.gateway.quota.RateLimitAdmission;
 import io.quorate.gateway.quota.RateExchange;
 import io.quorate.gateway.quota.TenantMeters;
 import io.quorate.gateway.routing.CatalogWatcher;
@@ -47,7 +47,7 @@ final class GatewayVerticle extends VerticleBase {
   record Shared(
       GatewayConfig config,
       CatalogWatcher catalog,
-      Health health,
+      HealthProbes health,
       ConnectionLimit connections,
       Certificates certificates,
       GatewayModules modules,
@@ -101,8 +101,8 @@ final class GatewayVerticle extends VerticleBase {
     DataServices services =
         new DataServices(
             vertx, config.limits(), dispatcher, access, shared.meters(), modules.metrics());
-    Admission admission =
-        new Admission(
+    RateLimitAdmission admission =
+        new RateLimitAdmission(
             shared.meters(),
             access,
             modules.metrics(),

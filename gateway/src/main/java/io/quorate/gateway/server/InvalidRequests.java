@@ -3,7 +3,7 @@ package io.quorate.gateway.server;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.quorate.gateway.problem.Problem;
-import io.quorate.gateway.problem.RequestId;
+import io.quorate.gateway.problem.CorrelationId;
 import io.quorate.proto.error.ErrorCode;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
@@ -47,7 +47,7 @@ final class InvalidRequests {
   private static void close(HttpServerRequest request, ErrorCode code, String detail) {
     HttpServerResponse response = request.response();
     response.putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
-    new Problem(code, detail, new JsonObject()).send(response, RequestId.of(response));
+    new Problem(code, detail, new JsonObject()).send(response, CorrelationId.of(response));
     request.connection().close();
   }
 }

@@ -5,8 +5,8 @@ import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.HeadRequest;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.RouteClass;
-import io.quorate.gateway.problem.RequestId;
-import io.quorate.gateway.quota.Admission;
+import io.quorate.gateway.problem.CorrelationId;
+import io.quorate.gateway.quota.RateLimitAdmission;
 import io.quorate.gateway.trace.Traces;
 import io.quorate.proto.rpc.GrpcRequests;
 import io.vertx.core.Handler;
@@ -33,7 +33,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
 
   /** In lower case, as HTTP/2 wants it: Vert.x would convert it for each request. */
   private static final CharSequence REQUEST_ID =
-      HttpHeaders.createOptimized(RequestId.HEADER.toLowerCase(Locale.ROOT));
+      HttpHeaders.createOptimized(CorrelationId.HEADER.toLowerCase(Locale.ROOT));
 
   private static final CharSequence CONTENT_TYPE_OPTIONS =
       HttpHeaders.createOptimized("X-Content-Type-Options");
@@ -49,7 +49,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
   private final Handler<HttpServerRequest> grpc;
   private final Handler<HttpServerRequest> router;
   private final GatewayMetrics metrics;
-  private final Admission admission;
+  private final RateLimitAdmission admission;
   private final Traces traces;
 
   /**
@@ -62,7 +62,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
       Handler<HttpServerRequest> grpc,
       Handler<HttpServerRequest> router,
       GatewayMetrics metrics,
-      Admission admission,
+      RateLimitAdmission admission,
       Traces traces) {
     this.data = data.toArray(new DataRoute[0]);
     this.grpc = grpc;
@@ -76,7 +76,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
   public void handle(HttpServerRequest received) {
     HttpServerRequest request = HeadRequest.of(received);
     HttpServerResponse response = request.response();
-    String requestId = RequestId.next();
+    String requestId = CorrelationId.next();
     response.headers().set(REQUEST_ID, requestId);
     boolean isCall = GrpcRequests.isCall(request);
     if (!isCall) {
@@ -97,7 +97,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
     Ending ending = new Ending(request, route, System.nanoTime());
     response.endHandler(ending);
     Exchange exchange = new Exchange(request, requestId);
-    if (!Admission.isFree(route, request)) {
+    if (!RateLimitAdmission.isFree(route, request)) {
       ending.visit = admission.enter(exchange, route, path, ending.begunNanos);
       if (ending.visit == null) {
         return;
@@ -145,7 +145,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
     private final RouteClass route;
     private final long begunNanos;
     private final @Nullable Span span;
-    private Admission.@Nullable Visit visit;
+    private RateLimitAdmission.@Nullable Visit visit;
 
     Ending(HttpServerRequest request, RouteClass route, long begunNanos) {
       this.request = request;

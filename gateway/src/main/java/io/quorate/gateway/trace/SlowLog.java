@@ -28,7 +28,7 @@ public final class SlowLog {
     this.slowNanos = slowMs == 0 ? Long.MAX_VALUE : slowMs * 1_000_000L;
   }
 
-  public void batch(AnsweredBatch batch) {
+  public void batch(BatchTiming batch) {
     long nanos = batch.answeredNanos() - batch.sinceNanos();
     if (nanos < slowNanos) {
       return;
@@ -53,7 +53,7 @@ public final class SlowLog {
         skipped.getAndSet(0));
   }
 
-  private static String afterwards(AnsweredBatch batch) {
+  private static String afterwards(BatchTiming batch) {
     long callMicros = (batch.answeredNanos() - batch.sentNanos()) / 1_000;
     NodeTimes node = batch.node();
     if (node == null) {

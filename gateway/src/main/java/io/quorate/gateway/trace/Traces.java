@@ -150,7 +150,7 @@ public final class Traces implements AutoCloseable {
   }
 
   /** Adds the steps of a batch that had operations of a request. */
-  public void answered(TracedRequest request, AnsweredBatch batch) {
+  public void answered(TracedRequest request, BatchTiming batch) {
     // Spans have the time of the wall clock.
     long offset = System.currentTimeMillis() * 1_000_000 - System.nanoTime();
     long sent = batch.sentNanos() + offset;

@@ -84,7 +84,7 @@ public final class DataStreams implements NodeClient {
       nodes.put(nodeId, node);
     }
     NodeStream target = node;
-    DataStream stream = target.streamFor(kind, frame.length() > MAX_FRAME_BYTES);
+    UpstreamDataStream stream = target.streamFor(kind, frame.length() > MAX_FRAME_BYTES);
     if (stream == null && kind == DataFrame.WATCH) {
       return Future.failedFuture(ErrorCode.UNAVAILABLE.error("no stream to node " + nodeId));
     }

@@ -33,8 +33,8 @@ final class NodeStream {
   private final GrpcClient client;
   private final UpstreamOptions options;
   private final Context context;
-  private final List<DataStream> ending = new ArrayList<>();
-  private @Nullable DataStream stream;
+  private final List<UpstreamDataStream> ending = new ArrayList<>();
+  private @Nullable UpstreamDataStream stream;
   private int pauseMs = FIRST_PAUSE_MS;
 
   /** So many of the next calls of each kind go without the stream. */
@@ -66,8 +66,8 @@ final class NodeStream {
   }
 
   /** The stream for a call, or null when the call should go without it. */
-  @Nullable DataStream streamFor(DataFrame kind, boolean isLarge) {
-    DataStream open = stream;
+  @Nullable UpstreamDataStream streamFor(DataFrame kind, boolean isLarge) {
+    UpstreamDataStream open = stream;
     if (open == null) {
       open();
       return null;
@@ -112,8 +112,8 @@ final class NodeStream {
     request.headers().set(UpstreamOptions.CLUSTER_KEY_HEADER, options.clusterKey());
     request.headers().set(DataFrame.TIMES_HEADER, "1");
     openedNanos = System.nanoTime();
-    DataStream made =
-        new DataStream(
+    UpstreamDataStream made =
+        new UpstreamDataStream(
             nodeId,
             task -> context.runOnContext(ignored -> task.run()),
             request,
@@ -122,7 +122,7 @@ final class NodeStream {
     made.open();
   }
 
-  private void noMoreCalls(DataStream over, String reason) {
+  private void noMoreCalls(UpstreamDataStream over, String reason) {
     stream = null;
     ending.add(over);
     pause(reason);
@@ -135,7 +135,7 @@ final class NodeStream {
   }
 
   void sweep(long nowNanos) {
-    DataStream open = stream;
+    UpstreamDataStream open = stream;
     if (open != null) {
       open.sweep(nowNanos);
       if (!open.greeted() && nowNanos - openedNanos > 2_000_000L * options.connectTimeoutMs()) {
@@ -143,13 +143,13 @@ final class NodeStream {
       }
     }
     ending.forEach(over -> over.sweep(nowNanos));
-    ending.removeIf(DataStream::idle);
+    ending.removeIf(UpstreamDataStream::idle);
   }
 
   /** Calls under way end as unknown. */
   void close(String reason) {
     closed = true;
-    DataStream open = stream;
+    UpstreamDataStream open = stream;
     if (open != null) {
       open.cancel(reason);
     }

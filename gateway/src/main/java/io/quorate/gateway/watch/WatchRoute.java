@@ -5,7 +5,7 @@ import static io.quorate.proto.error.QuorateException.invalid;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.RawQuery;
-import io.quorate.gateway.scan.KeyRange;
+import io.quorate.gateway.scan.ScanRange;
 import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
@@ -42,7 +42,7 @@ public record WatchRoute(DataPlane plane, WatchHub hub) {
 
   private static WatchedKeys keys(int tenantId, RawQuery query) {
     byte[] key = query.bytes("key");
-    KeyRange range = KeyRange.of(query, false, false);
+    ScanRange range = ScanRange.of(query, false, false);
     if (key == null) {
       return new WatchedKeys(tenantId, range.start(), range.end(), filter(query));
     }

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.gateway.data.RequestKey;
-import io.quorate.gateway.kv.Batch;
+import io.quorate.gateway.kv.BatchExecution;
 import io.quorate.gateway.kv.BatchOperation;
-import io.quorate.gateway.lease.Leases;
+import io.quorate.gateway.lease.LeaseOperations;
 import io.quorate.gateway.metrics.GatewayMetrics;
-import io.quorate.gateway.routing.Routing;
+import io.quorate.gateway.routing.CurrentRouting;
 import io.quorate.gateway.routing.RoutingTable;
 import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
@@ -250,7 +250,7 @@ final class DispatcherTest {
   /** Leases are renewed by timers, which an exception would end for all tenants. */
   @Test
   void aLeaseOfATenantThatIsNotServedFailsItsFuture() {
-    Leases leases = new Leases(dispatcher, () -> 1);
+    LeaseOperations leases = new LeaseOperations(dispatcher, () -> 1);
     long deadline = loop.nanoTime() + SECOND_NANOS;
     RequestKey key = new RequestKey(99, null);
     assertThat(
@@ -294,7 +294,7 @@ final class DispatcherTest {
       long deadline = loop.nanoTime() + timeoutMs * 1_000_000L;
       Future<Outcome> write =
           dispatcher.put(
-              Origin.of(2), Condition.ALWAYS, bytes("a"), bytes("v"), Lifetime.FOREVER, deadline);
+              WriteOrigin.of(2), Condition.ALWAYS, bytes("a"), bytes("v"), Lifetime.FOREVER, deadline);
       while (loop.nanoTime() < deadline + 50_000_000) {
         loop.advance(1);
         if (!nodes.last().promise().future().isComplete()) {
@@ -373,7 +373,7 @@ final class DispatcherTest {
   void writesOfABatchToOneKeyKeepTheirOrder() {
     Dispatcher dispatcher = dispatcher(BatchLimits.DEFAULTS);
     Future<List<Object>> batch =
-        Batch.run(
+        BatchExecution.run(
             dispatcher,
             new RequestKey(2, null),
             List.of(write("x", 900_000), write("k", 200_000), write("k", 1), write("k", 2)),
@@ -427,7 +427,7 @@ final class DispatcherTest {
     for (int i = 0; i < 2; i++) {
       uploads.add(
           dispatcher.put(
-              Origin.of(2),
+              WriteOrigin.of(2),
               Condition.ALWAYS,
               bytes("large" + i),
               new byte[1 << 20],
@@ -471,11 +471,11 @@ final class DispatcherTest {
     long deadline = loop.nanoTime() + SECOND_NANOS;
     for (int i = 0; i < 5_000; i++) {
       wide.put(
-          Origin.of(2), Condition.ALWAYS, bytes("a" + i), new byte[0], Lifetime.FOREVER, deadline);
+          WriteOrigin.of(2), Condition.ALWAYS, bytes("a" + i), new byte[0], Lifetime.FOREVER, deadline);
     }
     for (int i = 0; i < 3; i++) {
       wide.put(
-          Origin.of(3), Condition.ALWAYS, bytes("b" + i), new byte[0], Lifetime.FOREVER, deadline);
+          WriteOrigin.of(3), Condition.ALWAYS, bytes("b" + i), new byte[0], Lifetime.FOREVER, deadline);
     }
     loop.run();
     List<String> sent = keys(nodes.last());
@@ -523,7 +523,7 @@ final class DispatcherTest {
     List<BatchOperation> gets = Collections.nCopies(100, new BatchOperation.Get(bytes("a")));
     Dispatcher wide = dispatcher(BatchLimits.DEFAULTS);
     Future<List<Object>> batch =
-        Batch.run(wide, new RequestKey(2, null), gets, loop.nanoTime() + SECOND_NANOS);
+        BatchExecution.run(wide, new RequestKey(2, null), gets, loop.nanoTime() + SECOND_NANOS);
     loop.run();
     int most = 0;
     for (int answered = 0; answered < nodes.calls.size(); answered++) {
@@ -583,7 +583,7 @@ final class DispatcherTest {
           String key = "k" + futures.size();
           futures.add(
               dispatcher.put(
-                  Origin.of(2),
+                  WriteOrigin.of(2),
                   Condition.ALWAYS,
                   bytes(key),
                   new byte[0],
@@ -648,7 +648,7 @@ final class DispatcherTest {
 
   private Future<Outcome> putOnce(String key) {
     return dispatcher.put(
-        new Origin(2, RequestId.of(2, key, 0)),
+        new WriteOrigin(2, RequestId.of(2, key, 0)),
         Condition.ALWAYS,
         bytes(key),
         new byte[] {1},
@@ -658,7 +658,7 @@ final class DispatcherTest {
 
   private Future<Outcome> put(int tenantId, String key) {
     return dispatcher.put(
-        Origin.of(tenantId),
+        WriteOrigin.of(tenantId),
         Condition.ALWAYS,
         bytes(key),
         new byte[] {1},
@@ -668,7 +668,7 @@ final class DispatcherTest {
 
   private Future<Outcome> put(Dispatcher to, String key, int valueBytes) {
     return to.put(
-        Origin.of(2),
+        WriteOrigin.of(2),
         Condition.ALWAYS,
         bytes(key),
         new byte[valueBytes],
@@ -724,7 +724,7 @@ final class DispatcherTest {
         .build();
   }
 
-  private static final class FakeRouting implements Routing {
+  private static final class FakeRouting implements CurrentRouting {
     RoutingTable table = DispatcherTest.table("g1", 1);
     int suspicions;
 

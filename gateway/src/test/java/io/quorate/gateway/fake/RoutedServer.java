@@ -1,7 +1,7 @@
 package io.quorate.gateway.fake;
 
 import io.quorate.gateway.http.RouteModule;
-import io.quorate.gateway.problem.RequestId;
+import io.quorate.gateway.problem.CorrelationId;
 import io.quorate.gateway.server.ApiRouter;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
@@ -19,7 +19,7 @@ public final class RoutedServer {
         .createHttpServer()
         .requestHandler(
             request -> {
-              RequestId.of(request.response());
+              CorrelationId.of(request.response());
               router.handle(request);
             })
         .listen(0, "127.0.0.1")

@@ -21,7 +21,7 @@ import java.util.TreeMap;
  */
 class PageTokenFuzzTest {
   private static final int TENANT = 2;
-  private static final KeyRange RANGE = KeyRange.ofPrefix("a/".getBytes(UTF_8), false, false);
+  private static final ScanRange RANGE = ScanRange.ofPrefix("a/".getBytes(UTF_8), false, false);
   private static final PageToken GOOD =
       new PageToken(
           TENANT,
@@ -61,7 +61,7 @@ class PageTokenFuzzTest {
     assertThat(token.tenantId()).isEqualTo(TENANT);
     assertThat(token.fingerprint()).isEqualTo(RANGE.fingerprint());
     assertThat(token.encode()).isEqualTo(text);
-    KeyRange left = RANGE.after(token.lastKey());
+    ScanRange left = RANGE.after(token.lastKey());
     assertThat(Arrays.compareUnsigned(left.start(), token.lastKey())).isPositive();
     assertThat(left.end()).isEqualTo(RANGE.end());
     return Optional.of(token);

@@ -44,9 +44,9 @@ final class PageTokenTest {
    */
   @Test
   void itGoesOnWithinTheRangeThatWasAskedFor() {
-    TOKEN.requireWithin(KeyRange.ofPrefix("a/".getBytes(StandardCharsets.UTF_8), false, false));
+    TOKEN.requireWithin(ScanRange.ofPrefix("a/".getBytes(StandardCharsets.UTF_8), false, false));
     for (String prefix : new String[] {"a/2", "b", "Z"}) {
-      KeyRange other = KeyRange.ofPrefix(prefix.getBytes(StandardCharsets.UTF_8), false, false);
+      ScanRange other = ScanRange.ofPrefix(prefix.getBytes(StandardCharsets.UTF_8), false, false);
       assertThatThrownBy(() -> TOKEN.requireWithin(other))
           .isInstanceOfSatisfying(
               QuorateException.class,

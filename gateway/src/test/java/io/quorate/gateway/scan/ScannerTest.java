@@ -8,7 +8,7 @@ import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.batch.LoopTimer;
 import io.quorate.gateway.fake.FakeGroup;
 import io.quorate.gateway.metrics.GatewayMetrics;
-import io.quorate.gateway.routing.Routing;
+import io.quorate.gateway.routing.CurrentRouting;
 import io.quorate.gateway.routing.RoutingTable;
 import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
@@ -60,7 +60,7 @@ final class ScannerTest {
           String.format(Locale.ROOT, "key%05d", i).getBytes(StandardCharsets.UTF_8), new byte[10]);
     }
     Scanner scanner =
-        Scanner.begin(world.dispatcher, 2, KeyRange.ofPrefix(new byte[0], false, false), false);
+        Scanner.begin(world.dispatcher, 2, ScanRange.ofPrefix(new byte[0], false, false), false);
     Future<Scanner.Chunk> chunk = scanner.next(world.budget(1_000, 1 << 30));
     world.run();
     assertThat(chunk.result().rows()).hasSize(1_000);
@@ -80,7 +80,7 @@ final class ScannerTest {
     }
     byte[] prefix = "{order-7}/".getBytes(StandardCharsets.UTF_8);
     Scanner scanner =
-        Scanner.begin(world.dispatcher, 2, KeyRange.ofPrefix(prefix, false, false), false);
+        Scanner.begin(world.dispatcher, 2, ScanRange.ofPrefix(prefix, false, false), false);
     Future<Scanner.Chunk> chunk = scanner.next(world.budget(1_000, 1 << 30));
     world.run();
     assertThat(chunk.result().rows()).hasSize(100);
@@ -109,17 +109,17 @@ final class ScannerTest {
         model.put(key, value);
         world.put(key, value);
       }
-      KeyRange range =
+      ScanRange range =
           random.nextInt(3) == 0
-              ? KeyRange.ofPrefix(
+              ? ScanRange.ofPrefix(
                   random.nextBoolean() ? new byte[0] : key(), false, random.nextBoolean())
-              : new KeyRange(bound(), bound(), false, random.nextBoolean());
+              : new ScanRange(bound(), bound(), false, random.nextBoolean());
       List<String> wanted = wanted(range);
       assertThat(scan(range)).as("seed %d", seed).isEqualTo(wanted);
     }
 
     /** Page by page; each page through the text of its token, and with writes in between. */
-    private List<String> scan(KeyRange range) {
+    private List<String> scan(ScanRange range) {
       List<String> found = new ArrayList<>();
       PageToken token = null;
       while (true) {
@@ -142,7 +142,7 @@ final class ScannerTest {
       }
     }
 
-    private List<String> wanted(KeyRange range) {
+    private List<String> wanted(ScanRange range) {
       List<String> wanted = new ArrayList<>();
       model.forEach(
           (key, value) -> {
@@ -176,7 +176,7 @@ final class ScannerTest {
   }
 
   /** Groups in memory behind a dispatcher whose event loop is a queue. */
-  private static final class World implements NodeClient, Routing {
+  private static final class World implements NodeClient, CurrentRouting {
     private final List<FakeGroup> groups = new ArrayList<>();
     private final RoutingTable table;
     private final Deque<Runnable> tasks = new ArrayDeque<>();
@@ -291,7 +291,7 @@ final class ScannerTest {
     World world = new World(2, new SplittableRandom(3));
     world.put(new byte[] {1}, new byte[] {9});
     Scanner scanner =
-        Scanner.begin(world.dispatcher, 2, KeyRange.ofPrefix(new byte[0], true, false), false);
+        Scanner.begin(world.dispatcher, 2, ScanRange.ofPrefix(new byte[0], true, false), false);
     Future<Scanner.Chunk> chunk = scanner.next(world.budget(10, 1 << 20));
     world.run();
     assertThat(chunk.result().rows()).extracting(Entry::value).containsExactly(new byte[0]);

@@ -40,7 +40,7 @@ class GatewayConfigFuzzTest {
     }
     try {
       GatewayConfig config =
-          ConfigFile.read(
+          GatewayConfigFile.read(
               Files.writeString(
                   directory.resolve("gateway.yaml"), mark >= 0 ? text.substring(0, mark) : text),
               environment);

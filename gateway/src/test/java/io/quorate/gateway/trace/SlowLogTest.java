@@ -36,9 +36,9 @@ final class SlowLogTest {
                 + " skipped=0");
   }
 
-  private static AnsweredBatch batch(long ms) {
+  private static BatchTiming batch(long ms) {
     long now = 1_000_000 * MS;
-    return new AnsweredBatch(
+    return new BatchTiming(
         BatchKind.WRITE,
         "g1",
         "n1",

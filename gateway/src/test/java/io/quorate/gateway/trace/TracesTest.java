@@ -93,9 +93,9 @@ final class TracesTest {
                     }));
   }
 
-  private static AnsweredBatch batch(long now) {
+  private static BatchTiming batch(long now) {
     NodeTimes node = new NodeTimes(85_000, 1_000, 80_000, 3_000);
-    return new AnsweredBatch(
+    return new BatchTiming(
         BatchKind.WRITE,
         "g1",
         "n1",

@@ -9,7 +9,7 @@ import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.batch.FakeLoop;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.metrics.GatewayMetrics;
-import io.quorate.gateway.routing.Routing;
+import io.quorate.gateway.routing.CurrentRouting;
 import io.quorate.gateway.routing.RoutingTable;
 import io.quorate.gateway.routing.TenantRoute.GroupShards;
 import io.quorate.gateway.trace.SlowLog;
@@ -128,7 +128,7 @@ final class WatchHubTest {
     }
   }
 
-  private static final class Table implements Routing {
+  private static final class Table implements CurrentRouting {
     private RoutingTable table = of("g1", "g1");
 
     @Override

@@ -86,10 +86,10 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
       case CREATE_TENANT ->
           answer.setTenant(TenantCreation.apply(change.getCreateTenant(), catalog, historyMs));
       case SUSPEND_TENANT ->
-          answer.setTenant(TenantLife.suspend(change.getSuspendTenant(), catalog));
-      case DELETE_TENANT -> answer.setTenant(TenantLife.delete(change.getDeleteTenant(), catalog));
+          answer.setTenant(TenantLifecycle.suspend(change.getSuspendTenant(), catalog));
+      case DELETE_TENANT -> answer.setTenant(TenantLifecycle.delete(change.getDeleteTenant(), catalog));
       case UNDELETE_TENANT ->
-          answer.setTenant(TenantLife.undelete(change.getUndeleteTenant(), catalog));
+          answer.setTenant(TenantLifecycle.undelete(change.getUndeleteTenant(), catalog));
       case PURGE_TENANT -> answer.setTenant(TenantPurge.apply(change.getPurgeTenant(), catalog));
       case UPDATE_AUDIT -> answer.setAudit(AuditRetention.apply(change.getUpdateAudit(), catalog));
       case PUT_ISSUER -> answer.setIssuer(Issuers.put(change.getPutIssuer(), catalog));

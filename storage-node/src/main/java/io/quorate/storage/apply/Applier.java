@@ -34,7 +34,7 @@ final class Applier {
   private final MvccStore store;
   private final KeyWriter writer;
   private final DeduplicationTable requests;
-  private final Leases leases;
+  private final LeaseTable leases;
   private final TenantRemoval removal;
   private final Checkpoints checkpoints = new Checkpoints();
   private Ownership ownership;
@@ -55,7 +55,7 @@ final class Applier {
     this.store = store;
     this.writer = new KeyWriter(store, usage, changed);
     this.requests = new DeduplicationTable(store, writer);
-    this.leases = new Leases(store, writer);
+    this.leases = new LeaseTable(store, writer);
     this.removal = new TenantRemoval(store, writer, leases, requests);
     this.ownership = OwnershipRecords.read(store);
     Position position = store.position();
@@ -323,7 +323,7 @@ final class Applier {
     long next = revision + 1;
     List<byte[]> due = writer.ends().due(upToMs, expire.limit());
     due.forEach(storeKey -> writer.delete(storeKey, next));
-    Leases.Ended ended = leases.expire(upToMs, expire.limit(), next);
+    LeaseTable.Ended ended = leases.expire(upToMs, expire.limit(), next);
     if (!due.isEmpty() || ended.leases() > 0) {
       revision = next;
     }

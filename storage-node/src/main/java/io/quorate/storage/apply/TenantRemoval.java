@@ -11,7 +11,7 @@ import java.util.List;
  * apply thread.
  */
 record TenantRemoval(
-    MvccStore store, KeyWriter writer, Leases leases, DeduplicationTable requests) {
+    MvccStore store, KeyWriter writer, LeaseTable leases, DeduplicationTable requests) {
 
   /**
    * The next step, at a revision of its own.

@@ -28,7 +28,7 @@ final class TxnRun {
 
   private final MvccStore store;
   private final KeyWriter writer;
-  private final Leases leases;
+  private final LeaseTable leases;
   private final Operation.Transact operation;
   private final long revision;
   private final long stampMs;
@@ -70,7 +70,7 @@ final class TxnRun {
   TxnRun(
       MvccStore store,
       KeyWriter writer,
-      Leases leases,
+      LeaseTable leases,
       Operation.Transact operation,
       long revision,
       long stampMs,

@@ -53,7 +53,7 @@ public final class Group implements AutoCloseable {
   private final BooleanSupplier diskFull;
   private final GroupClock clock;
   private final Proposer proposer;
-  private final Reader reader;
+  private final ReadExecutor reader;
   private final ReadService reads;
   private final Watches watches;
   private final ChangeReads changeReads;
@@ -81,7 +81,7 @@ public final class Group implements AutoCloseable {
     this.diskFull = diskFull;
     this.clock = clock;
     this.proposer = new Proposer(replica, limits, clock);
-    this.reader = new Reader(machine, limits, clock);
+    this.reader = new ReadExecutor(machine, limits, clock);
     this.reads = new ReadService(replica, machine, limits, readExecutor, clock, reader);
     this.watches = new Watches(machine, readExecutor, clock::nowMs, clock::nanoTime, reads::codeOf);
     this.changeReads = new ChangeReads(replica, machine, reads, watches);

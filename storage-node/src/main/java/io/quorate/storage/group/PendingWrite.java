@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * A frame of writes. Those that are refused, say with a full disk, are answered here, and the
  * others go on: {@code accepted} says how many operations are in the log.
  */
-final class PendingWrite implements Pending {
+final class PendingWrite implements QueuedCommands {
   private final List<byte[]> operations;
   private final List<Operation> decoded;
   private final @Nullable ErrorCode[] refusals;
@@ -86,7 +86,7 @@ final class PendingWrite implements Pending {
         cost = 0;
       }
       tenantId = next;
-      cost += WaitingWrites.OPERATION_COST + operations.get(i).length;
+      cost += WriteQueue.OPERATION_COST + operations.get(i).length;
     }
     bill.add(tenantId, cost);
   }

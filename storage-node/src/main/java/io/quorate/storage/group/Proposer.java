@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * what comes meanwhile gathers for the next; more are under way only when what gathers makes an
  * entry that is worth it. Each answered entry sends the next: an idle group adds no delay and a
  * busy one makes full entries, without a timer. A request is never split, so its operations keep
- * their order; {@link WaitingWrites} has the order of requests.
+ * their order; {@link WriteQueue} has the order of requests.
  *
  * <p>Thread-safe. Entries are built and proposed outside the lock, by the thread that submitted or
  * by the one that brings an answer, which is the apply thread.
@@ -34,8 +34,8 @@ final class Proposer {
   private final GroupClock clock;
 
   // Guarded by this.
-  private final WaitingWrites queue;
-  private final Set<EntryUnderWay> underWay = new LinkedHashSet<>();
+  private final WriteQueue queue;
+  private final Set<EntryInFlight> underWay = new LinkedHashSet<>();
   private int entries; // taken from the queue and not answered yet; underWay lags behind it
   private @Nullable ErrorCode ended;
 
@@ -46,13 +46,13 @@ final class Proposer {
     this.replica = replica;
     this.limits = limits;
     this.clock = clock;
-    this.queue = new WaitingWrites(limits);
+    this.queue = new WriteQueue(limits);
   }
 
-  void submit(Pending pending) {
+  void submit(QueuedCommands pending) {
     ErrorCode reason;
-    List<Pending> refused = List.of();
-    List<Pending> next = List.of();
+    List<QueuedCommands> refused = List.of();
+    List<QueuedCommands> next = List.of();
     synchronized (this) {
       reason = ended;
       if (reason == null) {
@@ -63,7 +63,7 @@ final class Proposer {
     if (reason != null) {
       pending.failed(reason, "the group is closed");
     }
-    for (Pending each : refused) {
+    for (QueuedCommands each : refused) {
       each.failed(ErrorCode.OVERLOADED, "the write queue is full; retry later");
     }
     send(next);
@@ -71,8 +71,8 @@ final class Proposer {
 
   /** Refuses what waits and all that comes; what is under way has an unknown outcome. */
   void end(ErrorCode code, String detail) {
-    List<Pending> refused;
-    List<EntryUnderWay> lost;
+    List<QueuedCommands> refused;
+    List<EntryInFlight> lost;
     synchronized (this) {
       if (ended != null) {
         return;
@@ -90,7 +90,7 @@ final class Proposer {
   }
 
   /** What goes into the next entry, empty when none may be sent; under the lock. */
-  private List<Pending> takeNext() {
+  private List<QueuedCommands> takeNext() {
     if (queue.isEmpty() || !mayPropose()) {
       return List.of();
     }
@@ -105,13 +105,13 @@ final class Proposer {
                 || queue.bytes() >= limits.entryBytes() / WORTHWHILE_PART));
   }
 
-  private void send(List<Pending> batch) {
+  private void send(List<QueuedCommands> batch) {
     if (batch.isEmpty()) {
       return;
     }
     GroupClock.Stamp stamp = clock.now();
     EntryBuilder.Built built = build(batch, stamp.ms());
-    EntryUnderWay entry = new EntryUnderWay(batch, built.entry(), clock, this::answered);
+    EntryInFlight entry = new EntryInFlight(batch, built.entry(), clock, this::answered);
     boolean refused;
     synchronized (this) {
       refused = ended != null;
@@ -131,16 +131,16 @@ final class Proposer {
     }
   }
 
-  private static EntryBuilder.Built build(List<Pending> batch, long stampMs) {
+  private static EntryBuilder.Built build(List<QueuedCommands> batch, long stampMs) {
     EntryBuilder builder = new EntryBuilder();
-    for (Pending pending : batch) {
+    for (QueuedCommands pending : batch) {
       pending.addTo(builder);
     }
     return builder.build(stampMs);
   }
 
-  private void answered(EntryUnderWay entry) {
-    List<Pending> next;
+  private void answered(EntryInFlight entry) {
+    List<QueuedCommands> next;
     synchronized (this) {
       underWay.remove(entry);
       entries--;

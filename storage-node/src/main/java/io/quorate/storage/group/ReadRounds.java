@@ -166,7 +166,7 @@ final class ReadRounds {
 
     @Override
     public void failed(Rejection reason, String detail) {
-      fail(Rejections.codeOf(reason), detail);
+      fail(RaftErrors.codeOf(reason), detail);
     }
 
     void fail(ErrorCode code, String detail) {

@@ -39,7 +39,7 @@ final class ReadService {
   private final GroupStateMachine machine;
   private final GroupLimits limits;
   private final Executor executor;
-  private final Reader reader;
+  private final ReadExecutor reader;
   private final ReadRounds rounds;
   private volatile boolean caughtUpOnce;
 
@@ -49,7 +49,7 @@ final class ReadService {
       GroupLimits limits,
       Executor executor,
       GroupClock clock,
-      Reader reader) {
+      ReadExecutor reader) {
     this.replica = replica;
     this.machine = machine;
     this.limits = limits;

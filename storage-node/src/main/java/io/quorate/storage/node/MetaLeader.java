@@ -41,7 +41,7 @@ final class MetaLeader {
   private final CatalogService catalogService;
   private final NodeStates states;
   private final MetaRecovery recovery;
-  private final SigningKeyKeeper signingKeys;
+  private final SigningKeyRotator signingKeys;
   private final PendingStep step = new PendingStep();
   private long migratedRevision = -1;
 
@@ -58,7 +58,7 @@ final class MetaLeader {
     this.catalogService = catalogService;
     this.states = states;
     this.recovery = new MetaRecovery(directory, replicas);
-    this.signingKeys = new SigningKeyKeeper(catalogService, config.cluster().masterKeys());
+    this.signingKeys = new SigningKeyRotator(catalogService, config.cluster().masterKeys());
     this.config = config;
     this.peers = peers;
     this.replicas = replicas;

@@ -27,7 +27,7 @@ import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.config.NodeConfig;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.identity.DataDirectory;
-import io.quorate.storage.rpc.Call;
+import io.quorate.storage.rpc.InboundCall;
 import io.quorate.storage.rpc.Service;
 import io.vertx.grpc.server.GrpcServer;
 import java.io.IOException;
@@ -58,25 +58,25 @@ record NodeOperator(
 
   @Override
   public void bind(GrpcServer server) {
-    Call.serveBlocking(server, Methods.NODE_STATUS, this::status);
-    Call.serveBlocking(
+    InboundCall.serveBlocking(server, Methods.NODE_STATUS, this::status);
+    InboundCall.serveBlocking(
         server,
         Methods.NODE_METRICS,
         request -> history.read(request.getFromMs(), request.getStepMs()));
-    Call.serveBlocking(server, Methods.NODE_LIST_SNAPSHOTS, this::listSnapshots);
-    Call.serveBlocking(server, Methods.NODE_VERIFY_SNAPSHOT, this::verifySnapshot);
-    Call.serveBlocking(server, Methods.NODE_READ_SNAPSHOT, this::readSnapshot);
-    Call.serveBlocking(server, Methods.NODE_DELETE_SNAPSHOTS, this::deleteSnapshots);
-    Call.serveBlocking(server, Methods.NODE_LIST_BACKUPS, this::listBackups);
-    Call.serveBlocking(
+    InboundCall.serveBlocking(server, Methods.NODE_LIST_SNAPSHOTS, this::listSnapshots);
+    InboundCall.serveBlocking(server, Methods.NODE_VERIFY_SNAPSHOT, this::verifySnapshot);
+    InboundCall.serveBlocking(server, Methods.NODE_READ_SNAPSHOT, this::readSnapshot);
+    InboundCall.serveBlocking(server, Methods.NODE_DELETE_SNAPSHOTS, this::deleteSnapshots);
+    InboundCall.serveBlocking(server, Methods.NODE_LIST_BACKUPS, this::listBackups);
+    InboundCall.serveBlocking(
         server,
         Methods.NODE_VERIFY_BACKUP,
         request -> message(List.of(backups.verify(request.getBackupId()))));
-    Call.serveBlocking(server, Methods.NODE_DELETE_BACKUP, this::deleteBackup);
+    InboundCall.serveBlocking(server, Methods.NODE_DELETE_BACKUP, this::deleteBackup);
     ErrorCode onDeadline = ErrorCode.DEADLINE_EXCEEDED;
-    Call.serveAsync(server, Methods.NODE_TRANSFER_LEADER, onDeadline, this::transferLeader);
-    Call.serveAsync(server, Methods.NODE_CREATE_SNAPSHOT, onDeadline, this::createSnapshot);
-    Call.serveAsync(server, Methods.NODE_COMPACT, ErrorCode.OUTCOME_UNKNOWN, this::compact);
+    InboundCall.serveAsync(server, Methods.NODE_TRANSFER_LEADER, onDeadline, this::transferLeader);
+    InboundCall.serveAsync(server, Methods.NODE_CREATE_SNAPSHOT, onDeadline, this::createSnapshot);
+    InboundCall.serveAsync(server, Methods.NODE_COMPACT, ErrorCode.OUTCOME_UNKNOWN, this::compact);
   }
 
   private NodeStatus status(StatusRequest request) {

@@ -224,8 +224,8 @@ public final class StorageNode {
                         .map(RaftReplica::leaderId)
                         .isEmpty(),
             network::catalogNodes);
-    SelfReport report =
-        new SelfReport(
+    NodeReporter report =
+        new NodeReporter(
             startedAtMs, () -> self(config), replicas, network, feed, members, backups, archiver);
     UsageReporter usageReporter =
         new UsageReporter(nodeId, vertx, network.clientOptions(), secret, usage, report);

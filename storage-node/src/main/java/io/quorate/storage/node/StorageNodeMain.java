@@ -3,7 +3,7 @@ package io.quorate.storage.node;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.backup.BackupStore;
-import io.quorate.storage.config.ConfigFile;
+import io.quorate.storage.config.NodeConfigFile;
 import io.quorate.storage.config.NodeConfig;
 import io.quorate.storage.file.DurableFiles;
 import io.quorate.storage.file.NewFile;
@@ -45,7 +45,7 @@ public final class StorageNodeMain {
       return;
     }
     try {
-      NodeConfig config = ConfigFile.read(Path.of(args[1]), System.getenv());
+      NodeConfig config = NodeConfigFile.read(Path.of(args[1]), System.getenv());
       unpackNativeLibrariesInto(config.node().dataDir().resolve("native"));
       if (recovers) {
         exit(new RecoveryPrompt(System.in, System.out).ask(config) ? 0 : FAILED);

@@ -74,11 +74,11 @@ public final class TenantRules implements Admission {
     if ((!hasAllBytes && !hasAllKeys) || !operation.adds()) {
       return null;
     }
-    Growth growth = growth(operation, machine);
-    if (hasAllBytes && growth != Growth.NONE) {
+    UsageGrowth growth = growth(operation, machine);
+    if (hasAllBytes && growth != UsageGrowth.NONE) {
       return ErrorCode.STORAGE_QUOTA_EXCEEDED;
     }
-    return hasAllKeys && growth == Growth.KEYS ? ErrorCode.KEY_QUOTA_EXCEEDED : null;
+    return hasAllKeys && growth == UsageGrowth.KEYS ? ErrorCode.KEY_QUOTA_EXCEEDED : null;
   }
 
   private static boolean grants(Operation operation) {
@@ -90,10 +90,10 @@ public final class TenantRules implements Admission {
     return most != 0 && present >= most;
   }
 
-  private static Growth growth(Operation operation, GroupStateMachine machine) {
+  private static UsageGrowth growth(Operation operation, GroupStateMachine machine) {
     try (StateView view = machine.view()) {
       long revision = view.position().revision();
-      return Growth.of(
+      return UsageGrowth.of(
           operation,
           key -> view.get(StoreKeys.of(operation.tenantId(), operation.shard(), key), revision));
     }

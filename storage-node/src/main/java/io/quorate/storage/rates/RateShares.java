@@ -97,7 +97,7 @@ public final class RateShares {
       return 0;
     }
     double[] wishes = all.stream().mapToDouble(wanted).toArray();
-    return Division.share((double) limit, wishes, 0, heardAt.size());
+    return MaxMinShares.share((double) limit, wishes, 0, heardAt.size());
   }
 
   /** What a tenant does at all gateways; with number 0, what each of them does. */

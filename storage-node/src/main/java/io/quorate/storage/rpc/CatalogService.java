@@ -56,9 +56,9 @@ public final class CatalogService implements Service {
   public void bind(GrpcServer server) {
     watchers.bind(server);
     ErrorCode readLate = ErrorCode.DEADLINE_EXCEEDED;
-    Call.serveAsync(server, Methods.CATALOG_LOOKUP_USER, readLate, this::lookupUser);
-    Call.serveAsync(server, Methods.CATALOG_LIST, readLate, this::list);
-    Call.serveAsync(server, Methods.CATALOG_CHANGE, ErrorCode.OUTCOME_UNKNOWN, this::change);
+    InboundCall.serveAsync(server, Methods.CATALOG_LOOKUP_USER, readLate, this::lookupUser);
+    InboundCall.serveAsync(server, Methods.CATALOG_LIST, readLate, this::list);
+    InboundCall.serveAsync(server, Methods.CATALOG_CHANGE, ErrorCode.OUTCOME_UNKNOWN, this::change);
   }
 
   /** Ends all watches, so that watchers go to another node. */

@@ -72,7 +72,7 @@ final class CatalogWatchers {
 
     private void shutDown() {
       context.runOnContext(
-          ignored -> fail(Failure.of(ErrorCode.UNAVAILABLE, "the node is shutting down")));
+          ignored -> fail(GrpcFailure.of(ErrorCode.UNAVAILABLE, "the node is shutting down")));
     }
 
     @Override

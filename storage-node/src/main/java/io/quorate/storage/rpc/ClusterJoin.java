@@ -110,8 +110,8 @@ public final class ClusterJoin {
 
   /** A response without a message has its trailers in the headers. */
   private static boolean isFinal(GrpcClientResponse<CatalogChange, CatalogChanged> response) {
-    String trailer = response.trailers().get(Failure.TRAILER_CODE);
-    String code = trailer == null ? response.headers().get(Failure.TRAILER_CODE) : trailer;
+    String trailer = response.trailers().get(GrpcFailure.TRAILER_CODE);
+    String code = trailer == null ? response.headers().get(GrpcFailure.TRAILER_CODE) : trailer;
     return Stream.of(ErrorCode.JOIN_TOKEN_INVALID, ErrorCode.NODE_EXISTS, ErrorCode.ADDRESS_IN_USE)
         .anyMatch(rejection -> rejection.code().equals(code));
   }

@@ -57,7 +57,7 @@ public final class DataService implements Service {
       Method<Buffer, Buffer> method,
       ErrorCode onDeadline,
       DataStream.FrameHandler handler) {
-    Call.serve(
+    InboundCall.serve(
         server,
         method,
         onDeadline,

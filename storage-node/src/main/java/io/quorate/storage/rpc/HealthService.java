@@ -19,13 +19,13 @@ public record HealthService(Supplier<Readiness> readiness) implements Service {
 
   @Override
   public void bind(GrpcServer server) {
-    Call.serveInline(server, Methods.HEALTH_CHECK, this::check);
+    InboundCall.serveInline(server, Methods.HEALTH_CHECK, this::check);
     server.callHandler(Methods.HEALTH_WATCH.server(), call -> new StatusWatch(call).openStream());
   }
 
   private HealthCheckResponse check(HealthCheckRequest request) {
     if (!SERVICES.contains(request.getService())) {
-      throw Failure.of(ErrorCode.NOT_FOUND, "no service " + request.getService());
+      throw GrpcFailure.of(ErrorCode.NOT_FOUND, "no service " + request.getService());
     }
     return response(status(request.getService()));
   }

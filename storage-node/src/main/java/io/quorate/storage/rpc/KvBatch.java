@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class KvBatch {
   private final KvSession session;
-  private final Call<BatchRequest, BatchResponse> call;
+  private final InboundCall<BatchRequest, BatchResponse> call;
   private final String requestId;
   private final Object[] results;
   private final AtomicInteger unanswered = new AtomicInteger(1);
@@ -57,14 +57,14 @@ final class KvBatch {
     }
   }
 
-  private KvBatch(KvSession session, Call<BatchRequest, BatchResponse> call, BatchRequest request) {
+  private KvBatch(KvSession session, InboundCall<BatchRequest, BatchResponse> call, BatchRequest request) {
     this.session = session;
     this.call = call;
     this.requestId = request.getRequestId();
     this.results = new Object[request.getOperationsCount()];
   }
 
-  static void run(KvSession session, Call<BatchRequest, BatchResponse> call, BatchRequest request) {
+  static void run(KvSession session, InboundCall<BatchRequest, BatchResponse> call, BatchRequest request) {
     if (request.getOperationsCount() > Limits.MAX_BATCH_OPERATIONS) {
       throw QuorateException.invalid(
           "a batch has at most " + Limits.MAX_BATCH_OPERATIONS + " operations");

@@ -7,7 +7,7 @@ import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.rpc.Records;
-import io.quorate.storage.catalog.Routing;
+import io.quorate.storage.catalog.KeyRouter;
 import io.quorate.v1.LeaseKeepAliveRequest;
 import io.quorate.v1.LeaseKeepAliveResponse;
 import io.vertx.grpc.server.GrpcServerRequest;
@@ -49,7 +49,7 @@ final class KvKeepAlive extends KvStream<LeaseKeepAliveRequest, LeaseKeepAliveRe
     grpc.pause();
     isUnderWay = true;
     Authorizer.requireAllLeases(session.callerNow().get());
-    Routing.Route route = KvLeases.route(session, leaseId);
+    KeyRouter.Route route = KvLeases.route(session, leaseId);
     Operation keep =
         new Operation.KeepLease(session.tenantId(), route.shard(), route.epoch(), leaseId);
     session
@@ -84,7 +84,7 @@ final class KvKeepAlive extends KvStream<LeaseKeepAliveRequest, LeaseKeepAliveRe
 
   /** The caller has to go elsewhere, or come again: what it has sent besides is dropped. */
   @Override
-  void fail(Failure failure) {
+  void fail(GrpcFailure failure) {
     if (end()) {
       grpc.resume();
       failure.end(grpc.response());

@@ -15,7 +15,7 @@ import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.op.RequestId;
-import io.quorate.storage.catalog.Routing;
+import io.quorate.storage.catalog.KeyRouter;
 import io.quorate.v1.LeaseGrantRequest;
 import io.quorate.v1.LeaseGrantResponse;
 import io.quorate.v1.LeaseRevokeRequest;
@@ -38,7 +38,7 @@ final class KvLeases {
 
   static void grant(
       KvSession session,
-      Call<LeaseGrantRequest, LeaseGrantResponse> call,
+      InboundCall<LeaseGrantRequest, LeaseGrantResponse> call,
       LeaseGrantRequest request) {
     Authorizer.requireAllLeases(session.caller());
     if (request.getScope().isEmpty() || request.getId() != 0) {
@@ -46,7 +46,7 @@ final class KvLeases {
           "storage nodes only grant leases with a scope; grant this one at a gateway");
     }
     long ttlMs = Lifetime.checkTtl(request.getTtlMs());
-    Routing.Route route = session.route(Keys.check(request.getScope().toByteArray()));
+    KeyRouter.Route route = session.route(Keys.check(request.getScope().toByteArray()));
     long leaseId = LeaseIds.ofShard(route.shard(), number(session, request.getRequestId()));
     Operation grant =
         new Operation.GrantLease(session.tenantId(), route.shard(), route.epoch(), leaseId, ttlMs);
@@ -72,10 +72,10 @@ final class KvLeases {
 
   static void revoke(
       KvSession session,
-      Call<LeaseRevokeRequest, LeaseRevokeResponse> call,
+      InboundCall<LeaseRevokeRequest, LeaseRevokeResponse> call,
       LeaseRevokeRequest request) {
     Authorizer.requireAllLeases(session.caller());
-    Routing.Route route = route(session, request.getId());
+    KeyRouter.Route route = route(session, request.getId());
     Operation revoke =
         new Operation.RevokeLease(
             session.tenantId(), route.shard(), route.epoch(), request.getId());
@@ -91,9 +91,9 @@ final class KvLeases {
 
   static void timeToLive(
       KvSession session,
-      Call<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse> call,
+      InboundCall<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse> call,
       LeaseTimeToLiveRequest request) {
-    Routing.Route route = route(session, request.getId());
+    KeyRouter.Route route = route(session, request.getId());
     if (request.getKeys()) {
       Authorizer.requireRead(session.caller(), NO_BOUND, NO_BOUND);
     }
@@ -127,7 +127,7 @@ final class KvLeases {
   }
 
   /** Where a lease of one shard stands. */
-  static Routing.Route route(KvSession session, long leaseId) {
+  static KeyRouter.Route route(KvSession session, long leaseId) {
     if (!LeaseIds.isOfShard(leaseId)) {
       throw QuorateException.invalid(
           "storage nodes only serve leases with a scope; use this one at a gateway");

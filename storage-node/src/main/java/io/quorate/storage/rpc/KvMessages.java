@@ -9,7 +9,7 @@ import io.quorate.proto.op.OperationCodec;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.rpc.KeyMessages;
 import io.quorate.proto.rpc.Records;
-import io.quorate.storage.catalog.Routing;
+import io.quorate.storage.catalog.KeyRouter;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.PutRequest;
@@ -24,7 +24,7 @@ final class KvMessages {
   static ReadOperation.Get get(KvSession session, GetRequest request) {
     byte[] key = Keys.check(request.getKey().toByteArray());
     Authorizer.requireRead(session.caller(), key);
-    Routing.Route route = session.route(key);
+    KeyRouter.Route route = session.route(key);
     return new ReadOperation.Get(
         session.tenantId(),
         route.shard(),
@@ -40,7 +40,7 @@ final class KvMessages {
     Lifetime lifetime = Records.lifetime(request.getTtlMs(), request.getLease());
     Authorizer.requireWrite(session.caller(), key);
     Authorizer.requireAllLeases(session.caller(), lifetime);
-    Routing.Route route = session.route(key);
+    KeyRouter.Route route = session.route(key);
     return new Operation.Put(
         session.tenantId(),
         route.shard(),
@@ -54,7 +54,7 @@ final class KvMessages {
   static Operation.Delete delete(KvSession session, DeleteRequest request) {
     byte[] key = Keys.check(request.getKey().toByteArray());
     Authorizer.requireWrite(session.caller(), key);
-    Routing.Route route = session.route(key);
+    KeyRouter.Route route = session.route(key);
     return new Operation.Delete(
         session.tenantId(),
         route.shard(),

@@ -17,7 +17,7 @@ import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.rpc.TxnMessages;
 import io.quorate.storage.catalog.CatalogFeed;
-import io.quorate.storage.catalog.Routing;
+import io.quorate.storage.catalog.KeyRouter;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.GetRequest;
@@ -56,7 +56,7 @@ public record KvService(CatalogFeed feed, Groups groups, Counter calls) implemen
         new TokenVerifier(feed::require, () -> System.currentTimeMillis() / 1_000, check -> {});
     private final GrpcServer server;
     private long routedRevision;
-    private @Nullable Routing routing;
+    private @Nullable KeyRouter routing;
 
     Loop(GrpcServer server) {
       this.server = server;
@@ -84,7 +84,7 @@ public record KvService(CatalogFeed feed, Groups groups, Counter calls) implemen
           method,
           permission,
           (session, grpc) ->
-              Call.accept(
+              InboundCall.accept(
                   grpc, onDeadline, (call, request) -> body.handle(session, call, request)));
     }
 
@@ -108,7 +108,7 @@ public record KvService(CatalogFeed feed, Groups groups, Counter calls) implemen
               session = session(grpc, permission);
             } catch (RuntimeException e) {
               // Ends when the request is through and dropped: no message is left that nobody reads.
-              Failure failure = Failure.of(e, grpc.fullMethodName());
+              GrpcFailure failure = GrpcFailure.of(e, grpc.fullMethodName());
               grpc.handler(ignored -> {});
               grpc.endHandler(end -> failure.end(grpc.response()));
               return;
@@ -125,9 +125,9 @@ public record KvService(CatalogFeed feed, Groups groups, Counter calls) implemen
         throw ErrorCode.PERMISSION_DENIED.error("your roles do not allow this");
       }
       CatalogView view = feed.require();
-      Routing table = routing;
+      KeyRouter table = routing;
       if (table == null || routedRevision != view.getRevision()) {
-        table = new Routing(view);
+        table = new KeyRouter(view);
         routing = table;
         routedRevision = view.getRevision();
       }
@@ -137,35 +137,35 @@ public record KvService(CatalogFeed feed, Groups groups, Counter calls) implemen
 
   /** What a method does for a verified caller. */
   private interface Body<Q, R> {
-    void handle(KvSession session, Call<Q, R> call, Q request);
+    void handle(KvSession session, InboundCall<Q, R> call, Q request);
   }
 
   private static void get(
-      KvSession session, Call<GetRequest, GetResponse> call, GetRequest request) {
+      KvSession session, InboundCall<GetRequest, GetResponse> call, GetRequest request) {
     ReadOperation.Get get = KvMessages.get(session, request);
     session.read(session.groupOf(get.shard()), get, request.getStale(), call, KeyMessages::get);
   }
 
   private static void put(
-      KvSession session, Call<PutRequest, PutResponse> call, PutRequest request) {
+      KvSession session, InboundCall<PutRequest, PutResponse> call, PutRequest request) {
     Operation put = KvMessages.put(session, request);
     session.write(put, request.getRequestId(), call, KeyMessages::put);
   }
 
   private static void delete(
-      KvSession session, Call<DeleteRequest, DeleteResponse> call, DeleteRequest request) {
+      KvSession session, InboundCall<DeleteRequest, DeleteResponse> call, DeleteRequest request) {
     Operation delete = KvMessages.delete(session, request);
     session.write(delete, request.getRequestId(), call, KeyMessages::delete);
   }
 
   private static void txn(
-      KvSession session, Call<TxnRequest, TxnResponse> call, TxnRequest request) {
+      KvSession session, InboundCall<TxnRequest, TxnResponse> call, TxnRequest request) {
     Txn txn = TxnMessages.read(request);
     Authorizer.require(session.caller(), txn);
     if (txn.leaseIds().findAny().isPresent()) {
       Authorizer.requireAllLeases(session.caller());
     }
-    Routing.Route route = session.routing().route(session.tenantId(), txn::shard);
+    KeyRouter.Route route = session.routing().route(session.tenantId(), txn::shard);
     session.write(
         new Operation.Transact(session.tenantId(), route.shard(), route.epoch(), txn),
         request.getRequestId(),

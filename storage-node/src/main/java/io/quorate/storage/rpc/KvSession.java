@@ -9,7 +9,7 @@ import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.RequestId;
-import io.quorate.storage.catalog.Routing;
+import io.quorate.storage.catalog.KeyRouter;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -22,13 +22,13 @@ import java.util.function.Supplier;
  *     not good any more
  */
 record KvSession(
-    Principal caller, Routing routing, Leaders leaders, Supplier<Principal> callerNow) {
+    Principal caller, KeyRouter routing, Leaders leaders, Supplier<Principal> callerNow) {
 
   int tenantId() {
     return caller.tenantId();
   }
 
-  Routing.Route route(byte[] key) {
+  KeyRouter.Route route(byte[] key) {
     return routing.route(caller.tenantId(), key);
   }
 
@@ -54,7 +54,7 @@ record KvSession(
 
   /** One write in a call of its own. */
   <R> void write(
-      Operation operation, String requestId, Call<?, R> call, Function<Outcome, R> response) {
+      Operation operation, String requestId, InboundCall<?, R> call, Function<Outcome, R> response) {
     String groupId = groupOf(operation.shard());
     byte[] bytes = signed(operation, requestId, 0);
     leaders.require(groupId, false).write(List.of(bytes), answer(groupId, call, response));
@@ -65,18 +65,18 @@ record KvSession(
       String groupId,
       ReadOperation operation,
       boolean stale,
-      Call<?, R> call,
+      InboundCall<?, R> call,
       Function<ReadResult, R> response) {
     ReadFrames.Request request = new ReadFrames.Request(groupId, stale, List.of(operation));
     leaders.require(groupId, stale).read(request, answer(groupId, call, response));
   }
 
   private <T, R> Consumer<Reply<T>> answer(
-      String groupId, Call<?, R> call, Function<T, R> response) {
+      String groupId, InboundCall<?, R> call, Function<T, R> response) {
     return reply -> {
       try {
         call.reply(response.apply(leaders.result(groupId, reply)));
-      } catch (Failure | QuorateException e) {
+      } catch (GrpcFailure | QuorateException e) {
         call.fail(leaders.failure(groupId, e));
       }
     };

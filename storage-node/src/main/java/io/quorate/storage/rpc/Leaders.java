@@ -33,7 +33,7 @@ record Leaders(CatalogView view, Groups groups) {
     return group;
   }
 
-  /** The only result of a group's reply; throws a {@link Failure} when the reply is one. */
+  /** The only result of a group's reply; throws a {@link GrpcFailure} when the reply is one. */
   <T> T result(String groupId, Reply<T> reply) {
     if (reply instanceof Reply.Failed<T> failed) {
       throw failure(groupId, failed.code(), failed.detail(), failed.leaderId());
@@ -42,9 +42,9 @@ record Leaders(CatalogView view, Groups groups) {
   }
 
   /** A group's error, with the leader's address when this node is not the leader. */
-  private Failure failure(String groupId, ErrorCode code, String detail, String leaderId) {
+  private GrpcFailure failure(String groupId, ErrorCode code, String detail, String leaderId) {
     if (code != ErrorCode.NOT_LEADER) {
-      return new Failure(code, detail, "", view.getEpoch(), -1);
+      return new GrpcFailure(code, detail, "", view.getEpoch(), -1);
     }
     return notLeader(
         detail,
@@ -53,17 +53,17 @@ record Leaders(CatalogView view, Groups groups) {
             : address(leaderId));
   }
 
-  Failure failure(String groupId, Throwable error) {
+  GrpcFailure failure(String groupId, Throwable error) {
     if (error instanceof QuorateException expected) {
       return expected.code() == ErrorCode.NOT_LEADER
           ? failure(groupId, expected.code(), expected.detail(), "")
-          : Failure.of(expected, "", view.getEpoch());
+          : GrpcFailure.of(expected, "", view.getEpoch());
     }
-    return Failure.of(error, "a request for group " + groupId);
+    return GrpcFailure.of(error, "a request for group " + groupId);
   }
 
-  private Failure notLeader(String detail, String address) {
-    return new Failure(ErrorCode.NOT_LEADER, detail, address, view.getEpoch(), -1);
+  private GrpcFailure notLeader(String detail, String address) {
+    return new GrpcFailure(ErrorCode.NOT_LEADER, detail, address, view.getEpoch(), -1);
   }
 
   private String leader(Group group) {

@@ -17,7 +17,7 @@ public record RatesService(CatalogFeed feed, Groups groups, RateShares shares) i
   }
 
   private <Q, R> void serve(GrpcServer server, Method<Q, R> method, Function<Q, R> answer) {
-    Call.serveInline(
+    InboundCall.serveInline(
         server,
         method,
         request -> {

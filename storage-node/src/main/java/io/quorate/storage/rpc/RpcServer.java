@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * on one loop: a gateway's connection per loop, and a peer's Raft stream, spread over the loops by
  * the order in which they come.
  *
- * <p>Cluster services and public ones are two gRPC servers behind one {@link Gate}: they differ in
+ * <p>Cluster services and public ones are two gRPC servers behind one {@link RpcAuthenticator}: they differ in
  * the largest message that is read.
  */
 public final class RpcServer {
@@ -47,7 +47,7 @@ public final class RpcServer {
   private final NodeConfig config;
   private final Optional<LiveCredentials> tls;
   private final Consumer<HttpServerOptions> tuning;
-  private final Guests guests = new Guests();
+  private final ClientLimits guests = new ClientLimits();
   private @Nullable String deployment;
 
   /**
@@ -138,8 +138,8 @@ public final class RpcServer {
     @Override
     public Future<?> start() {
       GrpcServer internal = grpcServer(MAX_INTERNAL_MESSAGE_BYTES, internalServices);
-      Gate gate =
-          new Gate(
+      RpcAuthenticator gate =
+          new RpcAuthenticator(
               new ClusterKey(config.cluster().secret().reveal()),
               request -> internal.handle(WholeMessages.of(request, MAX_INTERNAL_MESSAGE_BYTES)),
               grpcServer(MAX_PUBLIC_MESSAGE_BYTES, publicServices));

@@ -51,7 +51,7 @@ abstract class ServedCall<Q, R> {
   /** Fails the call when the caller's deadline passes, if it has one. */
   final void failAtDeadline(ErrorCode code, String detail) {
     if (grpc.timeout() > 0) {
-      timer = context.owner().setTimer(grpc.timeout(), id -> fail(Failure.of(code, detail)));
+      timer = context.owner().setTimer(grpc.timeout(), id -> fail(GrpcFailure.of(code, detail)));
     }
   }
 
@@ -88,10 +88,10 @@ abstract class ServedCall<Q, R> {
   }
 
   final void fail(Throwable error) {
-    fail(Failure.of(error, grpc.fullMethodName()));
+    fail(GrpcFailure.of(error, grpc.fullMethodName()));
   }
 
-  void fail(Failure failure) {
+  void fail(GrpcFailure failure) {
     if (end()) {
       failure.end(grpc.response());
     }

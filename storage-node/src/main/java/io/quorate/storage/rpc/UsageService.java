@@ -22,8 +22,8 @@ public record UsageService(CatalogFeed feed, Groups groups, ClusterUsage usage, 
 
   @Override
   public void bind(GrpcServer server) {
-    Call.serveInline(server, Methods.USAGE_REPORT, this::report);
-    Call.serveInline(server, Methods.USAGE_GET, this::get);
+    InboundCall.serveInline(server, Methods.USAGE_REPORT, this::report);
+    InboundCall.serveInline(server, Methods.USAGE_GET, this::get);
   }
 
   private UsageTotals report(UsageReport report) {

@@ -51,7 +51,7 @@ public final class SnapshotArchive {
   }
 
   /** A snapshot in the archive. */
-  public record Archived(Path file, long bytes, SnapshotInfo info) {}
+  public record Archived(Path file, long bytes, SnapshotMetadata info) {}
 
   /** Adds a finished snapshot by a hard link, and lets go of the oldest beyond the limit. */
   public synchronized Archived add(Path snapshot) throws IOException {

@@ -66,18 +66,18 @@ final class SnapshotFormat {
 
   private SnapshotFormat() {}
 
-  static void writeMeta(ByteWriter out, SnapshotInfo info) {
+  static void writeMeta(ByteWriter out, SnapshotMetadata info) {
     out.string(info.clusterId()).string(info.groupId()).i64(info.createdAtMs());
     info.position().write(out);
   }
 
-  static SnapshotInfo readMeta(ByteReader in) {
-    String clusterId = in.string("cluster id", SnapshotInfo.MAX_ID_BYTES);
-    String groupId = in.string("group id", SnapshotInfo.MAX_ID_BYTES);
+  static SnapshotMetadata readMeta(ByteReader in) {
+    String clusterId = in.string("cluster id", SnapshotMetadata.MAX_ID_BYTES);
+    String groupId = in.string("group id", SnapshotMetadata.MAX_ID_BYTES);
     long createdAtMs = in.i64();
     Position position = Position.read(in);
     in.end();
-    return new SnapshotInfo(clusterId, groupId, createdAtMs, position);
+    return new SnapshotMetadata(clusterId, groupId, createdAtMs, position);
   }
 
   static void writeVersion(ByteWriter out, Version version) {

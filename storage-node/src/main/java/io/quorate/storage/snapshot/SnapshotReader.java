@@ -39,7 +39,7 @@ public final class SnapshotReader implements AutoCloseable {
 
   private final SeekableByteChannel channel;
   private final long size;
-  private final SnapshotInfo info;
+  private final SnapshotMetadata info;
   private final long firstBlock;
   private final long indexOffset;
   private final long rowCount;
@@ -94,7 +94,7 @@ public final class SnapshotReader implements AutoCloseable {
   }
 
   /** {@link #verify()} of a file. */
-  public static SnapshotInfo verify(Path file) throws IOException {
+  public static SnapshotMetadata verify(Path file) throws IOException {
     try (SnapshotReader reader = open(file)) {
       return reader.verify();
     }
@@ -105,7 +105,7 @@ public final class SnapshotReader implements AutoCloseable {
    *
    * @throws SnapshotDamagedException if not
    */
-  public SnapshotInfo verify() throws IOException {
+  public SnapshotMetadata verify() throws IOException {
     verifyChecksum();
     long rows = 0;
     long versions = 0;
@@ -121,7 +121,7 @@ public final class SnapshotReader implements AutoCloseable {
     return info;
   }
 
-  public SnapshotInfo info() {
+  public SnapshotMetadata info() {
     return info;
   }
 

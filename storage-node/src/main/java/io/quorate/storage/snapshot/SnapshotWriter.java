@@ -70,7 +70,7 @@ public final class SnapshotWriter implements AutoCloseable {
    */
   public static SnapshotWriter create(
       NewFile file,
-      SnapshotInfo info,
+      SnapshotMetadata info,
       boolean compress,
       BackgroundThrottle throttle,
       BooleanSupplier cancelled)
@@ -95,7 +95,7 @@ public final class SnapshotWriter implements AutoCloseable {
       BackgroundThrottle throttle,
       BooleanSupplier cancelled)
       throws IOException {
-    SnapshotInfo info = new SnapshotInfo(clusterId, groupId, createdAtMs, view.position());
+    SnapshotMetadata info = new SnapshotMetadata(clusterId, groupId, createdAtMs, view.position());
     try (SnapshotWriter writer =
         create(DurableFiles.create(file), info, true, throttle, cancelled)) {
       view.forEach(
@@ -116,7 +116,7 @@ public final class SnapshotWriter implements AutoCloseable {
   /** What was written. */
   public record Summary(long bytes, long rows, long versions) {}
 
-  private void writeMeta(SnapshotInfo info) throws IOException {
+  private void writeMeta(SnapshotMetadata info) throws IOException {
     ByteWriter meta = new ByteWriter(256);
     meta.i64(SnapshotFormat.MAGIC).i32(0);
     SnapshotFormat.writeMeta(meta, info);

@@ -301,7 +301,7 @@ class LeaseTest {
   @Test
   void aTenantHasABoundedNumberOfLeases() {
     MvccStore store = new InMemoryStores().create(Path.of("store"));
-    Leases leases = new Leases(store, new KeyWriter(store, new UsageCounts(), key -> {}), 2);
+    LeaseTable leases = new LeaseTable(store, new KeyWriter(store, new UsageCounts(), key -> {}), 2);
     Outcome tooMany = new Outcome.Refused(ErrorCode.TOO_MANY_LEASES);
     for (int i = 1; i <= 2; i++) {
       assertThat(leases.apply(new Operation.GrantLease(1, 0, 1, i, TTL_MS), 0, i))
@@ -310,7 +310,7 @@ class LeaseTest {
     Operation.GrantLease third = new Operation.GrantLease(1, 0, 1, 3, TTL_MS);
     assertThat(leases.apply(third, 0, 3)).isEqualTo(tooMany);
     assertThat(
-            new Leases(store, new KeyWriter(store, new UsageCounts(), key -> {}), 2)
+            new LeaseTable(store, new KeyWriter(store, new UsageCounts(), key -> {}), 2)
                 .apply(third, 0, 3))
         .isEqualTo(tooMany);
     assertThat(leases.apply(new Operation.GrantLease(2, 0, 1, 3, TTL_MS), 0, 3))

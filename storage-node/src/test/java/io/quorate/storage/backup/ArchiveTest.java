@@ -9,7 +9,7 @@ import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.config.BackupConfig;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.Version;
-import io.quorate.storage.snapshot.SnapshotInfo;
+import io.quorate.storage.snapshot.SnapshotMetadata;
 import io.quorate.storage.snapshot.BackgroundThrottle;
 import io.quorate.storage.snapshot.SnapshotWriter;
 import java.io.IOException;
@@ -47,7 +47,7 @@ class ArchiveTest {
         SnapshotWriter out =
             SnapshotWriter.create(
                 file,
-                new SnapshotInfo("c1c2c3c4", "g1", endMs, position),
+                new SnapshotMetadata("c1c2c3c4", "g1", endMs, position),
                 true,
                 BackgroundThrottle.unlimited(),
                 () -> false)) {

@@ -54,14 +54,14 @@ class BootstrapPlanTest {
 
   @Test
   void givesEveryShardOfTheDefaultTenantToOneGroupEvenly() {
-    Routing routing = new Routing(apply(plan(3, 3, 16)).view());
+    KeyRouter routing = new KeyRouter(apply(plan(3, 3, 16)).view());
     Map<String, int[]> shards = routing.shardsByGroup(2);
 
     assertThat(shards.keySet()).containsExactly("g1", "g2", "g3");
     assertThat(shards.values().stream().map(s -> s.length).toList())
         .containsExactlyInAnyOrder(5, 5, 6);
     byte[] key = "some/key".getBytes(StandardCharsets.UTF_8);
-    Routing.Route route = routing.route(2, key);
+    KeyRouter.Route route = routing.route(2, key);
     assertThat(route.shard()).isEqualTo(Shards.shardOf(key, 16));
     assertThat(shards.get(route.groupId())).contains(route.shard());
     assertThat(route.epoch()).isEqualTo(1);

@@ -41,7 +41,7 @@ class NodeConfigFuzzTest {
     }
     Files.write(file, mark >= 0 ? java.util.Arrays.copyOf(input, mark) : input);
     try {
-      NodeConfig config = ConfigFile.read(file, environment);
+      NodeConfig config = NodeConfigFile.read(file, environment);
       assertThat(config.metaMembers()).isNotEmpty();
       assertThat(config.toString()).doesNotContain("0123456789abcdef");
       config

@@ -60,7 +60,7 @@ class GroupWriteTest {
     write.costs(bill::put);
     assertThat(bill)
         .isEqualTo(
-            Map.of(GroupFixture.TENANT, (long) WaitingWrites.OPERATION_COST + accepted.length));
+            Map.of(GroupFixture.TENANT, (long) WriteQueue.OPERATION_COST + accepted.length));
   }
 
   @Test

@@ -34,7 +34,7 @@ import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
-import io.quorate.storage.catalog.Routing;
+import io.quorate.storage.catalog.KeyRouter;
 import io.quorate.storage.node.NodeCalls.Refused;
 import io.quorate.v1.BatchOperation;
 import io.quorate.v1.BatchRequest;
@@ -117,7 +117,7 @@ class ClusterLifeTest {
   @Test
   void writesAndReadsFramesAtTheLeaderOnly() {
     byte[] key = bytes("frames/1");
-    Routing.Route route = new Routing(catalog).route(2, key);
+    KeyRouter.Route route = new KeyRouter(catalog).route(2, key);
     String leader = cluster.leaderOf(route.groupId());
 
     Reply<Outcome> written =
@@ -149,9 +149,9 @@ class ClusterLifeTest {
   @Test
   void refusesAStaleEpochAndMalformedFrames() {
     byte[] key = bytes("frames/2");
-    Routing.Route route = new Routing(catalog).route(2, key);
+    KeyRouter.Route route = new KeyRouter(catalog).route(2, key);
     String leader = cluster.leaderOf(route.groupId());
-    Routing.Route old = new Routing.Route(route.shard(), route.groupId(), 0);
+    KeyRouter.Route old = new KeyRouter.Route(route.shard(), route.groupId(), 0);
 
     assertThat(results(at(leader).write(route.groupId(), put(old, key, Condition.ALWAYS, "x"))))
         .containsExactly(new Outcome.Refused(ErrorCode.STALE_EPOCH));
@@ -370,7 +370,7 @@ class ClusterLifeTest {
     assertThat(cluster.leaderOf("g1")).isEqualTo(to);
 
     byte[] key = keyOf("g1");
-    Routing.Route route = new Routing(catalog).route(2, key);
+    KeyRouter.Route route = new KeyRouter(catalog).route(2, key);
     // A new leader takes writes once it has applied an entry of its own term, a moment after it
     // shows.
     TestCluster.eventually(
@@ -470,7 +470,7 @@ class ClusterLifeTest {
   }
 
   private static byte[] keyOf(String groupId) {
-    Routing routing = new Routing(catalog);
+    KeyRouter routing = new KeyRouter(catalog);
     for (int i = 0; ; i++) {
       byte[] key = bytes("key-" + i);
       if (routing.route(2, key).groupId().equals(groupId)) {
@@ -480,14 +480,14 @@ class ClusterLifeTest {
   }
 
   private static String leaderFor(byte[] key) {
-    return cluster.leaderOf(new Routing(catalog).route(2, key).groupId());
+    return cluster.leaderOf(new KeyRouter(catalog).route(2, key).groupId());
   }
 
   private static GroupCalls at(String nodeId) {
     return new GroupCalls(cluster.calls(), cluster.addressOf(nodeId));
   }
 
-  private static Operation put(Routing.Route route, byte[] key, Condition condition, String value) {
+  private static Operation put(KeyRouter.Route route, byte[] key, Condition condition, String value) {
     return new Operation.Put(2, route.shard(), route.epoch(), condition, key, bytes(value));
   }
 

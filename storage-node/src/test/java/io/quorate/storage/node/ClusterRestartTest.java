@@ -12,7 +12,7 @@ import io.quorate.internal.v1.RaftHello;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.apply.DivergenceException;
-import io.quorate.storage.catalog.Routing;
+import io.quorate.storage.catalog.KeyRouter;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.identity.IdentityException;
 import io.quorate.storage.mvcc.StoreFailedException;
@@ -286,7 +286,7 @@ class ClusterRestartTest {
   }
 
   private static String leader(TestCluster cluster, CatalogView catalog, ByteString key) {
-    String group = new Routing(catalog).route(2, key.toByteArray()).groupId();
+    String group = new KeyRouter(catalog).route(2, key.toByteArray()).groupId();
     return cluster.addressOf(cluster.leaderOf(group));
   }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.proto.config.ConfigException;
-import io.quorate.storage.config.ConfigFile;
+import io.quorate.storage.config.NodeConfigFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +36,7 @@ class FirstStartTest {
             node: {id: n1, data_dir: data, listen: "127.0.0.1:0", metrics_listen: "127.0.0.1:0"}
             peers: {n1: "127.0.0.1:7101"}
             """);
-    assertThatThrownBy(() -> StorageNode.start(ConfigFile.read(file, Map.of())).stop())
+    assertThatThrownBy(() -> StorageNode.start(NodeConfigFile.read(file, Map.of())).stop())
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("bootstrap.admin_password_hash_file")
         .hasMessageContaining("quorate hash-password");

@@ -6,7 +6,7 @@ import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.internal.v1.WatchCatalogRequest;
 import io.quorate.proto.rpc.Methods;
-import io.quorate.storage.config.ConfigFile;
+import io.quorate.storage.config.NodeConfigFile;
 import io.quorate.storage.config.NodeConfig;
 import io.quorate.storage.group.Group;
 import java.io.IOException;
@@ -175,7 +175,7 @@ public final class TestCluster implements AutoCloseable {
 
   /** Of a node that was started before. */
   NodeConfig config(String nodeId) {
-    return ConfigFile.read(directory.resolve(nodeId + ".yaml"), Map.of());
+    return NodeConfigFile.read(directory.resolve(nodeId + ".yaml"), Map.of());
   }
 
   /** The node listens elsewhere from its next start on; the others are configured as before. */

@@ -109,7 +109,7 @@ class RateSharesTest {
       double sum = 0;
       double least = Double.MAX_VALUE;
       for (int i = 0; i < wanted.length; i++) {
-        double part = Division.share(LIMIT, wanted, i, wanted.length);
+        double part = MaxMinShares.share(LIMIT, wanted, i, wanted.length);
         sum += part;
         least = Math.min(least, part);
       }

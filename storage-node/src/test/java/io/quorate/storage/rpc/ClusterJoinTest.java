@@ -30,13 +30,13 @@ final class ClusterJoinTest {
   void aRejectedRequestIsNotRepeatedAtOnce() throws Exception {
     AtomicInteger requests = new AtomicInteger();
     GrpcServer leader = GrpcServer.server(vertx);
-    Call.serve(
+    InboundCall.serve(
         leader,
         Methods.CATALOG_CHANGE,
         ErrorCode.OUTCOME_UNKNOWN,
         (call, change) -> {
           requests.incrementAndGet();
-          call.fail(Failure.of(ErrorCode.JOIN_TOKEN_INVALID, "the join token has expired"));
+          call.fail(GrpcFailure.of(ErrorCode.JOIN_TOKEN_INVALID, "the join token has expired"));
         });
     HttpServer server =
         vertx

@@ -17,7 +17,7 @@ import io.quorate.proto.key.XxHash64;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationCodec;
 import io.quorate.storage.apply.StoreKeys;
-import io.quorate.storage.catalog.Routing;
+import io.quorate.storage.catalog.KeyRouter;
 import io.quorate.v1.BatchOperation;
 import io.quorate.v1.BatchRequest;
 import io.quorate.v1.ScanRequest;
@@ -44,7 +44,7 @@ class KvMessagesFuzzTest {
   private static final KvSession SESSION =
       new KvSession(
           new Principal("u", TENANT, "t", Set.of(Role.WRITER), 1, "k", "s", 1),
-          new Routing(CATALOG),
+          new KeyRouter(CATALOG),
           null,
           null);
 

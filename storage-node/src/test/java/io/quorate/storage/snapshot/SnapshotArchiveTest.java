@@ -27,7 +27,7 @@ final class SnapshotArchiveTest {
     try (SnapshotWriter writer =
         SnapshotWriter.create(
             DurableFiles.create(file),
-            new SnapshotInfo("c", groupId, 1_000 + index, at),
+            new SnapshotMetadata("c", groupId, 1_000 + index, at),
             true,
             BackgroundThrottle.unlimited(),
             () -> false)) {

@@ -35,8 +35,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class SnapshotFileTest {
   private static final Position POSITION = new Position(70, 3, 900, 800, 1_700_000_000_123L, 3, -5);
-  private static final SnapshotInfo INFO =
-      new SnapshotInfo("c1", "g1", 1_700_000_000_456L, POSITION);
+  private static final SnapshotMetadata INFO =
+      new SnapshotMetadata("c1", "g1", 1_700_000_000_456L, POSITION);
 
   @TempDir Path directory;
 

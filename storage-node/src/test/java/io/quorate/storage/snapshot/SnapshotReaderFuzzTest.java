@@ -27,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
  * fuzzer's. A damaged one is never accepted; of the others, what is accepted can be written again.
  */
 class SnapshotReaderFuzzTest {
-  private static final SnapshotInfo INFO =
-      new SnapshotInfo("c1", "g1", 456, new Position(70, 3, 900, 800, 123, 3, -5));
+  private static final SnapshotMetadata INFO =
+      new SnapshotMetadata("c1", "g1", 456, new Position(70, 3, 900, 800, 123, 3, -5));
   private static final List<Row> ROWS =
       List.of(
           new Row(bytes("alpha"), List.of(new Version(900, 850, 3, 0, 0, bytes("v900")))),
@@ -89,7 +89,7 @@ class SnapshotReaderFuzzTest {
 
   private void assertSameAgain() throws IOException {
     List<Row> rows = new ArrayList<>();
-    SnapshotInfo info;
+    SnapshotMetadata info;
     try (SnapshotReader reader = SnapshotReader.open(directory.resolve("s.qsnap"))) {
       info = reader.info();
       reader.rows().forEachRemaining(rows::add);
@@ -100,7 +100,7 @@ class SnapshotReaderFuzzTest {
     }
   }
 
-  private Path write(String name, SnapshotInfo info, List<Row> rows, boolean compress)
+  private Path write(String name, SnapshotMetadata info, List<Row> rows, boolean compress)
       throws IOException {
     Path file = directory.resolve(name + ".qsnap");
     Files.deleteIfExists(file);

@@ -4,7 +4,7 @@ import static io.quorate.system.cluster.Await.PATIENCE;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.certs.CertificateAuthority;
-import io.quorate.cli.certs.Holder;
+import io.quorate.cli.certs.CertificateKind;
 import io.quorate.system.cluster.Await;
 import io.quorate.system.cluster.Cli;
 import io.quorate.system.cluster.Command;
@@ -65,7 +65,7 @@ final class AlertsIT {
         "QuorateCertificateExpires",
         () ->
             authority.issue(
-                Holder.GATEWAY,
+                CertificateKind.GATEWAY,
                 "gateway",
                 List.of("localhost"),
                 List.of("127.0.0.1"),

@@ -6,7 +6,7 @@ import io.quorate.cli.bench.load.LoadGenerator;
 import io.quorate.cli.bench.load.LoadResult;
 import io.quorate.cli.bench.load.Protocol;
 import io.quorate.cli.bench.wire.Server;
-import io.quorate.cli.bench.workload.Values;
+import io.quorate.cli.bench.workload.ValuePool;
 import io.quorate.cli.bench.workload.Workload;
 import io.quorate.system.cluster.Distribution;
 import io.quorate.system.etcd.EtcdGrpc;
@@ -51,7 +51,7 @@ public final class EtcdSide implements Side {
       case HTTP -> http(load.workload());
       case GRPC -> {
         Workload workload = load.workload();
-        Values values = workload.values();
+        ValuePool values = workload.values();
         yield new GrpcProtocol(
             Server.http2(leader), load.streams(), () -> new EtcdGrpc(workload, values));
       }
@@ -59,7 +59,7 @@ public final class EtcdSide implements Side {
   }
 
   private Protocol http(Workload workload) {
-    Values values = workload.values();
+    ValuePool values = workload.values();
     return new Http1Protocol(Server.http1(leader), () -> new EtcdHttp(workload, values));
   }
 

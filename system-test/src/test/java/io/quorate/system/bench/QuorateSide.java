@@ -4,11 +4,11 @@ import io.quorate.cli.bench.Preload;
 import io.quorate.cli.bench.grpc.GrpcProtocol;
 import io.quorate.cli.bench.http1.Http1Protocol;
 import io.quorate.cli.bench.load.Protocol;
-import io.quorate.cli.bench.target.Credentials;
+import io.quorate.cli.bench.target.RenewedToken;
 import io.quorate.cli.bench.target.QuorateGrpc;
 import io.quorate.cli.bench.target.QuorateHttp;
 import io.quorate.cli.bench.wire.Server;
-import io.quorate.cli.bench.workload.Values;
+import io.quorate.cli.bench.workload.ValuePool;
 import io.quorate.cli.bench.workload.Workload;
 import io.quorate.cli.dev.DevCommand;
 import io.quorate.client.QuorateClient;
@@ -28,7 +28,7 @@ public final class QuorateSide implements Side {
   private final ServerProcess gateway;
   private final URI url;
   private final QuorateClient client;
-  private final Credentials credentials;
+  private final RenewedToken credentials;
 
   public QuorateSide(DevCluster cluster) throws IOException {
     this(cluster, cluster.gateway(), cluster.url());
@@ -45,7 +45,7 @@ public final class QuorateSide implements Side {
     this.url = url;
     this.client = QuorateClient.builder(url).timeout(BATCH_TIMEOUT).build();
     var unused = client.auth().login("default", "admin", cluster.password());
-    this.credentials = new Credentials(client.auth()::accessToken, System.err::println);
+    this.credentials = new RenewedToken(client.auth()::accessToken, System.err::println);
   }
 
   /** With a group for each core that its processes share, as {@code quorate dev} has by itself. */
@@ -105,7 +105,7 @@ public final class QuorateSide implements Side {
   @Override
   public Protocol protocol(Load load) {
     Workload workload = load.workload();
-    Values values = workload.values();
+    ValuePool values = workload.values();
     return switch (load.wire()) {
       case HTTP ->
           new Http1Protocol(

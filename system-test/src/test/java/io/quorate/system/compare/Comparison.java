@@ -5,7 +5,7 @@ import io.netty.buffer.Unpooled;
 import io.quorate.cli.bench.grpc.GrpcTarget;
 import io.quorate.cli.bench.workload.KeySpace;
 import io.quorate.cli.bench.workload.Mix;
-import io.quorate.cli.bench.workload.Operation;
+import io.quorate.cli.bench.workload.LoadOperation;
 import io.quorate.cli.bench.workload.Workload;
 import io.quorate.system.bench.DocumentTable;
 import io.quorate.system.bench.EtcdSide;
@@ -163,7 +163,7 @@ public final class Comparison {
   private static byte[] framed(Mix mix) {
     Workload workload = Load.workload(mix);
     GrpcTarget target = new EtcdGrpc(workload, workload.values());
-    Operation operation = new Operation();
+    LoadOperation operation = new LoadOperation();
     workload.stream(0, 1).next(operation);
     ByteBuf message = Unpooled.buffer();
     target.encode(operation, message);

@@ -21,8 +21,8 @@ final class ConfigurationPageTest {
   private static List<Setting> settings(String part) {
     return switch (part) {
       case "all" -> Settings.OF_ALL;
-      case "node" -> io.quorate.storage.config.ConfigFile.SETTINGS;
-      case "gateway" -> io.quorate.gateway.server.ConfigFile.SETTINGS;
+      case "node" -> io.quorate.storage.config.NodeConfigFile.SETTINGS;
+      case "gateway" -> io.quorate.gateway.server.GatewayConfigFile.SETTINGS;
       default -> throw new IllegalArgumentException(part);
     };
   }

@@ -1,14 +1,14 @@
 package io.quorate.system.etcd;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.cli.bench.grpc.GrpcAnswer;
+import io.quorate.cli.bench.grpc.GrpcSummary;
 import io.quorate.cli.bench.grpc.GrpcTarget;
 import io.quorate.cli.bench.grpc.ProtoFields;
-import io.quorate.cli.bench.load.Call;
+import io.quorate.cli.bench.load.CallSlot;
 import io.quorate.cli.bench.workload.KeySpace;
-import io.quorate.cli.bench.workload.Operation;
+import io.quorate.cli.bench.workload.LoadOperation;
 import io.quorate.cli.bench.workload.OperationKind;
-import io.quorate.cli.bench.workload.Values;
+import io.quorate.cli.bench.workload.ValuePool;
 import io.quorate.cli.bench.workload.Workload;
 import org.jspecify.annotations.Nullable;
 
@@ -21,10 +21,10 @@ public final class EtcdGrpc implements GrpcTarget {
   private static final int RANGE_END = 2;
   private static final int RANGE_LIMIT = 3;
 
-  private final Values values;
+  private final ValuePool values;
   private final KeySpace keys;
 
-  public EtcdGrpc(Workload workload, Values values) {
+  public EtcdGrpc(Workload workload, ValuePool values) {
     this.values = values;
     this.keys = workload.keySpace();
   }
@@ -40,7 +40,7 @@ public final class EtcdGrpc implements GrpcTarget {
   }
 
   @Override
-  public void encode(Operation operation, ByteBuf out) {
+  public void encode(LoadOperation operation, ByteBuf out) {
     switch (operation.kind()) {
       case PUT, INSERT -> {
         bytes(KEY, keys.key(operation.key()), out);
@@ -65,7 +65,7 @@ public final class EtcdGrpc implements GrpcTarget {
 
   /** What is not there is no error to etcd; the answer is too short for a value then. */
   @Override
-  public @Nullable String judge(Call call, GrpcAnswer answer) {
+  public @Nullable String judge(CallSlot call, GrpcSummary answer) {
     if (answer.status() != 0) {
       return answer.statusCode();
     }

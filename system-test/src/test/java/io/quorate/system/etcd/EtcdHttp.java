@@ -1,11 +1,11 @@
 package io.quorate.system.etcd;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.cli.bench.http1.HttpAnswer;
+import io.quorate.cli.bench.http1.HttpSummary;
 import io.quorate.cli.bench.http1.HttpTarget;
 import io.quorate.cli.bench.workload.KeySpace;
-import io.quorate.cli.bench.workload.Operation;
-import io.quorate.cli.bench.workload.Values;
+import io.quorate.cli.bench.workload.LoadOperation;
+import io.quorate.cli.bench.workload.ValuePool;
 import io.quorate.cli.bench.workload.Workload;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -31,7 +31,7 @@ public final class EtcdHttp implements HttpTarget {
   private final byte[] scanEnd;
   private final int rows;
 
-  public EtcdHttp(Workload workload, Values pool) {
+  public EtcdHttp(Workload workload, ValuePool pool) {
     this.keys = workload.keySpace();
     this.rows = workload.keySpace().bucketKeys();
     // Large ones would fill the memory: each connection has its own.
@@ -66,7 +66,7 @@ public final class EtcdHttp implements HttpTarget {
   }
 
   @Override
-  public void encode(Operation operation, ByteBuf out) {
+  public void encode(LoadOperation operation, ByteBuf out) {
     switch (operation.kind()) {
       case PUT, INSERT -> {
         byte[] key = encoded(keys.key(operation.key()));
@@ -90,7 +90,7 @@ public final class EtcdHttp implements HttpTarget {
    * etcd answers 200 for what is not there, so the answer must be as long as what was asked for.
    */
   @Override
-  public @Nullable String judge(Operation operation, HttpAnswer answer) {
+  public @Nullable String judge(LoadOperation operation, HttpSummary answer) {
     if (answer.status() != 200) {
       return "http_" + answer.status();
     }

@@ -7,7 +7,7 @@ import com.google.protobuf.CodedInputStream;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.quorate.cli.bench.workload.Mix;
-import io.quorate.cli.bench.workload.Operation;
+import io.quorate.cli.bench.workload.LoadOperation;
 import io.quorate.cli.bench.workload.Workload;
 import io.quorate.system.bench.Load;
 import io.quorate.system.http.Json;
@@ -23,7 +23,7 @@ final class EtcdTargetsTest {
 
   private static JsonNode body(Mix mix, String path) throws Exception {
     Workload workload = Load.workload(mix);
-    Operation operation = new Operation();
+    LoadOperation operation = new LoadOperation();
     workload.stream(0, 1).next(operation);
     ByteBuf out = Unpooled.buffer();
     new EtcdHttp(workload, workload.values()).encode(operation, out);
@@ -52,7 +52,7 @@ final class EtcdTargetsTest {
   void grpcMessages() throws Exception {
     Workload workload = Load.workload(Mix.SCANS);
     EtcdGrpc target = new EtcdGrpc(workload, workload.values());
-    Operation operation = new Operation();
+    LoadOperation operation = new LoadOperation();
     workload.stream(0, 1).next(operation);
     ByteBuf out = Unpooled.buffer();
     target.encode(operation, out);

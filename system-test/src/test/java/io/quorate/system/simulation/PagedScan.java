@@ -3,7 +3,7 @@ package io.quorate.system.simulation;
 import static io.quorate.system.simulation.World.MS;
 
 import io.quorate.gateway.routing.TenantRoute.GroupShards;
-import io.quorate.gateway.scan.KeyRange;
+import io.quorate.gateway.scan.ScanRange;
 import io.quorate.gateway.scan.Scanner;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Entry;
@@ -23,7 +23,7 @@ final class PagedScan {
 
   private final SimulatedClient client;
   private final World world;
-  private final KeyRange range;
+  private final ScanRange range;
   private final int limit;
   private final List<Row> rows = new ArrayList<>();
   private final Map<Place, Long> floors = new HashMap<>();
@@ -34,7 +34,7 @@ final class PagedScan {
     this.client = client;
     this.world = client.world();
     String prefix = List.of("", "a", "b").get(world.below(3));
-    this.range = KeyRange.ofPrefix(Keys.bytes(prefix), false, world.chance(300));
+    this.range = ScanRange.ofPrefix(Keys.bytes(prefix), false, world.chance(300));
     this.limit = 1 + world.below(6);
   }
 

@@ -1,7 +1,7 @@
 package io.quorate.system.simulation;
 
-import io.quorate.gateway.batch.Origin;
-import io.quorate.gateway.scan.KeyRange;
+import io.quorate.gateway.batch.WriteOrigin;
+import io.quorate.gateway.scan.ScanRange;
 import io.quorate.proto.op.Outcome;
 import io.quorate.system.history.Action;
 import io.quorate.system.history.Result;
@@ -47,11 +47,11 @@ final class RangeDeletion {
               record(shard, called, new Result.Unknown("the gateway ended"));
               client.next();
             });
-    KeyRange range = KeyRange.ofPrefix(Keys.bytes(prefix), true, false);
+    ScanRange range = ScanRange.ofPrefix(Keys.bytes(prefix), true, false);
     gateway
         .dispatcher()
         .deleteRange(
-            Origin.of(client.tenantId()),
+            WriteOrigin.of(client.tenantId()),
             shard,
             range.start(),
             range.end(),

@@ -3,7 +3,7 @@ package io.quorate.system.simulation;
 import static io.quorate.system.simulation.World.MS;
 
 import io.quorate.gateway.batch.Dispatcher;
-import io.quorate.gateway.batch.Origin;
+import io.quorate.gateway.batch.WriteOrigin;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Outcome;
@@ -251,10 +251,10 @@ final class SimulatedClient {
   }
 
   /** Some writes have a request id, by which gateways send them again when an answer is lost. */
-  Origin origin() {
+  WriteOrigin origin() {
     return !cluster.movesShards() && world.chance(500)
-        ? new Origin(tenantId, RequestId.of(tenantId, "c" + id, ++requests))
-        : Origin.of(tenantId);
+        ? new WriteOrigin(tenantId, RequestId.of(tenantId, "c" + id, ++requests))
+        : WriteOrigin.of(tenantId);
   }
 
   static Condition conditionOf(Action action) {

@@ -7,7 +7,7 @@ import io.quorate.gateway.batch.BatchLimits;
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.metrics.GatewayMetrics;
-import io.quorate.gateway.routing.Routing;
+import io.quorate.gateway.routing.CurrentRouting;
 import io.quorate.gateway.routing.RoutingTable;
 import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 
 /** One event loop of a gateway, with the routing table that it has at the time. */
-final class SimulatedGateway implements Routing {
+final class SimulatedGateway implements CurrentRouting {
   /** Small, so that a burst of a client meets them. */
   static final BatchLimits LIMITS = new BatchLimits(24, 8_192, 32, 16_384);
 

@@ -4,7 +4,7 @@ import static io.quorate.system.cluster.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.certs.CertificateAuthority;
-import io.quorate.cli.certs.Holder;
+import io.quorate.cli.certs.CertificateKind;
 import io.quorate.client.NodeTls;
 import io.quorate.client.QuorateClient;
 import io.quorate.system.cluster.Await;
@@ -38,7 +38,7 @@ final class CertificateRotation {
 
   void run() throws Exception {
     CertificateAuthority authority = new CertificateAuthority(cluster.data().resolve("certs"));
-    issue(authority, Holder.CLIENT, "client");
+    issue(authority, CertificateKind.CLIENT, "client");
     Map<String, Port> ports = ports(cluster);
     String oldIssuer = issuer(ports.get("gateway"), authority);
 
@@ -71,16 +71,16 @@ final class CertificateRotation {
     SSLContext oldClient = clientOf(authority, "old");
 
     authority.rotate();
-    issue(authority, Holder.CLIENT, "new-client");
+    issue(authority, CertificateKind.CLIENT, "new-client");
     SSLContext newClient = client(authority, "new-client");
     for (String node : cluster.nodeIds()) {
       awaitAnswer(node + " lets in who the new authority signed", ports.get(node), newClient);
     }
 
     for (String service : ports.keySet()) {
-      issue(authority, service.equals("gateway") ? Holder.GATEWAY : Holder.NODE, service);
+      issue(authority, service.equals("gateway") ? CertificateKind.GATEWAY : CertificateKind.NODE, service);
     }
-    issue(authority, Holder.CLIENT, "client");
+    issue(authority, CertificateKind.CLIENT, "client");
     for (Map.Entry<String, Port> port : ports.entrySet()) {
       Await.until(
           port.getKey() + " shows its new certificate",
@@ -100,9 +100,9 @@ final class CertificateRotation {
     }
   }
 
-  private static void issue(CertificateAuthority authority, Holder holder, String name)
+  private static void issue(CertificateAuthority authority, CertificateKind holder, String name)
       throws IOException {
-    boolean isClient = holder == Holder.CLIENT;
+    boolean isClient = holder == CertificateKind.CLIENT;
     Path unused =
         authority.issue(
             holder,

@@ -11,7 +11,7 @@ import io.netty.handler.codec.http2.Http2FrameAdapter;
 import io.netty.handler.codec.http2.Http2FrameReader;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
-import io.quorate.cli.bench.grpc.Frames;
+import io.quorate.cli.bench.grpc.Http2Frames;
 import java.net.URI;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -84,7 +84,7 @@ final class Http2Watchers extends Watchers {
     public void channelActive(ChannelHandlerContext active) {
       context = active;
       ByteBuf out = active.alloc().buffer();
-      Frames.preface(WINDOW_BYTES, out);
+      Http2Frames.preface(WINDOW_BYTES, out);
       var unused = active.writeAndFlush(out);
     }
 
@@ -97,21 +97,21 @@ final class Http2Watchers extends Watchers {
       streams.add(new Stream(watcher));
       int streamId = 2 * streams.size() - 1;
       ByteBuf out = channel.alloc().buffer();
-      int headersAt = Frames.begin(out);
+      int headersAt = Http2Frames.begin(out);
       out.writeBytes(head);
-      Frames.endHeaders(headersAt, streamId, out);
-      int dataAt = Frames.begin(out);
+      Http2Frames.endHeaders(headersAt, streamId, out);
+      int dataAt = Http2Frames.begin(out);
       call.body().write(watcher, out);
       if (call.endsRequest()) {
-        Frames.endData(dataAt, streamId, out);
+        Http2Frames.endData(dataAt, streamId, out);
       } else {
-        Frames.keepData(dataAt, streamId, out);
+        Http2Frames.keepData(dataAt, streamId, out);
       }
       var unused = channel.writeAndFlush(out);
     }
 
     private void settle() {
-      write(Frames::settingsAck);
+      write(Http2Frames::settingsAck);
       if (!settled) {
         settled = true;
         while (!waiting.isEmpty()) {
@@ -140,7 +140,7 @@ final class Http2Watchers extends Watchers {
       if (unacknowledgedBytes > WINDOW_BYTES / 2) {
         int read = unacknowledgedBytes;
         unacknowledgedBytes = 0;
-        write(out -> Frames.windowUpdate(0, read, out));
+        write(out -> Http2Frames.windowUpdate(0, read, out));
       }
     }
 
@@ -216,7 +216,7 @@ final class Http2Watchers extends Watchers {
 
     @Override
     public void onPingRead(ChannelHandlerContext context, long data) {
-      connection.write(out -> Frames.pingAck(data, out));
+      connection.write(out -> Http2Frames.pingAck(data, out));
     }
 
     @Override

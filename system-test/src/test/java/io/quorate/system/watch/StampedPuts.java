@@ -1,12 +1,12 @@
 package io.quorate.system.watch;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.cli.bench.grpc.GrpcAnswer;
+import io.quorate.cli.bench.grpc.GrpcSummary;
 import io.quorate.cli.bench.grpc.GrpcTarget;
 import io.quorate.cli.bench.grpc.ProtoFields;
-import io.quorate.cli.bench.load.Call;
+import io.quorate.cli.bench.load.CallSlot;
 import io.quorate.cli.bench.workload.KeySpace;
-import io.quorate.cli.bench.workload.Operation;
+import io.quorate.cli.bench.workload.LoadOperation;
 import io.quorate.cli.bench.workload.OperationKind;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -50,7 +50,7 @@ final class StampedPuts implements GrpcTarget {
   }
 
   @Override
-  public void encode(Operation operation, ByteBuf out) {
+  public void encode(LoadOperation operation, ByteBuf out) {
     byte[] key = keys.key(operation.key());
     ProtoFields.bytes(KEY, key.length, out);
     out.writeBytes(key);
@@ -59,7 +59,7 @@ final class StampedPuts implements GrpcTarget {
   }
 
   @Override
-  public @Nullable String judge(Call call, GrpcAnswer answer) {
+  public @Nullable String judge(CallSlot call, GrpcSummary answer) {
     return answer.status() == 0 ? null : answer.statusCode();
   }
 }

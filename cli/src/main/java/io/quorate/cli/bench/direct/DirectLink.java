@@ -1,6 +1,6 @@
 package io.quorate.cli.bench.direct;
 
-import io.quorate.cli.bench.load.Call;
+import io.quorate.cli.bench.load.CallSlot;
 import io.quorate.cli.bench.load.Link;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ final class DirectLink implements Link, Link.Owner {
   private final LeaderTable leaders = new LeaderTable();
   private final List<String> addresses = new ArrayList<>();
   private final List<Link> links = new ArrayList<>();
-  private final Map<Call, Integer> redirects = new HashMap<>();
+  private final Map<CallSlot, Integer> redirects = new HashMap<>();
   private boolean ready;
 
   DirectLink(
@@ -65,7 +65,7 @@ final class DirectLink implements Link, Link.Owner {
   }
 
   @Override
-  public void send(Call call) {
+  public void send(CallSlot call) {
     int slot = LeaderTable.slot(keys.apply(call.operation().key()));
     links.get(openNear(leaders.node(slot, slot % links.size()))).send(call);
   }
@@ -82,7 +82,7 @@ final class DirectLink implements Link, Link.Owner {
   }
 
   @Override
-  public void ended(Call call, @Nullable String error) {
+  public void ended(CallSlot call, @Nullable String error) {
     String leader = call.redirect();
     call.redirectTo(null);
     if (NOT_LEADER.equals(error) && leader != null && follow(call, leader)) {
@@ -93,7 +93,7 @@ final class DirectLink implements Link, Link.Owner {
   }
 
   /** Whether it was sent on. */
-  private boolean follow(Call call, String leader) {
+  private boolean follow(CallSlot call, String leader) {
     int times = redirects.merge(call, 1, Integer::sum);
     int node = nodeOf(leader);
     if (node < 0 || times > MAX_REDIRECTS) {
@@ -137,7 +137,7 @@ final class DirectLink implements Link, Link.Owner {
   }
 
   @Override
-  public void abandon(Call call, String error) {
+  public void abandon(CallSlot call, String error) {
     links.forEach(link -> link.abandon(call, error));
   }
 

@@ -16,7 +16,7 @@ import io.netty.handler.codec.http2.Http2HeadersEncoder;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.util.AsciiString;
 import io.netty.util.collection.IntObjectHashMap;
-import io.quorate.cli.bench.load.Call;
+import io.quorate.cli.bench.load.CallSlot;
 import io.quorate.cli.bench.wire.Server;
 import io.quorate.cli.bench.wire.SocketLink;
 import java.io.IOException;
@@ -42,7 +42,7 @@ final class GrpcLink extends SocketLink {
   private final int capacity;
   private final GrpcTarget target;
   private final Listener listener = new Listener();
-  private final IntObjectHashMap<Exchange> exchanges = new IntObjectHashMap<>();
+  private final IntObjectHashMap<StreamCall> exchanges = new IntObjectHashMap<>();
   private Http2FrameReader reader = new DefaultHttp2FrameReader(false);
   private SendWindows windows = new SendWindows();
 
@@ -76,26 +76,26 @@ final class GrpcLink extends SocketLink {
     nextStreamId = 1;
     unacknowledgedBytes = 0;
     leaving = false;
-    Frames.preface(WINDOW_BYTES, out());
+    Http2Frames.preface(WINDOW_BYTES, out());
   }
 
   @Override
-  public void send(Call call) {
-    Exchange exchange = new Exchange(call, nextStreamId, windows.initial());
+  public void send(CallSlot call) {
+    StreamCall exchange = new StreamCall(call, nextStreamId, windows.initial());
     nextStreamId += 2;
     exchanges.put(exchange.streamId, exchange);
     ByteBuf out = out();
-    int headersAt = Frames.begin(out);
+    int headersAt = Http2Frames.begin(out);
     encodeHead(exchange.streamId, target.path(call.operation().kind()), out);
-    Frames.endHeaders(headersAt, exchange.streamId, out);
-    int dataAt = Frames.begin(out);
+    Http2Frames.endHeaders(headersAt, exchange.streamId, out);
+    int dataAt = Http2Frames.begin(out);
     out.writeZero(PREFIX_BYTES);
     int messageAt = out.writerIndex();
     target.encode(call.operation(), out);
     out.setInt(messageAt - 4, out.writerIndex() - messageAt);
     int bytes = out.writerIndex() - messageAt + PREFIX_BYTES;
     if (windows.takesWhole(exchange, bytes)) {
-      Frames.endData(dataAt, exchange.streamId, out);
+      Http2Frames.endData(dataAt, exchange.streamId, out);
     } else {
       exchange.unsent = out.copy(messageAt - PREFIX_BYTES, bytes);
       out.writerIndex(dataAt);
@@ -153,7 +153,7 @@ final class GrpcLink extends SocketLink {
   private void read(ChannelHandlerContext context, ByteBuf in) throws Http2Exception {
     reader.readFrame(context, in, listener);
     if (unacknowledgedBytes > WINDOW_BYTES / 2) {
-      Frames.windowUpdate(0, unacknowledgedBytes, out());
+      Http2Frames.windowUpdate(0, unacknowledgedBytes, out());
       unacknowledgedBytes = 0;
     }
     if (leaving && exchanges.isEmpty()) {
@@ -166,12 +166,12 @@ final class GrpcLink extends SocketLink {
     leave();
   }
 
-  private void answered(Exchange exchange) {
-    GrpcAnswer answer = new GrpcAnswer(exchange.trailers, exchange.messageBytes);
+  private void answered(StreamCall exchange) {
+    GrpcSummary answer = new GrpcSummary(exchange.trailers, exchange.messageBytes);
     finish(exchange, target.judge(exchange.call, answer));
   }
 
-  private void finish(Exchange exchange, @Nullable String error) {
+  private void finish(StreamCall exchange, @Nullable String error) {
     exchanges.remove(exchange.streamId);
     exchange.releaseUnsent();
     owner.ended(exchange.call, error);
@@ -180,16 +180,16 @@ final class GrpcLink extends SocketLink {
   @Override
   protected void lost(String error) {
     reader.close();
-    List<Exchange> all = new ArrayList<>(exchanges.values());
+    List<StreamCall> all = new ArrayList<>(exchanges.values());
     exchanges.clear();
     all.forEach(exchange -> finish(exchange, error));
   }
 
   @Override
-  public void abandon(Call call, String error) {
-    for (Exchange exchange : List.copyOf(exchanges.values())) {
+  public void abandon(CallSlot call, String error) {
+    for (StreamCall exchange : List.copyOf(exchanges.values())) {
       if (exchange.call == call) {
-        Frames.cancel(exchange.streamId, out());
+        Http2Frames.cancel(exchange.streamId, out());
         flush();
         finish(exchange, error);
       }
@@ -201,7 +201,7 @@ final class GrpcLink extends SocketLink {
     @Override
     public void onSettingsRead(ChannelHandlerContext context, Http2Settings settings)
         throws Http2Exception {
-      Frames.settingsAck(out());
+      Http2Frames.settingsAck(out());
       Integer window = settings.initialWindowSize();
       if (window != null) {
         windows.initialIs(window, exchanges.values(), out());
@@ -230,7 +230,7 @@ final class GrpcLink extends SocketLink {
         ChannelHandlerContext context, int streamId, ByteBuf data, int padding, boolean last) {
       int bytes = data.readableBytes();
       unacknowledgedBytes += bytes + padding;
-      Exchange exchange = exchanges.get(streamId);
+      StreamCall exchange = exchanges.get(streamId);
       if (exchange != null) {
         exchange.messageBytes += bytes;
         if (last) {
@@ -247,7 +247,7 @@ final class GrpcLink extends SocketLink {
         Http2Headers headers,
         int padding,
         boolean last) {
-      Exchange exchange = exchanges.get(streamId);
+      StreamCall exchange = exchanges.get(streamId);
       if (exchange != null) {
         exchange.trailers = headers;
         if (last) {
@@ -271,7 +271,7 @@ final class GrpcLink extends SocketLink {
 
     @Override
     public void onRstStreamRead(ChannelHandlerContext context, int streamId, long errorCode) {
-      Exchange exchange = exchanges.get(streamId);
+      StreamCall exchange = exchanges.get(streamId);
       if (exchange != null) {
         finish(exchange, "stream_reset_" + errorCode);
       }
@@ -279,14 +279,14 @@ final class GrpcLink extends SocketLink {
 
     @Override
     public void onPingRead(ChannelHandlerContext context, long data) {
-      Frames.pingAck(data, out());
+      Http2Frames.pingAck(data, out());
     }
 
     @Override
     public void onGoAwayRead(
         ChannelHandlerContext context, int lastStreamId, long errorCode, ByteBuf debug) {
       leaveWhenDone();
-      for (Exchange exchange : List.copyOf(exchanges.values())) {
+      for (StreamCall exchange : List.copyOf(exchanges.values())) {
         if (exchange.streamId > lastStreamId) {
           finish(exchange, "goaway_" + errorCode);
         }
@@ -298,7 +298,7 @@ final class GrpcLink extends SocketLink {
       if (streamId == 0) {
         windows.connectionGrew(increment, out());
       } else {
-        Exchange exchange = exchanges.get(streamId);
+        StreamCall exchange = exchanges.get(streamId);
         if (exchange != null) {
           windows.streamGrew(exchange, increment, out());
         }

@@ -1,8 +1,8 @@
 package io.quorate.cli.bench.grpc;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.cli.bench.load.Call;
-import io.quorate.cli.bench.workload.Operation;
+import io.quorate.cli.bench.load.CallSlot;
+import io.quorate.cli.bench.workload.LoadOperation;
 import io.quorate.cli.bench.workload.OperationKind;
 import org.jspecify.annotations.Nullable;
 
@@ -15,8 +15,8 @@ public interface GrpcTarget {
   String authorization();
 
   /** Writes the request message, without gRPC's five bytes before it. */
-  void encode(Operation operation, ByteBuf out);
+  void encode(LoadOperation operation, ByteBuf out);
 
   /** Null when it did what was asked, else a stable code of what went wrong. */
-  @Nullable String judge(Call call, GrpcAnswer answer);
+  @Nullable String judge(CallSlot call, GrpcSummary answer);
 }

@@ -11,7 +11,7 @@ final class SendWindows {
   private static final int DEFAULT_WINDOW = 65_535;
   private static final int DEFAULT_FRAME = 16_384;
 
-  private final ArrayDeque<Exchange> waiting = new ArrayDeque<>();
+  private final ArrayDeque<StreamCall> waiting = new ArrayDeque<>();
   private long connection = DEFAULT_WINDOW;
   private long initial = DEFAULT_WINDOW;
 
@@ -20,7 +20,7 @@ final class SendWindows {
   }
 
   /** Whether a request of that size can go as one frame at once; then it counts as sent. */
-  boolean takesWhole(Exchange exchange, int bytes) {
+  boolean takesWhole(StreamCall exchange, int bytes) {
     if (bytes > DEFAULT_FRAME || bytes > connection || bytes > exchange.sendWindow) {
       return false;
     }
@@ -30,13 +30,13 @@ final class SendWindows {
   }
 
   /** Sends what fits; the rest waits its turn. */
-  void send(Exchange exchange, ByteBuf out) {
+  void send(StreamCall exchange, ByteBuf out) {
     if (!sendNow(exchange, out)) {
       waiting.add(exchange);
     }
   }
 
-  private boolean sendNow(Exchange exchange, ByteBuf out) {
+  private boolean sendNow(StreamCall exchange, ByteBuf out) {
     ByteBuf rest = exchange.unsent;
     while (rest != null) {
       long most = Math.min(DEFAULT_FRAME, Math.min(connection, exchange.sendWindow));
@@ -45,7 +45,7 @@ final class SendWindows {
         return false;
       }
       boolean last = length == rest.readableBytes();
-      Frames.data(exchange.streamId, rest, length, last, out);
+      Http2Frames.data(exchange.streamId, rest, length, last, out);
       connection -= length;
       exchange.sendWindow -= length;
       if (last) {
@@ -61,14 +61,14 @@ final class SendWindows {
     sendWaiting(out);
   }
 
-  void streamGrew(Exchange exchange, int bytes, ByteBuf out) {
+  void streamGrew(StreamCall exchange, int bytes, ByteBuf out) {
     exchange.sendWindow += bytes;
     sendWaiting(out);
   }
 
   /** The server changed what streams begin with, for those that are there too. */
-  void initialIs(long bytes, Iterable<Exchange> exchanges, ByteBuf out) {
-    for (Exchange exchange : exchanges) {
+  void initialIs(long bytes, Iterable<StreamCall> exchanges, ByteBuf out) {
+    for (StreamCall exchange : exchanges) {
       exchange.sendWindow += bytes - initial;
     }
     initial = bytes;

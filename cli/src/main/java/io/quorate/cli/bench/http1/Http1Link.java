@@ -4,7 +4,7 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpResponseDecoder;
-import io.quorate.cli.bench.load.Call;
+import io.quorate.cli.bench.load.CallSlot;
 import io.quorate.cli.bench.wire.Server;
 import io.quorate.cli.bench.wire.SocketLink;
 import java.io.IOException;
@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** One request at a time, as HTTP/1.1 clients do. All on one event loop. */
 final class Http1Link extends SocketLink {
   private final HttpTarget target;
-  private AnswerReader reader = new AnswerReader();
-  private @Nullable Call current;
+  private ResponseSummarizer reader = new ResponseSummarizer();
+  private @Nullable CallSlot current;
 
   Http1Link(EventLoop loop, Server server, Owner owner, HttpTarget target) {
     super(loop, server, owner);
@@ -28,12 +28,12 @@ final class Http1Link extends SocketLink {
 
   @Override
   protected void connected() {
-    reader = new AnswerReader();
+    reader = new ResponseSummarizer();
     opened();
   }
 
   @Override
-  public void send(Call call) {
+  public void send(CallSlot call) {
     current = call;
     target.encode(call.operation(), out());
   }
@@ -45,11 +45,11 @@ final class Http1Link extends SocketLink {
 
   @Override
   protected void received(Object part) throws IOException {
-    HttpAnswer answer = reader.read((HttpObject) part);
+    HttpSummary answer = reader.read((HttpObject) part);
     if (answer == null) {
       return;
     }
-    Call call = current;
+    CallSlot call = current;
     if (call == null) {
       throw new IOException("a response without a request");
     }
@@ -63,7 +63,7 @@ final class Http1Link extends SocketLink {
 
   @Override
   protected void lost(String error) {
-    Call call = current;
+    CallSlot call = current;
     current = null;
     if (call != null) {
       owner.ended(call, error);
@@ -71,7 +71,7 @@ final class Http1Link extends SocketLink {
   }
 
   @Override
-  public void abandon(Call call, String error) {
+  public void abandon(CallSlot call, String error) {
     if (call == current) {
       drop(error);
     }

@@ -52,7 +52,7 @@ public final class EventLoops implements AutoCloseable {
   }
 
   /** An event loop as a timer. */
-  record LoopTimer(EventLoop loop) implements Timer {
+  record LoopTimer(EventLoop loop) implements LoopClock {
     @Override
     public long nanoTime() {
       return System.nanoTime();

@@ -14,13 +14,13 @@ public interface Link {
   boolean isOpen();
 
   /** Begins what {@code call} holds; a flush follows. Its end is told to the owner, later. */
-  void send(Call call);
+  void send(CallSlot call);
 
   /** Puts on the wire what was begun. */
   void flush();
 
   /** Waits no longer for an answer; the owner is told that it ended with that error. */
-  void abandon(Call call, String error);
+  void abandon(CallSlot call, String error);
 
   void close();
 
@@ -37,7 +37,7 @@ public interface Link {
      *
      * @param error null for a success, else a stable code
      */
-    void ended(Call call, @Nullable String error);
+    void ended(CallSlot call, @Nullable String error);
 
     /** No more answers can be read for now: what was begun meanwhile can leave together. */
     void idle();

@@ -26,12 +26,12 @@ final class LoadLoop implements Link.Owner {
   /** Timers finer than this would cost more than they are good for. */
   private static final long MIN_DELAY_NANOS = 50_000;
 
-  private final Timer timer;
+  private final LoopClock timer;
   private final OperationStream operations;
   private final int links;
   private final long timeoutNanos;
-  final Tally warmUp = new Tally();
-  final Tally measured = new Tally();
+  final LoadStatistics warmUp = new LoadStatistics();
+  final LoadStatistics measured = new LoadStatistics();
 
   /** Completes when all links are open, or fails when one can't be opened. */
   final CompletableFuture<Void> connected = new CompletableFuture<>();
@@ -40,15 +40,15 @@ final class LoadLoop implements Link.Owner {
   final CompletableFuture<Long> finished = new CompletableFuture<>();
 
   /** The places for operations on each link. */
-  private final Map<Link, List<Call>> calls = new HashMap<>();
+  private final Map<Link, List<CallSlot>> calls = new HashMap<>();
 
-  private final ArrayDeque<Call> free = new ArrayDeque<>();
+  private final ArrayDeque<CallSlot> free = new ArrayDeque<>();
   private final Set<Link> unflushed = new LinkedHashSet<>();
   private @Nullable Schedule schedule;
   private int underWay;
   private boolean tickPending;
 
-  LoadLoop(Timer timer, OperationStream operations, int links, long timeoutNanos) {
+  LoadLoop(LoopClock timer, OperationStream operations, int links, long timeoutNanos) {
     this.timer = timer;
     this.operations = operations;
     this.links = links;
@@ -63,10 +63,10 @@ final class LoadLoop implements Link.Owner {
 
   @Override
   public void ready(Link link) {
-    List<Call> places =
+    List<CallSlot> places =
         calls.computeIfAbsent(
             link,
-            opened -> Stream.generate(() -> new Call(opened)).limit(opened.capacity()).toList());
+            opened -> Stream.generate(() -> new CallSlot(opened)).limit(opened.capacity()).toList());
     // Those that were idle when it was lost are still there.
     free.removeAll(places);
     free.addAll(places);
@@ -82,7 +82,7 @@ final class LoadLoop implements Link.Owner {
   }
 
   @Override
-  public void ended(Call call, @Nullable String error) {
+  public void ended(CallSlot call, @Nullable String error) {
     long now = timer.nanoTime();
     call.end();
     underWay--;
@@ -90,7 +90,7 @@ final class LoadLoop implements Link.Owner {
     if (running == null) {
       return;
     }
-    Tally tally = running.measures(call.intendedNanos) ? measured : warmUp;
+    LoadStatistics tally = running.measures(call.intendedNanos) ? measured : warmUp;
     tally.ended(call.operation().kind(), now - call.intendedNanos, error);
     // A lost link brings all its calls when it is open again.
     if (call.link.isOpen()) {
@@ -114,7 +114,7 @@ final class LoadLoop implements Link.Owner {
     if (running != null) {
       long now = timer.nanoTime();
       while (!free.isEmpty() && running.due(now)) {
-        Call call = free.remove();
+        CallSlot call = free.remove();
         if (call.link.isOpen()) {
           begin(call, running, now);
         }
@@ -125,7 +125,7 @@ final class LoadLoop implements Link.Owner {
     unflushed.clear();
   }
 
-  private void begin(Call call, Schedule running, long now) {
+  private void begin(CallSlot call, Schedule running, long now) {
     call.begin(running.take(now), now);
     operations.next(call.operation());
     underWay++;
@@ -152,8 +152,8 @@ final class LoadLoop implements Link.Owner {
       return;
     }
     long now = timer.nanoTime();
-    for (List<Call> places : calls.values()) {
-      for (Call call : places) {
+    for (List<CallSlot> places : calls.values()) {
+      for (CallSlot call : places) {
         if (call.underWaySinceBefore(now - timeoutNanos)) {
           call.link.abandon(call, "no_answer");
         }

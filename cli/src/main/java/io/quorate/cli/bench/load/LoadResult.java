@@ -48,7 +48,7 @@ public record LoadResult(
 
   /** Of all kinds together. */
   public Histogram latency() {
-    Histogram all = new Histogram(Tally.MAX_LATENCY_NANOS, Tally.DIGITS);
+    Histogram all = new Histogram(LoadStatistics.MAX_LATENCY_NANOS, LoadStatistics.DIGITS);
     latencies.values().forEach(all::add);
     return all;
   }
@@ -76,7 +76,7 @@ public record LoadResult(
 
     void add(OperationKind kind, Histogram interval) {
       latencies
-          .computeIfAbsent(kind, k -> new Histogram(Tally.MAX_LATENCY_NANOS, Tally.DIGITS))
+          .computeIfAbsent(kind, k -> new Histogram(LoadStatistics.MAX_LATENCY_NANOS, LoadStatistics.DIGITS))
           .add(interval);
     }
 

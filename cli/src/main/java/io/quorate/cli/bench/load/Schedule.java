@@ -1,6 +1,6 @@
 package io.quorate.cli.bench.load;
 
-import io.quorate.cli.bench.workload.Operation;
+import io.quorate.cli.bench.workload.LoadOperation;
 import io.quorate.cli.bench.workload.OperationStream;
 
 /**
@@ -102,10 +102,10 @@ final class Schedule {
    * Gives up what waits. Each counts with the time that it had waited until then, in steps when
    * there are very many.
    */
-  void giveUp(long now, OperationStream operations, Tally tally) {
+  void giveUp(long now, OperationStream operations, LoadStatistics tally) {
     long waiting = waiting(now);
     long step = Math.max(1, waiting / NOT_STARTED_STEPS);
-    Operation lost = new Operation();
+    LoadOperation lost = new LoadOperation();
     for (long left = waiting; left > 0; left -= step) {
       long count = Math.min(step, left);
       operations.next(lost);

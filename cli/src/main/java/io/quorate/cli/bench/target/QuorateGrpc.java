@@ -1,14 +1,14 @@
 package io.quorate.cli.bench.target;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.cli.bench.grpc.GrpcAnswer;
+import io.quorate.cli.bench.grpc.GrpcSummary;
 import io.quorate.cli.bench.grpc.GrpcTarget;
 import io.quorate.cli.bench.grpc.ProtoFields;
-import io.quorate.cli.bench.load.Call;
+import io.quorate.cli.bench.load.CallSlot;
 import io.quorate.cli.bench.workload.KeySpace;
-import io.quorate.cli.bench.workload.Operation;
+import io.quorate.cli.bench.workload.LoadOperation;
 import io.quorate.cli.bench.workload.OperationKind;
-import io.quorate.cli.bench.workload.Values;
+import io.quorate.cli.bench.workload.ValuePool;
 import io.quorate.cli.bench.workload.Workload;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Supplier;
@@ -23,13 +23,13 @@ public final class QuorateGrpc implements GrpcTarget {
   private static final int LIMIT = 4;
 
   private final Supplier<String> authorization;
-  private final Values values;
+  private final ValuePool values;
   private final @Nullable RequestIds ids;
   private final KeySpace keys;
   private final long leastScanBytes;
 
   /** For one link. */
-  public QuorateGrpc(Workload workload, Values values, Supplier<String> authorization) {
+  public QuorateGrpc(Workload workload, ValuePool values, Supplier<String> authorization) {
     this.authorization = authorization;
     this.values = values;
     this.ids = workload.withRequestIds() ? new RequestIds() : null;
@@ -52,7 +52,7 @@ public final class QuorateGrpc implements GrpcTarget {
   }
 
   @Override
-  public void encode(Operation operation, ByteBuf out) {
+  public void encode(LoadOperation operation, ByteBuf out) {
     switch (operation.kind()) {
       case PUT, INSERT -> {
         bytes(KEY, keys.key(operation.key()), out);
@@ -76,7 +76,7 @@ public final class QuorateGrpc implements GrpcTarget {
   }
 
   @Override
-  public @Nullable String judge(Call call, GrpcAnswer answer) {
+  public @Nullable String judge(CallSlot call, GrpcSummary answer) {
     if (answer.status() == 0) {
       boolean isScan = call.operation().kind() == OperationKind.SCAN;
       return isScan && answer.messageBytes() < leastScanBytes ? "rows_missing" : null;

@@ -1,12 +1,12 @@
 package io.quorate.cli.bench.target;
 
 import io.netty.buffer.ByteBuf;
-import io.quorate.cli.bench.http1.HttpAnswer;
+import io.quorate.cli.bench.http1.HttpSummary;
 import io.quorate.cli.bench.http1.HttpTarget;
 import io.quorate.cli.bench.workload.KeySpace;
-import io.quorate.cli.bench.workload.Operation;
+import io.quorate.cli.bench.workload.LoadOperation;
 import io.quorate.cli.bench.workload.OperationKind;
-import io.quorate.cli.bench.workload.Values;
+import io.quorate.cli.bench.workload.ValuePool;
 import io.quorate.cli.bench.workload.Workload;
 import io.quorate.client.PercentEncoding;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +19,7 @@ public final class QuorateHttp implements HttpTarget {
 
   private final String authority;
   private final Supplier<String> authorization;
-  private final Values values;
+  private final ValuePool values;
   private final @Nullable RequestIds ids;
   private final KeySpace keys;
   private final long leastScanBytes;
@@ -30,7 +30,7 @@ public final class QuorateHttp implements HttpTarget {
    * @param authorization the header's value, asked for with each request
    */
   public QuorateHttp(
-      Workload workload, Values values, String authority, Supplier<String> authorization) {
+      Workload workload, ValuePool values, String authority, Supplier<String> authorization) {
     this.authority = authority;
     this.authorization = authorization;
     this.values = values;
@@ -40,7 +40,7 @@ public final class QuorateHttp implements HttpTarget {
   }
 
   @Override
-  public void encode(Operation operation, ByteBuf out) {
+  public void encode(LoadOperation operation, ByteBuf out) {
     switch (operation.kind()) {
       case PUT, INSERT -> {
         String id = ids == null ? "" : "Idempotency-Key: " + ids.next() + "\r\n";
@@ -73,7 +73,7 @@ public final class QuorateHttp implements HttpTarget {
   }
 
   @Override
-  public @Nullable String judge(Operation operation, HttpAnswer answer) {
+  public @Nullable String judge(LoadOperation operation, HttpSummary answer) {
     if (answer.status() < 300) {
       boolean isScan = operation.kind() == OperationKind.SCAN;
       return isScan && answer.bodyBytes() < leastScanBytes ? "rows_missing" : null;

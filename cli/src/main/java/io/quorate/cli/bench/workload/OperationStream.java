@@ -11,7 +11,7 @@ import java.util.function.ToLongFunction;
 public final class OperationStream {
   private final Mix mix;
   private final ToLongFunction<SplittableRandom> keys;
-  private final Values values;
+  private final ValuePool values;
   private final SplittableRandom random;
   private final int shares;
   private long nextInsert;
@@ -25,7 +25,7 @@ public final class OperationStream {
     this.nextInsert = workload.firstInsert() + share;
   }
 
-  public void next(Operation operation) {
+  public void next(LoadOperation operation) {
     operation.kind = mix.pick(random);
     if (operation.kind == OperationKind.INSERT) {
       operation.key = nextInsert % KeySpace.MAX_KEYS;

@@ -38,8 +38,8 @@ public record Workload(
     return new Workload(mix, distribution, keys, keySpace, valueBytes, seed, firstInsert, wanted);
   }
 
-  public Values values() {
-    return new Values(valueBytes, seed);
+  public ValuePool values() {
+    return new ValuePool(valueBytes, seed);
   }
 
   /** The operations of one of several loops. */

@@ -10,7 +10,7 @@ final class FakeLink implements Link {
   private final Owner owner;
   private final int capacity;
   private final long serviceNanos;
-  private final List<Call> stalled = new ArrayList<>();
+  private final List<CallSlot> stalled = new ArrayList<>();
   private @Nullable String error;
   private boolean stalls;
   private boolean open = true;
@@ -29,7 +29,7 @@ final class FakeLink implements Link {
 
   void goOn() {
     stalls = false;
-    List<Call> late = List.copyOf(stalled);
+    List<CallSlot> late = List.copyOf(stalled);
     stalled.clear();
     late.forEach(this::answer);
     owner.idle();
@@ -42,7 +42,7 @@ final class FakeLink implements Link {
   /** All that is under way ends with it. */
   void loseConnection() {
     open = false;
-    List<Call> lost = List.copyOf(stalled);
+    List<CallSlot> lost = List.copyOf(stalled);
     stalled.clear();
     lost.forEach(call -> owner.ended(call, "connection_lost"));
   }
@@ -68,7 +68,7 @@ final class FakeLink implements Link {
   }
 
   @Override
-  public void send(Call call) {
+  public void send(CallSlot call) {
     sent++;
     if (stalls) {
       stalled.add(call);
@@ -86,7 +86,7 @@ final class FakeLink implements Link {
     }
   }
 
-  private void answer(Call call) {
+  private void answer(CallSlot call) {
     owner.ended(call, error);
   }
 
@@ -94,7 +94,7 @@ final class FakeLink implements Link {
   public void flush() {}
 
   @Override
-  public void abandon(Call call, String code) {
+  public void abandon(CallSlot call, String code) {
     if (stalled.remove(call)) {
       owner.ended(call, code);
     }

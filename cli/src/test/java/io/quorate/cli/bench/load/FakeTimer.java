@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /** Time that passes when the test says so. */
-final class FakeTimer implements Timer {
+final class FakeTimer implements LoopClock {
   private record Task(long atNanos, long order, Runnable task) {}
 
   private final PriorityQueue<Task> tasks =

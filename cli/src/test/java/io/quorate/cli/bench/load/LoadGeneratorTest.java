@@ -25,7 +25,7 @@ class LoadGeneratorTest {
     }
 
     @Override
-    public void send(Call call) {
+    public void send(CallSlot call) {
       loop.execute(() -> owner.ended(call, null));
     }
 
@@ -33,7 +33,7 @@ class LoadGeneratorTest {
     public void flush() {}
 
     @Override
-    public void abandon(Call call, String error) {
+    public void abandon(CallSlot call, String error) {
       throw new AssertionError("nothing takes long here");
     }
 

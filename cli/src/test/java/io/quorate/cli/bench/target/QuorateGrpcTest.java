@@ -9,7 +9,7 @@ import io.netty.buffer.Unpooled;
 import io.quorate.cli.bench.workload.Distribution;
 import io.quorate.cli.bench.workload.KeySpace;
 import io.quorate.cli.bench.workload.Mix;
-import io.quorate.cli.bench.workload.Operation;
+import io.quorate.cli.bench.workload.LoadOperation;
 import io.quorate.cli.bench.workload.Workload;
 import io.quorate.v1.PutRequest;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class QuorateGrpcTest {
   private static PutRequest put(QuorateGrpc target, Workload workload)
       throws InvalidProtocolBufferException {
-    Operation operation = new Operation();
+    LoadOperation operation = new LoadOperation();
     workload.stream(0, 1).next(operation);
     ByteBuf out = Unpooled.buffer();
     target.encode(operation, out);

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.quorate.cli.bench.http1.HttpAnswer;
+import io.quorate.cli.bench.http1.HttpSummary;
 import io.quorate.cli.bench.workload.Distribution;
 import io.quorate.cli.bench.workload.KeySpace;
 import io.quorate.cli.bench.workload.Mix;
-import io.quorate.cli.bench.workload.Operation;
+import io.quorate.cli.bench.workload.LoadOperation;
 import io.quorate.cli.bench.workload.Workload;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 class QuorateHttpTest {
   private final AtomicReference<String> token = new AtomicReference<>("Bearer a");
-  private final Operation operation = new Operation();
+  private final LoadOperation operation = new LoadOperation();
 
   private static Workload workload(Mix mix, String prefix) {
     KeySpace keys = new KeySpace(prefix, mix.scans() > 0 ? 10 : 0);
@@ -78,8 +78,8 @@ class QuorateHttpTest {
     assertThat(encoded(target)).contains("Authorization: Bearer longer\r\n");
   }
 
-  private static HttpAnswer answer(int status, long bytes, String text) {
-    return new HttpAnswer(status, bytes, text);
+  private static HttpSummary answer(int status, long bytes, String text) {
+    return new HttpSummary(status, bytes, text);
   }
 
   @Test
@@ -100,8 +100,8 @@ class QuorateHttpTest {
     AtomicInteger asked = new AtomicInteger();
     CountDownLatch later = new CountDownLatch(6);
     List<String> complaints = new CopyOnWriteArrayList<>();
-    try (Credentials credentials =
-        new Credentials(
+    try (RenewedToken credentials =
+        new RenewedToken(
             () -> {
               int times = asked.incrementAndGet();
               later.countDown();
@@ -118,7 +118,7 @@ class QuorateHttpTest {
     }
     assertThatThrownBy(
             () ->
-                new Credentials(
+                new RenewedToken(
                     () -> {
                       throw new QuorateException(ErrorCode.UNAUTHENTICATED, "no");
                     },

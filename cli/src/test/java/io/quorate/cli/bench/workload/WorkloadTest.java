@@ -44,7 +44,7 @@ class WorkloadTest {
   void operationsComeInTheirProportions() {
     OperationStream stream = of(new Mix(10, 60, 25, 5)).stream(0, 1);
     Map<OperationKind, Integer> counts = new EnumMap<>(OperationKind.class);
-    Operation operation = new Operation();
+    LoadOperation operation = new LoadOperation();
     int draws = 100_000;
     for (int i = 0; i < draws; i++) {
       stream.next(operation);
@@ -60,8 +60,8 @@ class WorkloadTest {
   void theSameSeedMakesTheSameOperations() {
     OperationStream one = of(Mix.reads(50)).stream(1, 2);
     OperationStream other = of(Mix.reads(50)).stream(1, 2);
-    Operation a = new Operation();
-    Operation b = new Operation();
+    LoadOperation a = new LoadOperation();
+    LoadOperation b = new LoadOperation();
     for (int i = 0; i < 1_000; i++) {
       one.next(a);
       other.next(b);
@@ -72,7 +72,7 @@ class WorkloadTest {
   @Test
   void loopsInsertDifferentKeysAndTogetherAllOfThem() {
     Set<Long> keys = new HashSet<>();
-    Operation operation = new Operation();
+    LoadOperation operation = new LoadOperation();
     for (int share = 0; share < 3; share++) {
       OperationStream stream = of(Mix.PUTS).filling().stream(share, 3);
       for (int i = 0; i < 100; i++) {
@@ -87,7 +87,7 @@ class WorkloadTest {
   @Test
   void insertsBeginBehindTheStoredKeys() {
     OperationStream stream = of(Mix.INSERTS).stream(0, 1);
-    Operation operation = new Operation();
+    LoadOperation operation = new LoadOperation();
     stream.next(operation);
     assertThat(operation.key()).isEqualTo(1_000);
   }

@@ -69,7 +69,7 @@ final class CurrentTree {
   /** Whether it can still be used to write its key. */
   private boolean isUnwritten;
 
-  private final Refs refs = new Refs(this::unmap);
+  private final ReferenceCount refs = new ReferenceCount(this::unmap);
 
   private CurrentTree(Path file, DB db, BTreeMap<byte[], byte[]> tree) {
     this.file = file;
@@ -202,8 +202,8 @@ final class CurrentTree {
 
   /** Null when the version's large value has gone, so that the key was changed meanwhile. */
   private @Nullable Version resolve(byte[] key, byte[] record, Values values) {
-    Version version = Records.decode(record, values == Values.NONE);
-    if (values == Values.NONE || !Records.isExternal(record)) {
+    Version version = VersionCodec.decode(record, values == Values.NONE);
+    if (values == Values.NONE || !VersionCodec.isExternal(record)) {
       return version;
     }
     if (values == Values.SMALL) {
@@ -220,13 +220,13 @@ final class CurrentTree {
    */
   void put(byte[] key, @Nullable Version previous, Version next) {
     byte @Nullable [] old = exchange(key, next);
-    long replaced = old == null ? 0 : Records.modRevision(old);
+    long replaced = old == null ? 0 : VersionCodec.modRevision(old);
     long expected = previous == null ? 0 : previous.modRevision();
     if (replaced != expected) {
       throw new IllegalStateException("the key is at " + replaced + ", its writer saw " + expected);
     }
-    if (old != null && Records.isExternal(old)) {
-      large.delete(Records.decode(old, false).value());
+    if (old != null && VersionCodec.isExternal(old)) {
+      large.delete(VersionCodec.decode(old, false).value());
     }
   }
 
@@ -244,10 +244,10 @@ final class CurrentTree {
 
   private static byte[] encode(LargeValues large, byte[] key, Version version) {
     if (version.value().length <= LargeValues.THRESHOLD_BYTES) {
-      return Records.encode(version, false);
+      return VersionCodec.encode(version, false);
     }
     byte[] ids = large.put(key, version.modRevision(), version.value());
-    return Records.encode(version.withValue(ids), true);
+    return VersionCodec.encode(version.withValue(ids), true);
   }
 
   /**

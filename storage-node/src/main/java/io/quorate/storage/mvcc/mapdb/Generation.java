@@ -28,7 +28,7 @@ final class Generation {
 
   private final HistoryLog log;
   private final RecordOrder order;
-  private final Refs refs;
+  private final ReferenceCount refs;
 
   /** Exactly one of both is set, and either holds all records; read {@code sorted} first. */
   private volatile int @Nullable [] sorted;
@@ -52,7 +52,7 @@ final class Generation {
     this.log = log;
     this.order = new RecordOrder(log);
     this.arrivals = new Arrivals(log);
-    this.refs = new Refs(this::closeFile);
+    this.refs = new ReferenceCount(this::closeFile);
   }
 
   static Generation create(Path file, int firstRecordBytes) throws IOException {

@@ -87,7 +87,7 @@ final class HistoryLog {
 
   /** At most. */
   static int recordBytes(byte[] key, @Nullable Version version) {
-    int versionBytes = version == null ? 0 : Records.MAX_HEAD_BYTES + version.value().length;
+    int versionBytes = version == null ? 0 : VersionCodec.MAX_HEAD_BYTES + version.value().length;
     return HEADER_BYTES + key.length + versionBytes;
   }
 
@@ -103,11 +103,11 @@ final class HistoryLog {
    */
   int append(byte[] key, long supersededBy, @Nullable Version version) throws IOException {
     byte[] value = version == null ? new byte[0] : version.value();
-    ByteWriter head = new ByteWriter(HEADER_BYTES + key.length + Records.MAX_HEAD_BYTES);
+    ByteWriter head = new ByteWriter(HEADER_BYTES + key.length + VersionCodec.MAX_HEAD_BYTES);
     head.i64(supersededBy).i64(version == null ? supersededBy : version.modRevision());
     head.i32(key.length).i32(0).raw(key);
     if (version != null) {
-      Records.head(head, version, 0);
+      VersionCodec.head(head, version, 0);
       head.i32At(20, head.size() - HEADER_BYTES - key.length + value.length);
     }
     int offset = used;
@@ -184,10 +184,10 @@ final class HistoryLog {
   Version version(int offset, boolean keysOnly) {
     int at = offset + HEADER_BYTES + map.getInt(offset + 16);
     int length = map.getInt(offset + 20);
-    byte[] head = new byte[Math.min(length, Records.MAX_HEAD_BYTES)];
+    byte[] head = new byte[Math.min(length, VersionCodec.MAX_HEAD_BYTES)];
     map.get(at, head);
     ByteReader in = new ByteReader(head);
-    Version version = Records.decode(in, true);
+    Version version = VersionCodec.decode(in, true);
     if (keysOnly) {
       return version;
     }

@@ -227,9 +227,9 @@ final class MapDbStore implements MvccStore {
     List<String> names = new ArrayList<>();
     names.add(current.file().getFileName().toString());
     history.files().forEach(file -> names.add(file.getFileName().toString()));
-    TrustMarker.syncFile(current.file());
+    CleanShutdownMarker.syncFile(current.file());
     DurableFiles.syncDirectory(directory);
-    TrustMarker.of(position, directory, names).write(directory);
+    CleanShutdownMarker.of(position, directory, names).write(directory);
   }
 
   private <T extends @Nullable Object> T readAt(long revision, Function<CurrentTree, T> read) {

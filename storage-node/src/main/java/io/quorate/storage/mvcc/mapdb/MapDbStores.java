@@ -32,7 +32,7 @@ public final class MapDbStores implements MvccStores {
   private final RebuildPolicy rebuilds;
 
   public MapDbStores() {
-    this(Pace.UNLIMITED);
+    this(BackgroundRateLimit.UNLIMITED);
   }
 
   /**
@@ -40,7 +40,7 @@ public final class MapDbStores implements MvccStores {
    *
    * @param pace of what stores do in the background
    */
-  public MapDbStores(Pace pace) {
+  public MapDbStores(BackgroundRateLimit pace) {
     this(RebuildPolicy.of(pace));
   }
 
@@ -50,16 +50,16 @@ public final class MapDbStores implements MvccStores {
 
   @Override
   public Optional<MvccStore> openTrusted(Path directory) {
-    if (!Files.exists(directory.resolve(TrustMarker.NAME))) {
+    if (!Files.exists(directory.resolve(CleanShutdownMarker.NAME))) {
       if (Files.exists(directory)) {
         LOG.warn("{}: was not closed cleanly", directory);
       }
       return Optional.empty();
     }
     try {
-      TrustMarker marker = TrustMarker.read(directory);
+      CleanShutdownMarker marker = CleanShutdownMarker.read(directory);
       marker.verify(directory);
-      TrustMarker.remove(directory);
+      CleanShutdownMarker.remove(directory);
       return Optional.of(openVerified(directory, marker));
     } catch (IOException | MalformedException e) {
       LOG.warn("{}: can't be trusted: {}", directory, e.getMessage());
@@ -70,13 +70,13 @@ public final class MapDbStores implements MvccStores {
     }
   }
 
-  private MvccStore openVerified(Path directory, TrustMarker marker) throws IOException {
+  private MvccStore openVerified(Path directory, CleanShutdownMarker marker) throws IOException {
     deleteOthers(
         directory,
-        marker.files().stream().map(TrustMarker.Entry::name).collect(Collectors.toSet()));
+        marker.files().stream().map(CleanShutdownMarker.Entry::name).collect(Collectors.toSet()));
     List<Path> logs = new ArrayList<>();
-    TrustMarker.@Nullable Entry treeEntry = null;
-    for (TrustMarker.Entry entry : marker.files()) {
+    CleanShutdownMarker.@Nullable Entry treeEntry = null;
+    for (CleanShutdownMarker.Entry entry : marker.files()) {
       if (entry.name().startsWith(History.PREFIX)) {
         logs.add(directory.resolve(entry.name()));
       } else {
@@ -199,7 +199,7 @@ public final class MapDbStores implements MvccStores {
 
   private static void clear(Path directory) throws IOException {
     Files.createDirectories(directory);
-    TrustMarker.remove(directory);
+    CleanShutdownMarker.remove(directory);
     deleteOthers(directory, Set.of());
   }
 

@@ -10,9 +10,9 @@ import java.util.function.Predicate;
  * @param pauseNanos between two rebuilds of one store, also when the first did not come to its end
  */
 record RebuildPolicy(
-    Pace pace, Predicate<CurrentTree> isWasteful, long pauseNanos, TreeRebuild.Limits limits) {
+    BackgroundRateLimit pace, Predicate<CurrentTree> isWasteful, long pauseNanos, TreeRebuild.Limits limits) {
 
-  static RebuildPolicy of(Pace pace) {
+  static RebuildPolicy of(BackgroundRateLimit pace) {
     return new RebuildPolicy(
         pace, CurrentTree::isWasteful, TimeUnit.MINUTES.toNanos(5), TreeRebuild.Limits.DEFAULT);
   }

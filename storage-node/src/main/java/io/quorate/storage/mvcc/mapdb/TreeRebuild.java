@@ -40,7 +40,7 @@ final class TreeRebuild {
   private final Path file;
   private final Lock writing;
   private final Limits limits;
-  private final Pace pace;
+  private final BackgroundRateLimit pace;
   private final BooleanSupplier cancelled;
 
   // Guarded by the write lock.
@@ -58,7 +58,7 @@ final class TreeRebuild {
       Path file,
       Lock writing,
       Limits limits,
-      Pace pace,
+      BackgroundRateLimit pace,
       BooleanSupplier cancelled) {
     this.old = old;
     this.file = file;

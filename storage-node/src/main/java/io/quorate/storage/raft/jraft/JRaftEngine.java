@@ -247,7 +247,7 @@ public final class JRaftEngine implements AutoCloseable {
 
   private void checkSnapshot(String groupId, long firstLogIndex, Path snapshots) {
     long needed = firstLogIndex - 1;
-    long newest = SnapshotFiles.newestIndex(snapshots);
+    long newest = SnapshotDirectories.newestIndex(snapshots);
     if (newest < needed) {
       throw sharedLog.damaged(
           new LogDamage(

@@ -50,7 +50,7 @@ final class JRaftReplica implements RaftReplica {
   private final ReplicaOptions options;
   private final ScheduledExecutorService scheduler;
   private final Runnable onClosed;
-  private final Succession succession;
+  private final FastFailover succession;
   private final ReadIndexRequest readIndexRequest;
   // Also read by the node and its state machine, which end what they are doing.
   private final AtomicBoolean closed;
@@ -100,7 +100,7 @@ final class JRaftReplica implements RaftReplica {
             .addEntries(ByteString.EMPTY)
             .build();
     this.lacksElectionTimer = isLearner();
-    this.succession = new Succession(selfId, node, machine, log, this::configuration, scheduler);
+    this.succession = new FastFailover(selfId, node, machine, log, this::configuration, scheduler);
   }
 
   @Override
@@ -128,12 +128,12 @@ final class JRaftReplica implements RaftReplica {
   public void readIndex(ReadCallback callback) {
     Executor elsewhere = ReplicationExecutor.threads();
     ReadRound round = new ReadRound(callback, waiters, elsewhere);
-    if (!ReplicaStateMachine.isApplyThread() && !Afterwards.hasRunMany()) {
-      Afterwards.during(() -> begin(round));
+    if (!ReplicaStateMachine.isApplyThread() && !DeferredCallbacks.hasRunMany()) {
+      DeferredCallbacks.during(() -> begin(round));
       return;
     }
     try {
-      elsewhere.execute(() -> Afterwards.during(() -> begin(round)));
+      elsewhere.execute(() -> DeferredCallbacks.during(() -> begin(round)));
     } catch (RejectedExecutionException e) {
       round.failed(Rejection.BUSY, "no thread for a read round of group " + groupId);
     }
@@ -363,7 +363,7 @@ final class JRaftReplica implements RaftReplica {
     } else {
       lacksElectionTimer = false;
       LOG.info("group {}: became a voter; this node stands for election", groupId);
-      Succession.stand(node, log.vote().term());
+      FastFailover.stand(node, log.vote().term());
     }
   }
 
@@ -390,7 +390,7 @@ final class JRaftReplica implements RaftReplica {
   }
 
   private long newestSnapshotBytes() {
-    return SnapshotFiles.bytes(
+    return SnapshotDirectories.bytes(
         Path.of(node.getOptions().getSnapshotUri()), machine.snapshotIndex());
   }
 

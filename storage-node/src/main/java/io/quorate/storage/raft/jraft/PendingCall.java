@@ -53,7 +53,7 @@ record PendingCall(RaftMessage type, InvokeCallback callback, @Nullable Executor
       return;
     }
     try {
-      by.execute(() -> Afterwards.during(() -> callback.complete(reply, error)));
+      by.execute(() -> DeferredCallbacks.during(() -> callback.complete(reply, error)));
     } catch (RejectedExecutionException e) {
       // The group is shutting down or far behind; JRaft's own timers take over.
       LOG.debug("no thread took the reply of a {} call: {}", type, e.toString());

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * would cost more than the read: a round ends by its RPCs' timeouts.
  *
  * <p>JRaft ends it on any thread, with locks held or without; its callback runs once, without
- * JRaft's locks ({@link Afterwards} sees to that), and what it throws goes no further.
+ * JRaft's locks ({@link DeferredCallbacks} sees to that), and what it throws goes no further.
  */
 final class ReadRound extends RpcResponseClosureAdapter<ReadIndexResponse> implements ReadCallback {
   private static final Logger LOG = LoggerFactory.getLogger(ReadRound.class);
@@ -35,12 +35,12 @@ final class ReadRound extends RpcResponseClosureAdapter<ReadIndexResponse> imple
 
   @Override
   public void run(Status status) {
-    Afterwards.run(() -> answered(status), elsewhere);
+    DeferredCallbacks.run(() -> answered(status), elsewhere);
   }
 
   /** Fails once this thread is out of JRaft, as an answer of JRaft does. */
   void refused(Rejection reason, String detail) {
-    Afterwards.run(() -> failed(reason, detail), elsewhere);
+    DeferredCallbacks.run(() -> failed(reason, detail), elsewhere);
   }
 
   private void answered(Status status) {

@@ -51,20 +51,20 @@ final class SnapshotBase {
   /** Puts a damaged newest snapshot aside, and the one before in its place when it is needed. */
   void prepare(long firstLogIndex, StateMachine machine) {
     try {
-      long newest = SnapshotFiles.newestIndex(snapshots);
-      if (newest == 0 || isWhole(SnapshotFiles.of(snapshots, newest), newest, machine)) {
+      long newest = SnapshotDirectories.newestIndex(snapshots);
+      if (newest == 0 || isWhole(SnapshotDirectories.of(snapshots, newest), newest, machine)) {
         return;
       }
       Path aside = snapshots.resolveSibling("snapshot-damaged");
       DurableFiles.deleteTree(aside);
-      Files.move(SnapshotFiles.of(snapshots, newest), aside);
+      Files.move(SnapshotDirectories.of(snapshots, newest), aside);
       LOG.error(
           "group {}: the snapshot at {} is damaged; it is kept as {}", groupId, newest, aside);
-      long kept = SnapshotFiles.newestIndex(previous);
+      long kept = SnapshotDirectories.newestIndex(previous);
       if (hasOlder(firstLogIndex, machine)) {
         LOG.warn("group {}: rebuilding from the snapshot before and the log", groupId);
       } else if (isUsable(previous, kept, firstLogIndex, machine)) {
-        link(SnapshotFiles.of(previous, kept), SnapshotFiles.of(snapshots, kept));
+        link(SnapshotDirectories.of(previous, kept), SnapshotDirectories.of(snapshots, kept));
         LOG.warn("group {}: rebuilding from the snapshot at {} and the log", groupId, kept);
       } else if (firstLogIndex == 1) {
         LOG.warn("group {}: rebuilding from the log, which has every entry", groupId);
@@ -79,10 +79,10 @@ final class SnapshotBase {
    * away those that are of no use.
    */
   private boolean hasOlder(long firstLogIndex, StateMachine machine) throws IOException {
-    long older = SnapshotFiles.newestIndex(snapshots);
+    long older = SnapshotDirectories.newestIndex(snapshots);
     while (older > 0 && !isUsable(snapshots, older, firstLogIndex, machine)) {
-      DurableFiles.deleteTree(SnapshotFiles.of(snapshots, older));
-      older = SnapshotFiles.newestIndex(snapshots);
+      DurableFiles.deleteTree(SnapshotDirectories.of(snapshots, older));
+      older = SnapshotDirectories.newestIndex(snapshots);
     }
     return older > 0;
   }
@@ -91,7 +91,7 @@ final class SnapshotBase {
       throws IOException {
     return index > 0
         && index >= firstLogIndex - 1
-        && isWhole(SnapshotFiles.of(directory, index), index, machine);
+        && isWhole(SnapshotDirectories.of(directory, index), index, machine);
   }
 
   private boolean isWhole(Path snapshot, long index, StateMachine machine) throws IOException {
@@ -132,12 +132,12 @@ final class SnapshotBase {
 
   /** Called when a newer snapshot is complete, before JRaft deletes the one that it replaces. */
   void keepNewest() throws IOException {
-    long newest = SnapshotFiles.newestIndex(snapshots);
-    if (newest == 0 || SnapshotFiles.newestIndex(previous) == newest) {
+    long newest = SnapshotDirectories.newestIndex(snapshots);
+    if (newest == 0 || SnapshotDirectories.newestIndex(previous) == newest) {
       return;
     }
     DurableFiles.deleteTree(previous);
-    link(SnapshotFiles.of(snapshots, newest), SnapshotFiles.of(previous, newest));
+    link(SnapshotDirectories.of(snapshots, newest), SnapshotDirectories.of(previous, newest));
   }
 
   /** Links are made in a directory of another name first: one that was cut short is no snapshot. */

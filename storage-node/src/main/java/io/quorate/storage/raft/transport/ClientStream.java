@@ -72,7 +72,7 @@ final class ClientStream {
       throw new IOException("too many calls wait for node " + peer);
     }
     Long call = nextCall.incrementAndGet();
-    byte[] frame = Frames.encode(kind, call, request);
+    byte[] frame = RaftFrames.encode(kind, call, request);
     PendingCall waiting = new PendingCall(handler, System.nanoTime() + timeoutMs * 1_000_000L);
     pending.put(call, waiting);
     boolean offered = urgent ? writer.offerUrgent(frame) : writer.offer(frame);
@@ -88,7 +88,7 @@ final class ClientStream {
   void receive(Buffer batch) {
     heardNanos = System.nanoTime();
     try {
-      Frames.decode(batch, this::reply);
+      RaftFrames.decode(batch, this::reply);
     } catch (IOException e) {
       close("malformed frame: " + e.getMessage());
     }

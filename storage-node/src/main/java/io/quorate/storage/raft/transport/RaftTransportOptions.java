@@ -68,18 +68,18 @@ public record RaftTransportOptions(
 
   /** Why this node exchanges no messages with who says this; null when it does. */
   @Nullable String refusal(RaftHello hello) {
-    if (hello.getFrameFormat() != Frames.FORMAT) {
+    if (hello.getFrameFormat() != RaftFrames.FORMAT) {
       return "frames of format "
           + hello.getFrameFormat()
           + " are not known to this version, which has format "
-          + Frames.FORMAT;
+          + RaftFrames.FORMAT;
     }
     return verifier.apply(hello).orElse(null);
   }
 
   /** Opens each stream, in both directions. */
   RaftHello.Builder hello() {
-    return self.get().toBuilder().setFrameFormat(Frames.FORMAT);
+    return self.get().toBuilder().setFrameFormat(RaftFrames.FORMAT);
   }
 
   GrpcClient newClient() {

@@ -62,7 +62,7 @@ public final class ServerStream {
       return;
     }
     try {
-      Frames.decode(batch, this::call);
+      RaftFrames.decode(batch, this::call);
     } catch (IOException e) {
       close("malformed frame: " + e.getMessage());
     }
@@ -80,7 +80,7 @@ public final class ServerStream {
   /** Replies to a request. From any thread. */
   public void reply(long call, int kind, Message message) {
     unanswered.decrementAndGet();
-    if (!writer.offer(Frames.encode(kind, call, message)) && !closed.get()) {
+    if (!writer.offer(RaftFrames.encode(kind, call, message)) && !closed.get()) {
       close("its replies pile up");
     }
     if (paused.get()) {

@@ -133,14 +133,14 @@ class BlocksFuzzTest {
   private static void version(long number, byte[] value) {
     Version version =
         new Version(number, number >> 3, number >>> 5, number & 0xFF, number >>> 60, value);
-    byte[] bytes = Records.encode(version, false);
-    Version read = Records.decode(bytes, false);
+    byte[] bytes = VersionCodec.encode(version, false);
+    Version read = VersionCodec.decode(bytes, false);
     assertThat(read).usingRecursiveComparison().isEqualTo(version);
-    assertThat(Records.modRevision(bytes)).isEqualTo(number);
-    byte[] external = Records.encode(version, true);
-    assertThat(Records.isExternal(external)).isTrue();
-    assertThat(Records.isExternal(bytes)).isFalse();
-    assertThat(Records.decode(external, true))
+    assertThat(VersionCodec.modRevision(bytes)).isEqualTo(number);
+    byte[] external = VersionCodec.encode(version, true);
+    assertThat(VersionCodec.isExternal(external)).isTrue();
+    assertThat(VersionCodec.isExternal(bytes)).isFalse();
+    assertThat(VersionCodec.decode(external, true))
         .usingRecursiveComparison()
         .isEqualTo(version.withoutValue());
   }

@@ -62,7 +62,7 @@ final class ConcurrentReadersTest {
   void everyReaderFindsTheWholeSumWhileTheFileIsRebuiltAgainAndAgain()
       throws InterruptedException, ExecutionException {
     RebuildPolicy always =
-        new RebuildPolicy(Pace.UNLIMITED, tree -> true, 0, TreeRebuild.Limits.DEFAULT);
+        new RebuildPolicy(BackgroundRateLimit.UNLIMITED, tree -> true, 0, TreeRebuild.Limits.DEFAULT);
     MvccStore store = new MapDbStores(always).create(directory.resolve("g"));
     AtomicBoolean isOver = new AtomicBoolean();
     ExecutorService rebuilder = Executors.newSingleThreadExecutor();

@@ -43,7 +43,7 @@ final class RebuildTest {
   private Mutator writeTwin;
 
   private MapDbStores stores(Limits limits) {
-    Pace pace =
+    BackgroundRateLimit pace =
         (bytes, cancelled) -> {
           if (bytes > 0) {
             meanwhile.run();

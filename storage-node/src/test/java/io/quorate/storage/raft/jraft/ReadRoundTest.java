@@ -59,14 +59,14 @@ class ReadRoundTest {
 
   @Test
   void endsAreToldWhenTheThreadHasLeftJRaftEachAfterTheOtherAndSurviveOneThatThrows() {
-    Afterwards.during(
+    DeferredCallbacks.during(
         () -> {
           answer(true, 3);
           end(
               () -> {
                 throw new IllegalStateException("an end that fails, as expected here");
               });
-          end(() -> Afterwards.during(() -> nested("first")));
+          end(() -> DeferredCallbacks.during(() -> nested("first")));
           end(() -> ends.add("second"));
           assertThat(ends).isEmpty();
         });
@@ -79,7 +79,7 @@ class ReadRoundTest {
   }
 
   private static void end(Runnable end) {
-    Afterwards.run(
+    DeferredCallbacks.run(
         end,
         task -> {
           throw new AssertionError("handed over");
@@ -94,7 +94,7 @@ class ReadRoundTest {
     assertThat(ends).isEmpty();
     elsewhere.forEach(Runnable::run);
     assertThat(ends).containsExactly("NOT_LEADER");
-    Afterwards.run(
+    DeferredCallbacks.run(
         () -> ends.add("here"),
         task -> {
           throw new RejectedExecutionException("as expected here");
@@ -105,15 +105,15 @@ class ReadRoundTest {
   @Test
   void aThreadThatRunsEndsForLongIsKnown() {
     List<Boolean> many = new ArrayList<>();
-    Afterwards.during(
+    DeferredCallbacks.during(
         () -> {
-          for (int i = 0; i < Afterwards.MANY; i++) {
-            end(() -> many.add(Afterwards.hasRunMany()));
+          for (int i = 0; i < DeferredCallbacks.MANY; i++) {
+            end(() -> many.add(DeferredCallbacks.hasRunMany()));
           }
         });
-    assertThat(many.subList(0, Afterwards.MANY - 1)).containsOnly(false);
-    assertThat(many.get(Afterwards.MANY - 1)).isTrue();
-    assertThat(Afterwards.hasRunMany()).isFalse();
+    assertThat(many.subList(0, DeferredCallbacks.MANY - 1)).containsOnly(false);
+    assertThat(many.get(DeferredCallbacks.MANY - 1)).isTrue();
+    assertThat(DeferredCallbacks.hasRunMany()).isFalse();
   }
 
   private void answer(boolean success, long index) {

@@ -24,10 +24,10 @@ class ReplicaOptionsTest {
 
   @Test
   void theNewestSnapshotIsMeasured(@TempDir Path directory) throws IOException {
-    Files.createDirectories(SnapshotFiles.of(directory, 7));
-    Files.write(SnapshotFiles.of(directory, 7).resolve("data"), new byte[300]);
-    Files.write(SnapshotFiles.of(directory, 7).resolve("meta"), new byte[20]);
-    assertThat(SnapshotFiles.bytes(directory, 7)).isEqualTo(320);
-    assertThat(SnapshotFiles.bytes(directory, 8)).isZero();
+    Files.createDirectories(SnapshotDirectories.of(directory, 7));
+    Files.write(SnapshotDirectories.of(directory, 7).resolve("data"), new byte[300]);
+    Files.write(SnapshotDirectories.of(directory, 7).resolve("meta"), new byte[20]);
+    assertThat(SnapshotDirectories.bytes(directory, 7)).isEqualTo(320);
+    assertThat(SnapshotDirectories.bytes(directory, 8)).isZero();
   }
 }

@@ -67,7 +67,7 @@ class SnapshotBaseTest {
 
   private Path newest(TestNode node, String kind) {
     Path snapshots = directory.resolve(node.id).resolve(G).resolve(kind);
-    return SnapshotFiles.of(snapshots, SnapshotFiles.newestIndex(snapshots));
+    return SnapshotDirectories.of(snapshots, SnapshotDirectories.newestIndex(snapshots));
   }
 
   private static List<Path> files(Path snapshot) throws IOException {

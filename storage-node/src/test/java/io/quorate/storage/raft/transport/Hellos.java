@@ -12,7 +12,7 @@ public final class Hellos {
         .setClusterId("id")
         .setNodeId(nodeId)
         .setNodeIncarnation("incarnation-" + nodeId)
-        .setFrameFormat(Frames.FORMAT)
+        .setFrameFormat(RaftFrames.FORMAT)
         .build();
   }
 }

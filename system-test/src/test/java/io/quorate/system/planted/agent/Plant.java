@@ -63,9 +63,9 @@ public enum Plant {
    */
   TRUSTED_AFTER_CRASH(
       Server.NODE,
-      new Graft("mvcc.mapdb.TrustMarker", "remove", 1, StoreBugs.MarkerKept.class),
+      new Graft("mvcc.mapdb.CleanShutdownMarker", "remove", 1, StoreBugs.MarkerKept.class),
       new Graft("mvcc.mapdb.MapDbStores", "deleteOthers", 2, StoreBugs.MarkerNotCleared.class),
-      new Graft("mvcc.mapdb.TrustMarker", "verify", 1, StoreBugs.MarkerBelieved.class),
+      new Graft("mvcc.mapdb.CleanShutdownMarker", "verify", 1, StoreBugs.MarkerBelieved.class),
       new Graft("org.mapdb.DBMaker$Maker", "make", 0, StoreBugs.HeaderNotChecked.class)),
   /** Who waits for changes at a leader is not told the first revision of the run that wakes it. */
   SKIPPED_REVISION(
@@ -82,11 +82,11 @@ public enum Plant {
   /** A revocation is acknowledged, and one of the lease's keys stays. */
   KEY_LEFT_BEHIND(
       Server.NODE,
-      new Graft("apply.Leases", "apply", 3, EndBugs.Revoking.class),
+      new Graft("apply.LeaseTable", "apply", 3, EndBugs.Revoking.class),
       new Graft("apply.KeyWriter", "delete", 3, EndBugs.KeyLeftBehind.class)),
   /** A keep-alive is acknowledged, and the lease has no more time than before. */
   KEEP_ALIVE_IGNORED(
-      Server.NODE, new Graft("apply.Leases", "begin", 3, EndBugs.KeepAliveIgnored.class)),
+      Server.NODE, new Graft("apply.LeaseTable", "begin", 3, EndBugs.KeepAliveIgnored.class)),
 
   /** A watcher that falls behind goes on after what it could not take. */
   LOST_PAGE(Server.GATEWAY, new Graft("watch.WatchPage", "before", 0, WatchBugs.LostPage.class)),
@@ -96,7 +96,7 @@ public enum Plant {
       new Graft("batch.WriteBatches", "repeatable", 1, "Operation", GatewayBugs.BlindRepeat.class)),
   /** A write whose outcome is unknown is reported as not applied. */
   UNKNOWN_AS_REFUSED(
-      Server.GATEWAY, new Graft("batch.Pending", "fail", 2, GatewayBugs.UnknownAsRefused.class)),
+      Server.GATEWAY, new Graft("batch.PendingOperation", "fail", 2, GatewayBugs.UnknownAsRefused.class)),
   /** The results of a frame go to each other's operations. */
   SWAPPED_RESULTS(
       Server.GATEWAY,
@@ -109,7 +109,7 @@ public enum Plant {
       Server.GATEWAY, new Graft("scan.Scanner", "pinned", 2, GatewayBugs.PageUnpinned.class)),
 
   /** Fault: some applied entries are reported as lost, as when a leader steps down. */
-  LOST_ANSWER(Server.NODE, new Graft("group.EntryUnderWay", "applied", 1, Faults.LostAnswer.class)),
+  LOST_ANSWER(Server.NODE, new Graft("group.EntryInFlight", "applied", 1, Faults.LostAnswer.class)),
   /**
    * Fault: nothing comes in from peers, no stream takes anything out, and the timer that would
    * notice is late.

@@ -1,0 +1,13 @@
+package io.quorate.cli;
+
+import java.util.Objects;
+
+/** The version of this build, as its jar says. */
+public final class BuildVersion {
+  private BuildVersion() {}
+
+  public static String current() {
+    return Objects.requireNonNullElse(
+        BuildVersion.class.getPackage().getImplementationVersion(), "development");
+  }
+}

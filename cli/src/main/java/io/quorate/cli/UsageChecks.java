@@ -1,0 +1,26 @@
+package io.quorate.cli;
+
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** Checks of what options may be; what fails is a usage error. */
+public final class UsageChecks {
+  private UsageChecks() {}
+
+  /** Whether a number is in its range, or was not given. */
+  public static void check(String option, @Nullable Number number, long least, long most) {
+    long value = number == null ? least : number.longValue();
+    check(
+        value >= least && value <= most,
+        most == Long.MAX_VALUE
+            ? String.format(Locale.ROOT, "invalid %s: %,d is less than %,d", option, value, least)
+            : String.format(
+                Locale.ROOT, "invalid %s: %,d is not between %,d and %,d", option, value, least, most));
+  }
+
+  public static void check(boolean holds, String message) {
+    if (!holds) {
+      throw new CliException(ExitCode.USAGE, message);
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package io.quorate.cli.bench.load;
+
+import io.quorate.cli.bench.workload.LoadOperation;
+import org.jspecify.annotations.Nullable;
+
+/** A reusable slot for one operation in flight on a link. Used on one event loop. */
+public final class CallSlot {
+  private final LoadOperation operation = new LoadOperation();
+  final Link link;
+
+  /** When the operation was to start, from which its latency counts. */
+  long intendedNanos;
+
+  private long sentNanos;
+  private boolean underWay;
+  private @Nullable String redirect;
+
+  CallSlot(Link link) {
+    this.link = link;
+  }
+
+  public LoadOperation operation() {
+    return operation;
+  }
+
+  void begin(long intended, long now) {
+    intendedNanos = intended;
+    sentNanos = now;
+    underWay = true;
+    redirect = null;
+  }
+
+  void end() {
+    underWay = false;
+  }
+
+  boolean underWaySinceBefore(long nanos) {
+    return underWay && sentNanos - nanos < 0;
+  }
+
+  /** Where the server that refused it said it should go. */
+  public @Nullable String redirect() {
+    return redirect;
+  }
+
+  public void redirectTo(@Nullable String address) {
+    redirect = address;
+  }
+}

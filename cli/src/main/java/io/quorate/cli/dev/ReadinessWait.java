@@ -1,0 +1,183 @@
+package io.quorate.cli.dev;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.cli.CliException;
+import io.quorate.cli.ExitCode;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Waits until a cluster serves, for as long as its start makes progress: on a busy machine, or with
+ * a long log to replay, that can take minutes. Progress is a process that waits for something else
+ * than before, or processes that compute.
+ */
+final class ReadinessWait {
+  private static final long CHECK_INTERVAL_MS = 100;
+  private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final int LOG_LINES = 15;
+
+  /** Processes that are stuck use less than this part of a core, all together. */
+  private static final int BUSY = 8;
+
+  private static final String STARTING = "starting";
+
+  /** A line of {@code /readyz?verbose} for a condition that does not hold. */
+  private static final Pattern FAILED_CHECK = Pattern.compile("(?m)^\\[-] \\w+: (.+)$");
+
+  /** That of a node that will never be ready. */
+  private static final String REMOVED = "removed from the cluster";
+
+  /** How long to wait for nodes without progress once the gateway serves. */
+  private static final Duration NODES = Duration.ofSeconds(30);
+
+  private final DevLayout layout;
+  private final Consumer<String> progress;
+  private final HttpClient http =
+      HttpClient.newBuilder()
+          .version(HttpClient.Version.HTTP_1_1)
+          .connectTimeout(Duration.ofSeconds(1))
+          .build();
+
+  ReadinessWait(DevLayout layout, Consumer<String> progress) {
+    this.layout = layout;
+    this.progress = progress;
+  }
+
+  /**
+   * Returns when the gateway serves and the nodes have started. Nodes that are stuck are only
+   * reported then: a cluster serves with some of its nodes.
+   *
+   * @param children what was started just now, and must not end
+   * @param patience how long to wait without progress
+   */
+  void await(
+      Topology topology, RunningCluster cluster, Map<String, Process> children, Duration patience)
+      throws InterruptedException {
+    long progressAt = System.nanoTime();
+    long reportAt = progressAt + REPORT_NANOS;
+    Map<String, String> before = Map.of();
+    Map<String, String> reported = Map.of();
+    Duration cpuBefore = cpu(cluster);
+    while (true) {
+      requireAlive(children);
+      Map<String, String> pending = pending(topology);
+      if (pending.values().stream().allMatch(REMOVED::equals)) {
+        pending.forEach((node, why) -> progress.accept(node + " was " + why));
+        return;
+      }
+      long now = System.nanoTime();
+      Duration cpu = cpu(cluster);
+      boolean computes = cpu.minus(cpuBefore).compareTo(patience.dividedBy(BUSY)) > 0;
+      if (computes || !pending.equals(before)) {
+        progressAt = now;
+        before = pending;
+        cpuBefore = cpu;
+      }
+      String waiting = "waiting for " + text(pending);
+      boolean serves = !pending.containsKey(Topology.GATEWAY);
+      if (serves && now - progressAt > Math.min(patience.toNanos(), NODES.toNanos())) {
+        progress.accept("it serves, still " + waiting);
+        return;
+      }
+      if (now - progressAt > patience.toNanos()) {
+        throw stuck(waiting, patience);
+      }
+      if (now > reportAt && !pending.equals(reported)) {
+        progress.accept(waiting);
+        reported = pending;
+        reportAt = now + REPORT_NANOS;
+      }
+      TimeUnit.MILLISECONDS.sleep(CHECK_INTERVAL_MS);
+    }
+  }
+
+  private void requireAlive(Map<String, Process> children) {
+    children.forEach(
+        (service, process) -> {
+          if (!process.isAlive()) {
+            throw endedEarly(service, process.exitValue());
+          }
+        });
+  }
+
+  /** The services that are not ready yet, and what each waits for. */
+  private Map<String, String> pending(Topology topology) throws InterruptedException {
+    Map<String, String> pending = new LinkedHashMap<>();
+    for (Topology.Service node : topology.nodes()) {
+      look(node.id(), node.metrics(), pending);
+    }
+    // With TLS its clients' port is left alone: this would need to trust the cluster's authority.
+    Topology.Service gateway = topology.gateway();
+    look(gateway.id(), topology.tls() ? gateway.metrics() : gateway.address(), pending);
+    return pending;
+  }
+
+  private void look(String service, String address, Map<String, String> pending)
+      throws InterruptedException {
+    URI url = URI.create("http://" + address + "/readyz?verbose");
+    try {
+      var reply =
+          http.send(
+              HttpRequest.newBuilder(url).timeout(Duration.ofSeconds(2)).build(),
+              BodyHandlers.ofString());
+      if (reply.statusCode() != 200) {
+        Matcher failed = FAILED_CHECK.matcher(reply.body());
+        pending.put(service, failed.find() ? failed.group(1) : STARTING);
+      }
+    } catch (IOException e) {
+      // It does not listen yet: that is what is being waited for.
+      pending.put(service, STARTING);
+    }
+  }
+
+  private static Duration cpu(RunningCluster cluster) {
+    return cluster.processes().values().stream()
+        .flatMap(process -> process.process().stream())
+        .flatMap(process -> process.info().totalCpuDuration().stream())
+        .reduce(Duration.ZERO, Duration::plus);
+  }
+
+  private static String text(Map<String, String> pending) {
+    return pending.entrySet().stream()
+        .map(service -> service.getKey() + ": " + service.getValue())
+        .collect(Collectors.joining("; "));
+  }
+
+  private CliException stuck(String waiting, Duration patience) {
+    return new CliException(
+        ExitCode.TIMEOUT,
+        ("the cluster does not serve, and has made no progress for %s s while %s%n"
+                + "Logs are in %s/*/log; --timeout SECONDS waits longer")
+            .formatted(patience.toSeconds(), waiting, layout.directory()));
+  }
+
+  private CliException endedEarly(String service, int exitCode) {
+    Path log = layout.log(service);
+    String end;
+    try {
+      List<String> lines = new String(Files.readAllBytes(log), UTF_8).lines().toList();
+      end = String.join("\n  ", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size()));
+    } catch (IOException e) {
+      end = "(can't be read: " + e.getMessage() + ")";
+    }
+    return new CliException(
+        ExitCode.ERROR,
+        "%s ended with code %s while starting. The end of %s:%n  %s"
+            .formatted(service, exitCode, log, end));
+  }
+}

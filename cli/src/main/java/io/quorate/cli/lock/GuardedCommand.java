@@ -1,0 +1,142 @@
+package io.quorate.cli.lock;
+
+import io.quorate.cli.CliException;
+import io.quorate.cli.ExitCode;
+import io.quorate.cli.Shell;
+import io.quorate.cli.Signals;
+import io.quorate.client.Held;
+import io.quorate.client.Lease;
+import io.quorate.proto.error.QuorateException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+
+/**
+ * Runs a command while a lock or a leadership is held, or waits for a signal without one.
+ *
+ * <p>No process of the command may run once another client can hold the lock. So all of them end
+ * before it is released, and before the lease can have expired when keep-alives fail. A signal
+ * interrupts the thread that waits, holds or runs the command; the process exits after that thread
+ * has released.
+ */
+final class GuardedCommand {
+  private static final String LEASE_VARIABLE = "QUORATE_LEASE";
+  private static final int END_SECONDS = 10;
+  private static final int RELEASE_SECONDS = 30;
+
+  /** The last part of a lease's time, in which a command can end after SIGTERM. */
+  private static final int RESERVE_PART = 10;
+
+  private final Shell shell;
+  private final Held held;
+  private final Lease lease;
+
+  private GuardedCommand(Shell shell, Held held) {
+    this.shell = shell;
+    this.held = held;
+    this.lease = held.lease();
+  }
+
+  /**
+   * Takes something, runs a command to its end while that is held, or none until it is lost, and
+   * releases it.
+   *
+   * @return the command's exit code
+   */
+  static int run(Shell shell, Supplier<Held> taking, List<String> command)
+      throws IOException, InterruptedException {
+    Thread worker = Thread.currentThread();
+    CountDownLatch done = new CountDownLatch(1);
+    Thread hook = new Thread(() -> stop(worker, done), "quorate-release");
+    Runtime.getRuntime().addShutdownHook(hook);
+    try {
+      return new GuardedCommand(shell, taking.get()).run(command);
+    } finally {
+      done.countDown();
+      Signals.release(hook);
+    }
+  }
+
+  private static void stop(Thread worker, CountDownLatch done) {
+    worker.interrupt();
+    try {
+      boolean unused = done.await(RELEASE_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      // No code interrupts shutdown hooks; keep the flag all the same.
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private int run(List<String> command) throws IOException, InterruptedException {
+    try {
+      if (command.isEmpty()) {
+        shell.out().println(held.fencingToken());
+        shell.out().flush();
+        throw lost(lease.onLost().toCompletableFuture().get().detail());
+      }
+      ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+      Map<String, String> environment = builder.environment();
+      Shell.restoreLocale(environment);
+      environment.put("QUORATE_FENCING_TOKEN", Long.toString(held.fencingToken()));
+      environment.put("QUORATE_KEY", new String(held.key(), StandardCharsets.UTF_8));
+      environment.put(LEASE_VARIABLE, Long.toString(lease.id()));
+      return await(builder.start());
+    } catch (ExecutionException e) {
+      throw new IllegalStateException("the loss of a lease is a value", e);
+    } finally {
+      release();
+    }
+  }
+
+  private int await(Process process) throws InterruptedException, ExecutionException {
+    CompletableFuture<QuorateException> loss = lease.onLost().toCompletableFuture();
+    CompletableFuture<?> end = CompletableFuture.anyOf(process.onExit(), loss);
+    ProcessTree tree = new ProcessTree(process, LEASE_VARIABLE + "=" + lease.id());
+    try {
+      Duration reserve = lease.remaining().dividedBy(RESERVE_PART);
+      while (!end.isDone()) {
+        Duration left = lease.remaining().minus(reserve);
+        if (left.isNegative()) {
+          throw lost("no keep-alive was acknowledged in time");
+        }
+        awaitFor(end, left);
+      }
+      if (loss.isDone() && process.isAlive()) {
+        throw lost(loss.join().detail());
+      }
+      return process.waitFor();
+    } finally {
+      long killAt = System.nanoTime() + TimeUnit.SECONDS.toNanos(END_SECONDS);
+      tree.end(() -> System.nanoTime() - killAt >= 0 || lease.remaining().isZero());
+    }
+  }
+
+  private static void awaitFor(CompletableFuture<?> end, Duration time)
+      throws InterruptedException, ExecutionException {
+    try {
+      var unused = end.get(time.toNanos() + 1, TimeUnit.NANOSECONDS);
+    } catch (TimeoutException e) {
+      // A keep-alive may have been acknowledged meanwhile.
+    }
+  }
+
+  private static CliException lost(String why) {
+    return new CliException(ExitCode.UNAVAILABLE, "the lock or leadership was lost: " + why);
+  }
+
+  private void release() {
+    try {
+      held.close();
+    } catch (QuorateException e) {
+      shell.say("can't release the lock or leadership; it expires with its lease: " + e.detail());
+    }
+  }
+}

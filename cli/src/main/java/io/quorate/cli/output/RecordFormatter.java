@@ -1,0 +1,96 @@
+package io.quorate.cli.output;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.client.Counted;
+import io.quorate.client.JsonBytes;
+import io.quorate.client.KeyValue;
+import io.quorate.client.TransactionResult.Deleted;
+import io.quorate.client.TransactionResult.Got;
+import io.quorate.client.TransactionResult.Step;
+import io.quorate.client.TransactionResult.Wrote;
+import io.quorate.client.WriteResult;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.HexFormat;
+
+/** Records, keys and values for people and for programs. */
+public final class RecordFormatter {
+  private static final int TABLE_VALUE_LENGTH = 60;
+
+  private RecordFormatter() {}
+
+  /** As the API's pages show it. */
+  public static JsonNode json(KeyValue record) {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.set("key", JsonOutput.bytes(record.key()));
+    byte[] value = record.value();
+    if (value != null) {
+      json.set("value", JsonOutput.bytes(value));
+    }
+    json.put("mod_revision", record.modRevision())
+        .put("create_revision", record.createRevision())
+        .put("version", record.version());
+    if (record.end().hasTtl()) {
+      json.put("expires_in_ms", record.end().expiresInMs());
+    }
+    if (record.end().leaseId() != 0) {
+      json.put("lease", Long.toString(record.end().leaseId()));
+    }
+    return json;
+  }
+
+  /** One result of a transaction, as the API has it. */
+  public static JsonNode json(Step step) {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    if (step instanceof Got got) {
+      return got.item().map(RecordFormatter::json).orElseGet(JsonNodeFactory.instance::nullNode);
+    } else if (step instanceof Deleted deleted) {
+      return json.put("deleted", deleted.count());
+    } else if (step instanceof Counted counted) {
+      return written(json.put("value", counted.count()), counted.write());
+    } else {
+      return written(json, ((Wrote) step).write());
+    }
+  }
+
+  private static ObjectNode written(ObjectNode json, WriteResult write) {
+    return json.put("mod_revision", write.modRevision())
+        .put("create_revision", write.createRevision())
+        .put("version", write.version());
+  }
+
+  /** On one line, with nothing in it that a terminal would obey. */
+  public static String text(byte[] bytes) {
+    if (!JsonBytes.isUtf8(bytes)) {
+      return "base64:" + Base64.getEncoder().encodeToString(bytes);
+    }
+    StringBuilder line = new StringBuilder();
+    new String(bytes, StandardCharsets.UTF_8).codePoints().forEach(c -> append(line, c));
+    return line.toString();
+  }
+
+  public static String shortText(byte[] bytes) {
+    String text = text(bytes);
+    int length = text.codePointCount(0, text.length());
+    return length <= TABLE_VALUE_LENGTH
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, TABLE_VALUE_LENGTH - 1)) + "…";
+  }
+
+  private static void append(StringBuilder line, int c) {
+    switch (c) {
+      case '\n' -> line.append("\\n");
+      case '\r' -> line.append("\\r");
+      case '\t' -> line.append("\\t");
+      default -> {
+        if (Character.isISOControl(c)) {
+          line.append("\\u").append(HexFormat.of().toHexDigits((char) c));
+        } else {
+          line.appendCodePoint(c);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,133 @@
+package io.quorate.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpResponse;
+import java.util.Locale;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A failed attempt: its error, and whether its outcome is unknown.
+ *
+ * @param applied whether a write may have taken effect all the same
+ * @param retryAfterMs what the server asked for, or 0
+ */
+record FailedAttempt(QuorateException error, boolean applied, long retryAfterMs) {
+
+  /** What the JDK says of an answer that is not TLS, in any language. */
+  private static final String NOT_TLS = "unrecognized ssl message";
+
+  /** An answer that is no success. */
+  static FailedAttempt of(HttpResponse<?> response, byte[] body, HttpCall.Effect effect) {
+    JsonNode problem = parse(body);
+    String detail = problem.path("detail").textValue();
+    return refused(
+        ErrorCodes.of(problem.path("code").textValue(), response.statusCode()),
+        detail == null ? "the server returned HTTP " + response.statusCode() : detail,
+        new ProblemDetails(
+            response.statusCode(),
+            response.headers().firstValue("Quorate-Request-Id").orElse(null),
+            problem.path("current_revision").asLong(-1)),
+        retryAfterMs(response),
+        effect);
+  }
+
+  /** An error that a server has answered with. */
+  static FailedAttempt refused(
+      ErrorCode told,
+      String detail,
+      ProblemDetails details,
+      long retryAfterMs,
+      HttpCall.Effect effect) {
+    boolean read = effect == HttpCall.Effect.NONE;
+    ErrorCode code = read && told == ErrorCode.OUTCOME_UNKNOWN ? ErrorCode.UNAVAILABLE : told;
+    return new FailedAttempt(
+        code.error(detail, details), !read && code.fate() == ErrorCode.Fate.UNKNOWN, retryAfterMs);
+  }
+
+  /** No answer, for another reason than time. */
+  static FailedAttempt of(IOException cause, HttpCall.Effect effect, URI server) {
+    if (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException) {
+      return notSent("can't connect to " + server, cause);
+    }
+    if (cause instanceof SSLException
+        && String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT).contains(NOT_TLS)) {
+      String detail =
+          "%s speaks HTTP without TLS: use http://%1$s".formatted(server.getAuthority());
+      return new FailedAttempt(ErrorCode.INVALID_ARGUMENT.error(detail, cause), false, 0);
+    }
+    if (cause instanceof SSLHandshakeException) {
+      return notSent("no TLS connection to " + server + ": " + cause.getMessage(), cause);
+    }
+    return lost("lost the connection to " + server, cause, effect, ErrorCode.UNAVAILABLE);
+  }
+
+  /** No response before the deadline. */
+  static FailedAttempt late(HttpCall.Effect effect, URI server) {
+    return lost("no response in time from " + server, null, effect, ErrorCode.DEADLINE_EXCEEDED);
+  }
+
+  /** A request that was never sent, and so had no effect. */
+  private static FailedAttempt notSent(String detail, Throwable cause) {
+    return new FailedAttempt(ErrorCode.UNAVAILABLE.error(detail, cause), false, 0);
+  }
+
+  /**
+   * A request that was sent and will not be answered.
+   *
+   * @param ofRead what that is for a request without effect
+   */
+  static FailedAttempt lost(
+      String detail, @Nullable Throwable cause, HttpCall.Effect effect, ErrorCode ofRead) {
+    if (effect == HttpCall.Effect.NONE) {
+      return new FailedAttempt(ofRead.error(detail, cause), false, 0);
+    }
+    return unknown(detail, cause, 0);
+  }
+
+  private static FailedAttempt unknown(String detail, @Nullable Throwable cause, long retryAfterMs) {
+    return new FailedAttempt(
+        ErrorCode.OUTCOME_UNKNOWN.error(detail + "; the write may have been applied or not", cause),
+        true,
+        retryAfterMs);
+  }
+
+  /** The same of a write of which an earlier attempt may have been applied. */
+  FailedAttempt afterUnknown() {
+    return error.code().retryable() ? unknown(error.detail(), error, retryAfterMs) : this;
+  }
+
+  boolean mayRepeat(HttpCall.Effect effect) {
+    return switch (effect) {
+      case NONE -> error.code().retryable();
+      case ONCE -> error.code().retryable() && !applied;
+      case REPEATABLE -> ErrorCodes.isTransient(error.code());
+    };
+  }
+
+  private static long retryAfterMs(HttpResponse<?> response) {
+    String value = response.headers().firstValue("Retry-After").orElse("0");
+    boolean seconds = value.length() <= 4 && value.chars().allMatch(Character::isDigit);
+    return seconds && !value.isEmpty() ? Long.parseLong(value) * 1_000 : 0;
+  }
+
+  /** A missing node for anything but a JSON object: a proxy's page, an empty body. */
+  static JsonNode parse(byte[] body) {
+    if (body.length == 0 || body[0] != '{') {
+      return Json.MAPPER.missingNode();
+    }
+    try {
+      return Json.MAPPER.readTree(body);
+    } catch (IOException e) {
+      // Also what can't be the characters of any JSON, which Jackson does not call malformed.
+      return Json.MAPPER.missingNode();
+    }
+  }
+}

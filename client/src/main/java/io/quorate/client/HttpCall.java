@@ -1,0 +1,96 @@
+package io.quorate.client;
+
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublisher;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An immutable HTTP request that can be resent. Its {@link Effect} decides whether a retry is safe;
+ * {@link #once} adds an idempotency key for deduplication.
+ *
+ * @param target path and query, encoded
+ * @param headers names and values in turn
+ */
+record HttpCall(
+    String method,
+    String target,
+    List<String> headers,
+    @Nullable BodyPublisher body,
+    Effect effect) {
+
+  private static final String REQUEST_ID = "Idempotency-Key";
+
+  /** What sending it twice would do. */
+  enum Effect {
+    /** A read: nothing. */
+    NONE,
+    /** Something: it is sent again only when it was certainly not applied. */
+    ONCE,
+    /** The same again: the caller knows that repeating it is harmless. */
+    REPEATABLE
+  }
+
+  HttpCall {
+    headers = List.copyOf(headers);
+  }
+
+  HttpCall(String method, String target, Effect effect) {
+    this(method, target, List.of(), null, effect);
+  }
+
+  static HttpCall get(String target) {
+    return new HttpCall("GET", target, Effect.NONE);
+  }
+
+  static HttpCall delete(String target) {
+    return new HttpCall("DELETE", target, Effect.ONCE);
+  }
+
+  static HttpCall post(String target) {
+    return new HttpCall("POST", target, Effect.ONCE);
+  }
+
+  HttpCall bytes(byte[] content) {
+    return content("application/octet-stream", BodyPublishers.ofByteArray(content));
+  }
+
+  HttpCall json(BodyPublisher content) {
+    return content("application/json", content);
+  }
+
+  private HttpCall content(String type, BodyPublisher content) {
+    return new HttpCall(method, target, headers, content, effect).with("Content-Type", type);
+  }
+
+  HttpCall with(String name, String value) {
+    List<String> more = new ArrayList<>(headers);
+    more.add(name);
+    more.add(value);
+    return new HttpCall(method, target, more, body, effect);
+  }
+
+  /** Adds an idempotency key to a write, so that the server deduplicates any retry. */
+  HttpCall once() {
+    return effect == Effect.NONE
+        ? this
+        : new HttpCall(method, target, headers, body, Effect.REPEATABLE)
+            .with(REQUEST_ID, UUID.randomUUID().toString());
+  }
+
+  /** The idempotency key; empty for none. */
+  String requestId() {
+    int at = headers.indexOf(REQUEST_ID);
+    return at < 0 ? "" : headers.get(at + 1);
+  }
+
+  void applyTo(HttpRequest.Builder request) {
+    request.method(method, body == null ? BodyPublishers.noBody() : body);
+    for (int i = 0; i < headers.size(); i += 2) {
+      request.header(headers.get(i), headers.get(i + 1));
+    }
+  }
+}

@@ -1,0 +1,181 @@
+package io.quorate.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.client.Operations.Kind;
+import io.quorate.client.TransactionResult.Deleted;
+import io.quorate.client.TransactionResult.Got;
+import io.quorate.client.TransactionResult.Step;
+import io.quorate.client.TransactionResult.Wrote;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.op.Entry;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Reads responses of the gateway about keys and leases. Unknown members are skipped, missing
+ * numbers of a record are 0. What is of another type than the API's is an invalid response: {@link
+ * Json#unreadable}. Pure.
+ */
+final class KvResponses {
+  private KvResponses() {}
+
+  static Page page(byte[] body) {
+    JsonNode json = Json.object(body);
+    JsonNode groups = json.path("revisions");
+    Map<String, Long> revisions = new HashMap<>();
+    groups.fieldNames().forEachRemaining(group -> revisions.put(group, number(groups, group)));
+    return new Page(
+        list(json, "items", KvResponses::keyValue),
+        json.path("next_page_token").textValue(),
+        revisions);
+  }
+
+  static List<BatchResult> batch(byte[] body, int expected) {
+    List<BatchResult> results = list(Json.object(body), "results", KvResponses::batchResult);
+    if (results.size() != expected) {
+      throw unreadable(results.size() + " results for " + expected + " operations");
+    }
+    return results;
+  }
+
+  private static BatchResult batchResult(JsonNode json) {
+    int status = (int) number(json, "status");
+    return new BatchResult(
+        status,
+        status / 100 == 2 ? null : ErrorCodes.of(json.path("code").textValue(), status),
+        json.path("detail").textValue(),
+        numberOrZero(json, json.has("revision") ? "revision" : "mod_revision"),
+        numberOrZero(json, "create_revision"),
+        numberOrZero(json, "version"),
+        numberOrZero(json, "current_revision"),
+        json.has("key") ? keyValue(json) : null);
+  }
+
+  static KeyValue keyValue(JsonNode json) {
+    long expiresInMs = json.has("expires_in_ms") ? number(json, "expires_in_ms") : -1;
+    return new KeyValue(
+        bytes(json.path("key")),
+        json.has("value") ? bytes(json.get("value")) : null,
+        numberOrZero(json, "mod_revision"),
+        numberOrZero(json, "create_revision"),
+        numberOrZero(json, "version"),
+        new Entry.End(
+            Math.max(-1, expiresInMs),
+            json.hasNonNull("lease") ? Math.max(0, leaseId(json.get("lease"))) : 0));
+  }
+
+  /** The result, when it is one of that transaction. */
+  static TransactionResult transaction(byte[] body, Transaction transaction) {
+    JsonNode json = Json.object(body);
+    JsonNode succeeded = json.path("succeeded");
+    if (!succeeded.isBoolean()) {
+      // A response without it must not pass for a failed comparison.
+      throw unreadable("no \"succeeded\"");
+    }
+    List<Kind> kinds = transaction.operations(succeeded.booleanValue());
+    JsonNode results = json.path("results");
+    if (results.size() != kinds.size()) {
+      throw unreadable(results.size() + " results for operations " + kinds);
+    }
+    List<Step> steps = new ArrayList<>();
+    for (int i = 0; i < kinds.size(); i++) {
+      steps.add(step(kinds.get(i), results.path(i).path(kinds.get(i).apiName())));
+    }
+    return new TransactionResult(succeeded.booleanValue(), number(json, "revision"), steps);
+  }
+
+  private static Step step(Kind kind, JsonNode result) {
+    return switch (kind) {
+      case GET -> new Got(result.isNull() ? Optional.empty() : Optional.of(keyValue(result)));
+      case PUT, APPEND -> new Wrote(written(result));
+      case DELETE, DELETE_RANGE -> new Deleted(number(result, "deleted"));
+      case INCREMENT -> new Counted(number(result, "value"), written(result));
+    };
+  }
+
+  private static WriteResult written(JsonNode json) {
+    long version = number(json, "version");
+    return new WriteResult(
+        version == 1, number(json, "mod_revision"), number(json, "create_revision"), version);
+  }
+
+  static LeaseInfo lease(JsonNode json) {
+    return new LeaseInfo(
+        leaseId(json.path("id")),
+        number(json, "ttl_ms"),
+        number(json, "remaining_ms"),
+        list(json, "keys", KvResponses::bytes),
+        json.path("more_keys").asBoolean());
+  }
+
+  /** An id of 63 bits, which is text because not every JSON parser has such numbers. */
+  static long leaseId(JsonNode id) {
+    return SingleKey.number(id.asText());
+  }
+
+  /** A {@code change} of a watch. */
+  static WatchEvent change(EventReader.Event event) {
+    JsonNode json = Json.object(event.data());
+    return new WatchEvent(
+        json.path("group").asText(),
+        numberOrZero(json, "revision"),
+        list(json, "changes", KvResponses::change),
+        event.id());
+  }
+
+  private static WatchEvent.Change change(JsonNode json) {
+    KeyValue record = keyValue(json);
+    boolean isPut = "put".equals(json.path("type").textValue());
+    return new WatchEvent.Change(
+        record.key(),
+        isPut ? record : null,
+        json.has("previous") ? keyValue(json.get("previous")) : null);
+  }
+
+  /** Why the server ended a watch. */
+  static QuorateException end(EventReader.Event event) {
+    JsonNode json = Json.object(event.data());
+    ErrorCode code = ErrorCodes.of(json.path("code").textValue(), 500);
+    return code.error(json.path("detail").asText("the server ended the watch"));
+  }
+
+  /** The elements of a list; none when it is missing. */
+  static <T> List<T> list(JsonNode json, String name, Function<JsonNode, T> reader) {
+    JsonNode list = json.path(name);
+    if (!list.isArray() && !list.isMissingNode()) {
+      throw unreadable("\"" + name + "\" is not a list");
+    }
+    List<T> elements = new ArrayList<>(list.size());
+    list.forEach(element -> elements.add(reader.apply(element)));
+    return elements;
+  }
+
+  static byte[] bytes(JsonNode json) {
+    try {
+      return JsonBytes.read(json);
+    } catch (MalformedJsonException e) {
+      throw Json.unreadable(e);
+    }
+  }
+
+  static long number(JsonNode json, String name) {
+    JsonNode number = json.path(name);
+    if (!number.isIntegralNumber() || !number.canConvertToLong()) {
+      throw unreadable("\"" + name + "\" is not a number of 64 bits");
+    }
+    return number.longValue();
+  }
+
+  private static long numberOrZero(JsonNode json, String name) {
+    return json.has(name) ? number(json, name) : 0;
+  }
+
+  private static QuorateException unreadable(String reason) {
+    return Json.unreadable(new MalformedJsonException(reason));
+  }
+}

@@ -1,0 +1,46 @@
+package io.quorate.gateway.admin;
+
+import io.quorate.client.admin.Finding;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Collects health findings. Not thread-safe. */
+final class FindingCollector {
+  static final String ERROR = "error";
+  static final String WARNING = "warning";
+
+  /** Errors before warnings, then by what they are about. */
+  private static final Comparator<Finding> WORST_FIRST =
+      Comparator.comparing(Finding::severity)
+          .thenComparing(Finding::subject)
+          .thenComparing(Finding::code);
+
+  private final List<Finding> all = new ArrayList<>();
+
+  void error(String code, String subject, String message, String remedy) {
+    all.add(new Finding(ERROR, code, subject, message, remedy));
+  }
+
+  void warning(String code, String subject, String message, String remedy) {
+    all.add(new Finding(WARNING, code, subject, message, remedy));
+  }
+
+  void addAll(List<Finding> findings) {
+    all.addAll(findings);
+  }
+
+  List<Finding> worstFirst() {
+    return all.stream().sorted(WORST_FIRST).toList();
+  }
+
+  /** What a node found about itself or one of its replicas. */
+  static Finding of(io.quorate.internal.v1.Finding finding, String subject) {
+    return new Finding(
+        finding.getSeverity().equals(WARNING) ? WARNING : ERROR,
+        finding.getCode(),
+        subject,
+        finding.getMessage(),
+        finding.getRemedy());
+  }
+}

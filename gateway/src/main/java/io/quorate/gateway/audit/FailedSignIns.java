@@ -1,0 +1,55 @@
+package io.quorate.gateway.audit;
+
+import io.quorate.proto.error.ErrorCode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Aggregates failed sign-ins until they are written to the audit log: one line for each of the most
+ * frequent kinds, and one for all others. For one thread.
+ */
+final class FailedSignIns {
+  static final int MAX_KINDS = 1_000;
+  static final int MAX_LINES = 3;
+
+  private final Map<Attempt, Long> counts = new HashMap<>();
+  private long others;
+
+  /**
+   * What attempts have in common.
+   *
+   * @param tenant as it was claimed; there may be none of that name, nor such a user
+   * @param result the error's code
+   */
+  record Attempt(String tenant, String username, String address, String result) {}
+
+  /** Attempts of a kind. */
+  record Summary(Attempt attempt, long attempts) {}
+
+  void add(Attempt attempt) {
+    if (counts.size() < MAX_KINDS || counts.containsKey(attempt)) {
+      counts.merge(attempt, 1L, Long::sum);
+    } else {
+      others++;
+    }
+  }
+
+  /** Takes and resets the counts: the most frequent kinds first, then all others as one. */
+  List<Summary> take() {
+    List<Summary> all = new ArrayList<>();
+    counts.forEach((attempt, times) -> all.add(new Summary(attempt, times)));
+    all.sort(Comparator.comparingLong(Summary::attempts).reversed());
+    int shown = Math.min(MAX_LINES, all.size());
+    long rest = others + all.stream().skip(shown).mapToLong(Summary::attempts).sum();
+    counts.clear();
+    others = 0;
+    List<Summary> lines = new ArrayList<>(all.subList(0, shown));
+    if (rest > 0) {
+      lines.add(new Summary(new Attempt("", "", "", ErrorCode.UNAUTHENTICATED.code()), rest));
+    }
+    return lines;
+  }
+}

@@ -1,0 +1,145 @@
+package io.quorate.gateway.auth;
+
+import io.quorate.internal.v1.SessionRecord;
+import io.quorate.proto.auth.CustomRoles;
+import io.quorate.proto.auth.Principal;
+import io.quorate.proto.auth.Role;
+import io.quorate.proto.auth.SignedToken;
+import io.quorate.proto.auth.TokenClaims;
+import io.quorate.proto.auth.TokenVerifier;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.time.Clock;
+import java.util.List;
+
+/**
+ * Issues access and refresh tokens, and parses the tokens that renew a session. A token names its
+ * session and generation; the catalog decides whether they are still current. One per event loop.
+ */
+record SessionTokens(TokenVerifier verifier, TokenSigner signer, Clock clock) {
+  private static final String REFRESH_AUDIENCE = "quorate-refresh";
+
+  /** Only the UI's access tokens have it: they renew their session, being in no script's reach. */
+  private static final String SESSION_END = "session_exp";
+
+  /**
+   * What tokens are issued to.
+   *
+   * @param id of a session or an API key
+   * @param endsAtSeconds no token outlives that
+   */
+  record Session(
+      String tenant,
+      int tenantId,
+      String username,
+      List<String> roles,
+      String id,
+      int generation,
+      long endsAtSeconds) {
+
+    static Session of(String tenant, SessionRecord record) {
+      return new Session(
+          tenant,
+          record.getTenantId(),
+          record.getUsername(),
+          record.getRolesList(),
+          record.getSessionId(),
+          record.getGeneration(),
+          record.getEndsAtMs() / 1_000);
+    }
+  }
+
+  /** What a token that renews a session says. */
+  record Renewal(String tenant, String username, String sessionId, int generation) {}
+
+  /** A token with the seconds that it has left. */
+  record Issued(String token, long expiresInSeconds) {}
+
+  Issued access(Session session) {
+    return issue(session, TokenClaims.AUDIENCE, TokenClaims.ACCESS_SECONDS, rolesOf(session));
+  }
+
+  /** An access token that can also prolong the UI's session. */
+  Issued uiAccess(Session session) {
+    return issue(
+        session,
+        TokenClaims.AUDIENCE,
+        TokenClaims.ACCESS_SECONDS,
+        rolesOf(session).put(SESSION_END, session.endsAtSeconds()));
+  }
+
+  Issued refresh(Session session) {
+    return issue(session, REFRESH_AUDIENCE, Integer.MAX_VALUE, new JsonObject());
+  }
+
+  /**
+   * @throws QuorateException UNAUTHENTICATED
+   */
+  Renewal readRefresh(String token) {
+    return readRenewal(token, REFRESH_AUDIENCE, "exp");
+  }
+
+  /**
+   * @throws QuorateException UNAUTHENTICATED
+   */
+  Renewal readUiAccess(String token) {
+    return readRenewal(token, TokenClaims.AUDIENCE, SESSION_END);
+  }
+
+  private Renewal readRenewal(String text, String audience, String endClaim) {
+    SignedToken token = verifier.signed(text).orElseThrow(SessionTokens::refusal);
+    String issuer = TokenClaims.issuerOf(verifier.clusterId());
+    if (!issuer.equals(token.claims().get("iss"))
+        || !audience.equals(token.claims().get("aud"))
+        || !(token.claims().get("sub") instanceof String username)
+        || !(token.claims().get(TokenClaims.TENANT) instanceof String tenant)
+        || !(token.claims().get(TokenClaims.SESSION) instanceof String sessionId)
+        || !(token.claims().get(TokenClaims.GENERATION) instanceof Integer generation)
+        || !(token.claims().get("exp") instanceof Number exp)
+        || !(token.claims().get(endClaim) instanceof Number end)
+        || exp.longValue() <= nowSeconds()
+        || end.longValue() <= nowSeconds()) {
+      throw refusal();
+    }
+    return new Renewal(tenant, username, sessionId, generation);
+  }
+
+  private Issued issue(Session session, String audience, int lifetimeSeconds, JsonObject claims) {
+    long now = nowSeconds();
+    long exp = Math.min(now + lifetimeSeconds, session.endsAtSeconds());
+    claims
+        .put("iss", TokenClaims.issuerOf(verifier.clusterId()))
+        .put("aud", audience)
+        .put("sub", session.username())
+        .put(TokenClaims.TENANT, session.tenant())
+        .put(TokenClaims.TENANT_ID, session.tenantId())
+        .put(TokenClaims.SESSION, session.id())
+        .put(TokenClaims.GENERATION, session.generation())
+        .put("iat", now)
+        .put("exp", exp);
+    return new Issued(signer.sign(claims, clock.millis()), exp - now);
+  }
+
+  /** Roles of the wrong kind of tenant would void the token. */
+  private static JsonObject rolesOf(Session session) {
+    boolean system = session.tenantId() == Principal.SYSTEM_TENANT_ID;
+    JsonArray roles = new JsonArray();
+    for (String id : session.roles()) {
+      boolean isBuiltIn = Role.ofId(id).filter(role -> role.isStaff() == system).isPresent();
+      if (isBuiltIn || (!system && CustomRoles.isName(id))) {
+        roles.add(id);
+      }
+    }
+    return new JsonObject().put(TokenClaims.ROLES, roles);
+  }
+
+  private long nowSeconds() {
+    return clock.millis() / 1_000;
+  }
+
+  static QuorateException refusal() {
+    return ErrorCode.UNAUTHENTICATED.error("the session has ended; sign in with your password");
+  }
+}

@@ -1,0 +1,33 @@
+package io.quorate.gateway.catalog;
+
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogChanged;
+import io.quorate.internal.v1.CatalogView;
+
+/** An applied catalog change with its result. Pure. */
+record AppliedChange(CatalogChange request, CatalogChanged changed) {
+
+  /**
+   * Whether a view is as new as the change. One that changed nothing makes no new view; nor does
+   * one of records that views don't have.
+   */
+  boolean isIn(CatalogView view) {
+    if (view.getRevision() >= changed.getRevision()) {
+      return true;
+    }
+    return switch (request.getChangeCase()) {
+      case DELETE_ISSUER, DELETE_ROLE, REMOVE_NODE, ROTATE_SIGNING_KEY -> false;
+      default ->
+          switch (changed.getRecordCase()) {
+            case TENANT -> view.getTenantsList().contains(changed.getTenant());
+            case ISSUER -> view.getIssuersList().contains(changed.getIssuer());
+            case ROLE -> view.getRolesList().contains(changed.getRole());
+            case NODE -> view.getNodesList().contains(changed.getNode());
+            case JOB ->
+                changed.getJob().getEndedAtMs() > 0
+                    || view.getJobsList().contains(changed.getJob());
+            default -> true;
+          };
+    };
+  }
+}

@@ -1,0 +1,36 @@
+package io.quorate.gateway.catalog;
+
+import io.quorate.gateway.problem.CorrelationId;
+import io.quorate.internal.v1.Actor;
+import io.quorate.proto.auth.Principal;
+import io.vertx.core.net.SocketAddress;
+import io.vertx.ext.web.RoutingContext;
+
+/**
+ * Client address and request id of a request, authenticated or not, for the audit log.
+ *
+ * @param address the client's, without its port; that of a proxy, if there is one
+ */
+public record RequestOrigin(String address, String requestId) {
+
+  public static RequestOrigin of(RoutingContext context) {
+    SocketAddress remote = context.request().remoteAddress();
+    String address = remote == null ? null : remote.hostAddress();
+    return new RequestOrigin(address == null ? "" : address, CorrelationId.of(context));
+  }
+
+  /** Who asks for a change, for the audit log. */
+  public Actor actor(Principal caller) {
+    return actor(caller.tenant(), caller.subject());
+  }
+
+  /** Who claims to be that. */
+  public Actor actor(String tenant, String subject) {
+    return Actor.newBuilder()
+        .setTenant(tenant)
+        .setSubject(subject)
+        .setAddress(address)
+        .setRequestId(requestId)
+        .build();
+  }
+}

@@ -1,0 +1,210 @@
+package io.quorate.gateway.kv;
+
+import io.quorate.gateway.batch.Dispatcher;
+import io.quorate.gateway.data.DataPlane;
+import io.quorate.gateway.data.RequestKey;
+import io.quorate.gateway.http.BufferBudget;
+import io.quorate.gateway.problem.Problems;
+import io.quorate.proto.auth.Principal;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.op.Limits;
+import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.rpc.KeyMessages;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one batch request. Writes are sent at once, in order. Gets are sent a few at a time, since
+ * each may return a value of the largest size and the response is buffered until it is complete.
+ */
+public final class BatchExecution {
+  /** Values beyond this are not read any more; their gets are refused, and may be repeated. */
+  private static final long MAX_ANSWER_BYTES = 16L << 20;
+
+  private static final int MAX_GETS_UNDER_WAY = 64;
+
+  private final Dispatcher dispatcher;
+  private final BufferBudget.Share room;
+  private final RequestKey requestKey;
+  private final List<BatchOperation> operations;
+  private final long deadlineNanos;
+  private final Promise<List<Object>> promise = Promise.promise();
+  private final @Nullable Object[] results;
+  private int missing;
+  private int nextGet;
+  private int getsUnderWay;
+
+  /** That a get has brought; before the first has, any may be the largest that there can be. */
+  private int largestValue = Limits.MAX_VALUE_BYTES;
+
+  private boolean hasRead;
+  private long answerBytes;
+  private long reservedBytes;
+
+  private BatchExecution(
+      Dispatcher dispatcher,
+      BufferBudget.Share room,
+      RequestKey requestKey,
+      List<BatchOperation> operations,
+      long deadlineNanos) {
+    this.dispatcher = dispatcher;
+    this.room = room;
+    this.requestKey = requestKey;
+    this.operations = operations;
+    this.deadlineNanos = deadlineNanos;
+    this.results = new Object[operations.size()];
+    this.missing = operations.size();
+  }
+
+  /** The same for a caller, whose rights are checked and whose rate limit is charged. */
+  static Future<List<Object>> run(
+      DataPlane plane,
+      Principal caller,
+      RequestKey requestKey,
+      List<BatchOperation> operations,
+      long deadlineNanos) {
+    operations.forEach(operation -> operation.requireRights(caller));
+    plane.rateLimit().more(caller.tenantId(), operations.size() - 1);
+    BufferBudget.Share room = plane.answers().of(caller.tenantId());
+    BatchExecution batch = new BatchExecution(plane.dispatcher(), room, requestKey, operations, deadlineNanos);
+    return plane
+        .leases()
+        .requireAll(caller, BatchOperation.leaseIds(operations), deadlineNanos)
+        .compose(may -> batch.start());
+  }
+
+  /**
+   * Runs operations.
+   *
+   * @return one result for each, in their order: an {@link Outcome}, a {@link ReadResult}, or the
+   *     QuorateException of an operation that failed by itself
+   */
+  public static Future<List<Object>> run(
+      Dispatcher dispatcher,
+      RequestKey requestKey,
+      List<BatchOperation> operations,
+      long deadlineNanos) {
+    BufferBudget.Share unlimited = new BufferBudget(Long.MAX_VALUE).of(requestKey.tenantId());
+    return new BatchExecution(dispatcher, unlimited, requestKey, operations, deadlineNanos).start();
+  }
+
+  private Future<List<Object>> start() {
+    if (operations.isEmpty()) {
+      return Future.succeededFuture(List.of());
+    }
+    write();
+    readMore();
+    return promise.future();
+  }
+
+  /** While a large write waits for backpressure, later ones of its key would pass it. */
+  private void write() {
+    long timeoutNanos = deadlineNanos - dispatcher.timer().nanoTime();
+    Map<ByteBuffer, Future<Outcome>> delaying = new HashMap<>();
+    for (int i = 0; i < operations.size(); i++) {
+      if (operations.get(i) instanceof BatchOperation.Write write) {
+        int index = i;
+        ByteBuffer key = ByteBuffer.wrap(write.key());
+        Future<Outcome> before = delaying.get(key);
+        Future<Outcome> sent =
+            before == null
+                ? write.send(dispatcher, requestKey.part(index), deadlineNanos)
+                : before.transform(
+                    ended ->
+                        ended.failed()
+                            ? Future.failedFuture(notSent())
+                            : write.send(
+                                dispatcher,
+                                requestKey.part(index),
+                                dispatcher.timer().nanoTime() + timeoutNanos));
+        if (before != null
+            || (write instanceof BatchOperation.Put put
+                && Dispatcher.mayWait(put.value().length))) {
+          delaying.put(key, sent);
+        }
+        sent.onComplete(ended -> done(index, resultOf(ended)));
+      }
+    }
+  }
+
+  /** Else each would wait as long as the first, and be written when nobody expects it any more. */
+  private static QuorateException notSent() {
+    return ErrorCode.UNAVAILABLE.error(
+        "not sent, since an earlier write of the batch to this key failed");
+  }
+
+  private void readMore() {
+    while (nextGet < operations.size() && mayGet()) {
+      int index = nextGet++;
+      if (!(operations.get(index) instanceof BatchOperation.Get get)) {
+        continue;
+      }
+      if (answerBytes >= MAX_ANSWER_BYTES) {
+        done(index, KeyMessages.full());
+        continue;
+      }
+      getsUnderWay++;
+      dispatcher
+          .get(requestKey.tenantId(), get.key(), 0, false, false, deadlineNanos)
+          .onComplete(ended -> got(index, ended));
+    }
+  }
+
+  /** Whether the answer has room for another get, if all in flight bring the largest value yet. */
+  private boolean mayGet() {
+    return getsUnderWay == 0
+        || (getsUnderWay < MAX_GETS_UNDER_WAY
+            && answerBytes + (long) getsUnderWay * largestValue < MAX_ANSWER_BYTES);
+  }
+
+  private void got(int index, AsyncResult<ReadResult> ended) {
+    getsUnderWay--;
+    int bytes = ended.result() instanceof ReadResult.Found found ? found.entry().value().length : 0;
+    largestValue = hasRead ? Math.max(largestValue, bytes) : bytes;
+    hasRead = true;
+    if (bytes > 0 && answerBytes >= MAX_ANSWER_BYTES) {
+      done(index, KeyMessages.full());
+    } else {
+      done(index, reserve(bytes) ? resultOf(ended) : DataPlane.noRoom());
+    }
+    readMore();
+  }
+
+  /** Takes room in the response buffer, from where the answer is no small one any more. */
+  private boolean reserve(int valueBytes) {
+    long bytes = answerBytes + valueBytes;
+    if (bytes > DataPlane.SMALL_RESPONSE_BYTES) {
+      if (!room.reserve(bytes - reservedBytes)) {
+        return false;
+      }
+      reservedBytes = bytes;
+    }
+    answerBytes = bytes;
+    return true;
+  }
+
+  private static Object resultOf(AsyncResult<?> ended) {
+    return ended.succeeded() ? ended.result() : Problems.errorOf(ended.cause());
+  }
+
+  private void done(int index, Object result) {
+    if (results[index] != null) {
+      throw new IllegalStateException("operation " + index + " has two results");
+    }
+    results[index] = result;
+    if (--missing == 0) {
+      // The response is charged from here on.
+      room.release(reservedBytes);
+      promise.complete(Arrays.asList(results));
+    }
+  }
+}

@@ -1,0 +1,194 @@
+package io.quorate.gateway.server;
+
+import io.quorate.gateway.auth.AuthConfig;
+import io.quorate.gateway.batch.BatchLimits;
+import io.quorate.gateway.issuer.IssuerAccess;
+import io.quorate.gateway.quota.RateLimits;
+import io.quorate.gateway.upstream.UpstreamOptions;
+import io.quorate.proto.config.ConfigException;
+import io.quorate.proto.config.HostPort;
+import io.quorate.proto.config.Setting;
+import io.quorate.proto.config.Settings;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+
+/** A gateway's file, key by key; what they mean is in {@link GatewayConfig}. */
+public final class GatewayConfigFile {
+  private static final int MINUTE_MS = 60_000;
+  private static final long MAX_RATE = 1L << 50;
+
+  private static final BatchLimits BATCHES = BatchLimits.DEFAULTS;
+  private static final AuthConfig AUTH = AuthConfig.DEFAULTS;
+
+  /** The keys of a gateway, beside {@link Settings#OF_ALL}. */
+  public static final List<Setting> SETTINGS =
+      List.of(
+          Setting.text("gateway.listen", "Address for clients"),
+          Setting.text(
+              "gateway.metrics_listen",
+              "Address of `/metrics`, `/health`, `/livez` and `/readyz`, for operators"),
+          Setting.flag(
+              "gateway.direct_access",
+              "Whether Java clients may send requests to storage nodes directly"),
+          Setting.text(
+              "nodes[]",
+              "Addresses of some storage nodes; it learns of the others. Or a name of SRV records in DNS,"
+                  + " such as `_quorate._tcp.example.com`"),
+          Setting.text(
+              "upstream_tls.certificate",
+              "PEM file, shown to storage nodes. Read again when it changes"),
+          Setting.text("upstream_tls.private_key", "PEM file. Read again when it changes"),
+          Setting.text(
+              "upstream_tls.ca",
+              "PEM file that their certificates are verified with. Read again when it changes"),
+          Setting.number("upstream.connect_timeout_ms", 300, 10, MINUTE_MS)
+              .means("A node that accepts no connection for this long counts as down"),
+          Setting.number("upstream.ping_interval_ms", 500, 50, MINUTE_MS)
+              .means(
+                  "How often connections to nodes are probed; they are closed after two intervals"
+                      + " without a response"),
+          Setting.number("limits.request_timeout_ms", 5_000, 100, 5 * MINUTE_MS)
+              .means(
+                  "Requests fail after this without a storage node's reply; longer than an"
+                      + " election"),
+          Setting.number("limits.prefix_delete_timeout_ms", 30_000, 100, 60 * MINUTE_MS)
+              .means("The same for deletions by prefix"),
+          Setting.number("limits.body_timeout_ms", 30_000, 100, 60 * MINUTE_MS)
+              .means("A request's body must have arrived by then"),
+          Setting.number("limits.idle_timeout_ms", 75_000, 1_000, 60 * MINUTE_MS)
+              .means("Connections without traffic are closed after this"),
+          Setting.number("limits.max_connections", 10_000, 1, 10_000_000).means("Of clients"),
+          Setting.number("limits.buffered_bytes", 64L << 20, 10 << 20, 1L << 40)
+              .means("Of request bodies, and as much of responses, for each event loop"),
+          Setting.threads("limits.event_loops", "Threads that serve"),
+          Setting.number("limits.shutdown_wait_ms", 500, 0, 10 * MINUTE_MS)
+              .means(
+                  "On shutdown, how long requests are accepted after `/readyz` has begun to fail"),
+          Setting.number("limits.group_operations", BATCHES.groupOperations(), 1, 10_000_000)
+              .means(
+                  "Requests that wait for one Raft group, for each event loop; more are rejected"),
+          Setting.number("limits.group_bytes", BATCHES.groupBytes(), 2 << 20, 1L << 40)
+              .means("The same in bytes"),
+          Setting.number("limits.tenant_operations", BATCHES.tenantOperations(), 1, 10_000_000)
+              .means("Requests of one tenant that wait, for each event loop; more are rejected"),
+          Setting.number("limits.tenant_bytes", BATCHES.tenantBytes(), 2 << 20, 1L << 40)
+              .means("The same in bytes"),
+          Setting.number("limits.tenant_requests_per_second", 0, 0, MAX_RATE)
+              .means("Of each tenant without a limit of its own, over all gateways; 0: unlimited"),
+          Setting.number("limits.tenant_bytes_per_second", 0, 0, MAX_RATE)
+              .means("The same in bytes"),
+          Setting.number("limits.tenant_connections", 0, 0, 10_000_000)
+              .means("The same of connections; always at most 3/4 of `limits.max_connections`"),
+          Setting.number("limits.tenant_watches", 0, 0, 10_000_000).means("The same of watches"),
+          Setting.number("log.slow_request_ms", 500, 0, 10 * MINUTE_MS)
+              .means("Requests that take longer are logged, with where they waited; 0: none"),
+          Setting.text(
+              "tracing.endpoint",
+              "URL of an OpenTelemetry collector that takes OTLP over HTTP, such as"
+                  + " `http://127.0.0.1:4318/v1/traces`; default: no traces"),
+          Setting.number("tracing.percent", 1, 1, 100).means("Of requests that are traced"),
+          Setting.number("auth.login_workers", AUTH.loginWorkers(), 1, 64)
+              .means("Threads that verify passwords, which takes about 50 ms of CPU time each"),
+          Setting.number("auth.login_queue", AUTH.loginQueue(), 0, 10_000)
+              .means("Logins that may wait for them; more are rejected"),
+          Setting.number("auth.wrong_passwords", AUTH.wrongPasswords(), 1, 1_000_000)
+              .means("Wrong passwords for a user from one address before it must wait"),
+          Setting.text(
+              "auth.issuer_hosts[]",
+              "Hosts that keys of other issuers of tokens may be fetched from"),
+          Setting.flag("auth.issuer_private_addresses", "Whether these may have private addresses"),
+          Setting.text("auth.issuer_ca", "PEM file that their certificates are verified with"));
+
+  private GatewayConfigFile() {}
+
+  static GatewayConfig read(Path file, Map<String, String> environment) {
+    return Settings.read(file, GatewayConfigFile::yaml, environment, SETTINGS, GatewayConfigFile::config);
+  }
+
+  private static Object yaml(String text) {
+    LoaderOptions options = new LoaderOptions();
+    options.setAllowDuplicateKeys(false);
+    return new Yaml(new SafeConstructor(options)).load(text);
+  }
+
+  private static GatewayConfig config(Settings settings) {
+    HostPort listen = settings.address("gateway.listen");
+    HostPort metrics = settings.address("gateway.metrics_listen");
+    List<HostPort> seeds = settings.addressList("nodes");
+    if (seeds.isEmpty()) {
+      throw new ConfigException("nodes is empty: name at least one storage node as host:port");
+    }
+    return new GatewayConfig(
+        settings.required("cluster.name"),
+        listen,
+        metrics,
+        seeds,
+        TlsSettings.read(settings, listen, metrics, seeds),
+        upstream(settings),
+        limits(settings),
+        auth(settings),
+        settings.flag("gateway.direct_access"),
+        settings.inForce(),
+        new GatewayConfig.Telemetry(
+            settings.integer("log.slow_request_ms"),
+            traceEndpoint(settings),
+            settings.integer("tracing.percent")));
+  }
+
+  private static Optional<String> traceEndpoint(Settings settings) {
+    Optional<String> endpoint = settings.text("tracing.endpoint");
+    if (endpoint.filter(url -> !url.matches("https?://[^/]+.*")).isPresent()) {
+      throw new ConfigException("tracing.endpoint must be a URL that begins with http:// or https://");
+    }
+    return endpoint;
+  }
+
+  /** TLS comes when its files are opened. */
+  private static UpstreamOptions upstream(Settings settings) {
+    return new UpstreamOptions(
+        settings.clusterSecret().reveal(),
+        Optional.empty(),
+        settings.integer("upstream.connect_timeout_ms"),
+        settings.integer("upstream.ping_interval_ms"));
+  }
+
+  private static GatewayConfig.Limits limits(Settings settings) {
+    return new GatewayConfig.Limits(
+        settings.integer("limits.request_timeout_ms"),
+        settings.integer("limits.prefix_delete_timeout_ms"),
+        settings.integer("limits.body_timeout_ms"),
+        settings.integer("limits.idle_timeout_ms"),
+        settings.integer("limits.max_connections"),
+        settings.number("limits.buffered_bytes"),
+        settings.integer("limits.event_loops"),
+        settings.integer("limits.shutdown_wait_ms"),
+        new BatchLimits(
+            settings.integer("limits.group_operations"),
+            settings.number("limits.group_bytes"),
+            settings.integer("limits.tenant_operations"),
+            settings.number("limits.tenant_bytes")),
+        new RateLimits(
+            settings.number("limits.tenant_requests_per_second"),
+            settings.number("limits.tenant_bytes_per_second"),
+            settings.integer("limits.tenant_connections"),
+            settings.integer("limits.tenant_watches")));
+  }
+
+  private static AuthConfig auth(Settings settings) {
+    return new AuthConfig(
+        settings.integer("auth.login_workers"),
+        settings.integer("auth.login_queue"),
+        settings.integer("auth.wrong_passwords"),
+        new IssuerAccess(
+            Set.copyOf(settings.list("auth.issuer_hosts")),
+            settings.flag("auth.issuer_private_addresses"),
+            settings.text("auth.issuer_ca").map(name -> settings.file("auth.issuer_ca"))),
+        settings.masterKeys());
+  }
+}

@@ -1,0 +1,95 @@
+package io.quorate.gateway.server;
+
+import io.quorate.gateway.http.RawQuery;
+import io.quorate.gateway.routing.CatalogWatcher;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * {@code /livez} and {@code /readyz}: the process runs; it has a catalog to route by, has reached
+ * the catalog's leader, so that people can sign in, and does not shut down. Thread-safe.
+ *
+ * <p>Storage nodes that go down later don't make a gateway unready: all gateways would be at once,
+ * and a load balancer would then hide the responses that say what is wrong. {@code ?verbose} shows
+ * it.
+ */
+final class HealthProbes {
+  private final CatalogWatcher catalog;
+  private final Certificates certificates;
+  private final AtomicInteger loopsWithoutSignIn;
+  private volatile boolean catalogReplies;
+  private volatile boolean leaving;
+
+  /**
+   * @param eventLoops each has connections of its own, and reports {@link #signInWorks} once
+   */
+  HealthProbes(CatalogWatcher catalog, Certificates certificates, int eventLoops) {
+    this.loopsWithoutSignIn = new AtomicInteger(eventLoops);
+    this.certificates = certificates;
+    this.catalog = catalog;
+  }
+
+  /** From now on load balancers should send nobody here. */
+  void leave() {
+    leaving = true;
+  }
+
+  /** One more event loop has reached the leader of the catalog. */
+  void signInWorks() {
+    loopsWithoutSignIn.decrementAndGet();
+  }
+
+  /** Whether the catalog's leader replied to the last look. */
+  void catalogReplies(boolean replies) {
+    catalogReplies = replies;
+  }
+
+  boolean ready() {
+    return catalog.loaded() && loopsWithoutSignIn.get() == 0 && !leaving;
+  }
+
+  boolean handles(String path) {
+    return path.equals("/livez") || path.equals("/readyz");
+  }
+
+  /** Answers a GET or HEAD of one of the two paths. */
+  void handle(HttpServerRequest request) {
+    String path = request.path();
+    RawQuery query = RawQuery.parse(request.uri(), Set.of("verbose"));
+    boolean ready = path.equals("/livez") || ready();
+    StringBuilder text = new StringBuilder();
+    if (query.bytes("verbose") != null && path.equals("/readyz")) {
+      line(text, "catalog", catalog.loaded());
+      line(text, "catalog_stream", catalog.streaming());
+      line(text, "sign_in", loopsWithoutSignIn.get() == 0 && catalogReplies);
+      line(text, "serving", !leaving);
+      // The certificates in use are good; this is about those that are to follow.
+      certificates
+          .all()
+          .forEach(
+              (use, credentials) ->
+                  line(text, use + "_certificate", credentials.state().refusal() == null));
+    }
+    text.append(ready ? "ok\n" : "not ready\n");
+    request
+        .response()
+        .setStatusCode(ready ? 200 : 503)
+        .putHeader(HttpHeaders.CONTENT_TYPE, "text/plain; charset=utf-8")
+        .putHeader(HttpHeaders.CACHE_CONTROL, "no-store");
+    if (!ready) {
+      request.response().putHeader(HttpHeaders.RETRY_AFTER, "1");
+    }
+    if (HttpMethod.HEAD.equals(request.method())) {
+      request.response().end();
+    } else {
+      request.response().end(text.toString());
+    }
+  }
+
+  private static void line(StringBuilder text, String check, boolean good) {
+    text.append(good ? "[+] " : "[-] ").append(check).append(good ? " ok\n" : " failed\n");
+  }
+}

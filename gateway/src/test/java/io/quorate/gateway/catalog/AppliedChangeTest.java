@@ -1,0 +1,52 @@
+package io.quorate.gateway.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogChanged;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.DeleteIssuerRequest;
+import io.quorate.internal.v1.IssuerRecord;
+import io.quorate.internal.v1.JoinToken;
+import org.junit.jupiter.api.Test;
+
+final class AppliedChangeTest {
+  private static final IssuerRecord ISSUER = IssuerRecord.newBuilder().setName("corp").build();
+  private static final CatalogView BEFORE = CatalogView.newBuilder().setRevision(8).build();
+  private static final CatalogView WITH = BEFORE.toBuilder().addIssuers(ISSUER).build();
+
+  @Test
+  void aViewHasAChangeOnceItIsAsNewOrShowsTheRecord() {
+    AppliedChange put =
+        new AppliedChange(
+            CatalogChange.newBuilder().setPutIssuer(ISSUER).build(),
+            CatalogChanged.newBuilder().setRevision(9).setIssuer(ISSUER).build());
+    assertThat(put.isIn(BEFORE)).isFalse();
+    assertThat(put.isIn(WITH)).isTrue();
+    assertThat(put.isIn(BEFORE.toBuilder().setRevision(9).build())).isTrue();
+  }
+
+  @Test
+  void whatWasDeletedIsShownUntilTheViewIsAsNew() {
+    AppliedChange deletion =
+        new AppliedChange(
+            CatalogChange.newBuilder()
+                .setDeleteIssuer(DeleteIssuerRequest.newBuilder().setName("corp"))
+                .build(),
+            CatalogChanged.newBuilder().setRevision(9).setIssuer(ISSUER).build());
+    assertThat(deletion.isIn(WITH)).isFalse();
+    assertThat(deletion.isIn(BEFORE.toBuilder().setRevision(10).build())).isTrue();
+  }
+
+  @Test
+  void whatViewsDoNotHaveIsNotWaitedFor() {
+    AppliedChange token =
+        new AppliedChange(
+            CatalogChange.getDefaultInstance(),
+            CatalogChanged.newBuilder()
+                .setRevision(9)
+                .setJoinToken(JoinToken.getDefaultInstance())
+                .build());
+    assertThat(token.isIn(BEFORE)).isTrue();
+  }
+}

@@ -1,0 +1,160 @@
+package io.quorate.gateway.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.proto.config.ConfigException;
+import io.quorate.proto.config.HostPort;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class GatewayConfigFileTest {
+  private static final String MINIMAL =
+      """
+      cluster: {name: dev, secret_file: secret}
+      gateway: {listen: "127.0.0.1:8080", metrics_listen: "[::1]:8081"}
+      nodes: ["127.0.0.1:7101", "[::1]:7102"]
+      """;
+
+  /** Every key of release f94122fc. A later release may add keys, and removes none. */
+  private static final String RELEASED =
+      """
+      cluster: {name: prod, secret_file: secret, master_key: "91Q2L8o+QqEC7libE87lvgvppISvyzASskKEBe1T1kI="}
+      gateway: {listen: "10.0.0.9:443", metrics_listen: "10.0.0.9:9443", direct_access: true}
+      nodes: ["10.0.0.1:7101"]
+      plaintext: true
+      tls: {certificate: secret, private_key: secret}
+      upstream_tls: {certificate: secret, private_key: secret, ca: secret}
+      upstream: {connect_timeout_ms: 400, ping_interval_ms: 600}
+      limits:
+        request_timeout_ms: 6000
+        prefix_delete_timeout_ms: 40000
+        body_timeout_ms: 40000
+        idle_timeout_ms: 60000
+        max_connections: 5000
+        buffered_bytes: 50000000
+        event_loops: 2
+        shutdown_wait_ms: 600
+        group_operations: 5000
+        group_bytes: 40000000
+        tenant_operations: 4000
+        tenant_bytes: 30000000
+        tenant_requests_per_second: 1000
+        tenant_bytes_per_second: 1000000
+        tenant_connections: 100
+        tenant_watches: 50
+      auth:
+        login_workers: 2
+        login_queue: 50
+        wrong_passwords: 5
+        issuer_hosts: [login.example.com]
+        issuer_private_addresses: true
+        issuer_ca: secret
+      """;
+
+  @TempDir private Path directory;
+
+  @BeforeEach
+  void secret() throws IOException {
+    Files.writeString(directory.resolve("secret"), "0123456789abcdef\n");
+  }
+
+  @Test
+  void minimal() {
+    GatewayConfig config = parse(MINIMAL);
+    assertThat(config.listen()).isEqualTo(new HostPort("127.0.0.1", 8080));
+    assertThat(config.metricsListen().host()).isEqualTo("::1");
+    assertThat(config.seeds())
+        .containsExactly(new HostPort("127.0.0.1", 7101), new HostPort("::1", 7102));
+    assertThat(config.upstream().clusterKey()).isEqualTo("0123456789abcdef");
+    assertThat(config.limits().requestTimeoutMs()).isEqualTo(5_000);
+    assertThat(config.tls()).isEqualTo(GatewayConfig.Tls.NONE);
+  }
+
+  @Test
+  void allKeysOfAReleaseAreStillKnown() {
+    GatewayConfig config = parse(RELEASED);
+    assertThat(config.limits().requestTimeoutMs()).isEqualTo(6_000);
+    assertThat(config.listen().port()).isEqualTo(443);
+  }
+
+  @Test
+  void secretsAreNotShown() {
+    assertThat(parse(MINIMAL).settings().toString()).doesNotContain("0123456789abcdef");
+    assertThat(parse(MINIMAL).toString()).doesNotContain("0123456789abcdef");
+  }
+
+  @Test
+  void theEnvironmentWins() {
+    GatewayConfig config =
+        parse(
+            MINIMAL + "limits: {request_timeout_ms: 700}\n",
+            Map.of(
+                "QUORATE_PLAINTEXT", "true",
+                "QUORATE_LIMITS_REQUEST_TIMEOUT_MS", "900",
+                "QUORATE_NODES", "10.0.0.1:1, 10.0.0.2:2"));
+    assertThat(config.limits().requestTimeoutMs()).isEqualTo(900);
+    assertThat(config.seeds()).hasSize(2).contains(new HostPort("10.0.0.2", 2));
+  }
+
+  @Test
+  void whatIsNotUnderstoodStopsTheStart() {
+    assertRefused(MINIMAL + "limts: {}\n", "unknown key \"limts\"");
+    assertRefused(
+        MINIMAL + "limits: {request_timeout: 5}\n", "unknown key \"limits.request_timeout\"");
+    assertRefused(MINIMAL + "limits: {request_timeout_ms: soon}\n", "not a whole number");
+    assertRefused(MINIMAL + "limits: {request_timeout_ms: 1}\n", "from 100");
+    assertRefused(MINIMAL + "nodes: []\n", "nodes");
+    assertRefused(MINIMAL.replace("8080", "80800"), "gateway.listen");
+    assertRefused(MINIMAL.replace("secret_file: secret", "secret_file: none"), "can't be read");
+    assertRefused(MINIMAL.replace("127.0.0.1:7101", "nowhere"), "nowhere");
+    assertRefused(MINIMAL + "tls: {certificate: cert.pem}\n", "tls");
+    assertRefused("gateway: [", "");
+    assertRefused("", "holds no settings");
+  }
+
+  @Test
+  void aShortSecretIsRefused() throws IOException {
+    Files.writeString(directory.resolve("secret"), "short");
+    assertRefused(MINIMAL, "16 characters");
+  }
+
+  @Test
+  void whatLeavesThisMachineWantsTlsOrToBeAllowedWithout() {
+    for (String open :
+        new String[] {
+          MINIMAL.replace("127.0.0.1:8080", "0.0.0.0:8080"),
+          MINIMAL.replace("[::1]:8081", "[::]:8081"),
+          MINIMAL.replace("127.0.0.1:7101", "10.0.0.1:7101")
+        }) {
+      assertRefused(open, "plaintext: true");
+      assertThat(parse(open + "plaintext: true\n").tls()).isEqualTo(GatewayConfig.Tls.NONE);
+    }
+  }
+
+  private void assertRefused(String yaml, String message) {
+    assertThatThrownBy(() -> parse(yaml))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining(message);
+  }
+
+  private GatewayConfig parse(String yaml) {
+    return parse(yaml, Map.of());
+  }
+
+  private GatewayConfig parse(String yaml, Map<String, String> environment) {
+    Path file = directory.resolve("gateway.yaml");
+    try {
+      Files.writeString(file, yaml);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return GatewayConfigFile.read(file, environment);
+  }
+}

@@ -1,0 +1,215 @@
+package io.quorate.storage.apply;
+
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.LeaseIds;
+import io.quorate.proto.op.LeaseKey;
+import io.quorate.proto.op.Lifetime;
+import io.quorate.proto.op.Limits;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.Outcome;
+import io.quorate.storage.mvcc.MvccStore;
+import io.quorate.storage.mvcc.MvccStore.KeyVersion;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A group's leases: one record each in the store, ordered by expiration time in memory.
+ *
+ * <p>Keep-alives are the most frequent of all operations and must cost one small write. So the
+ * order is not persistent: it is rebuilt from the records at start.
+ *
+ * <p>Revocation and expiry delete a lease's keys at the same revision, up to a bound. A lease with
+ * more keys is <i>ending</i>: no longer visible, while further steps delete the rest. On the apply
+ * thread.
+ */
+final class LeaseTable {
+  private final MvccStore store;
+  private final KeyWriter writer;
+  private final int capacity;
+  private final Map<Name, LeaseRow> leases = new HashMap<>();
+
+  /** By tenant; read by any thread. */
+  private final Map<Integer, Integer> counts = new ConcurrentHashMap<>();
+
+  /** What is ending comes first, since its time is over. */
+  private final TreeSet<LeaseRow> byEnd =
+      new TreeSet<>(
+          Comparator.comparingLong(LeaseTable::endOf)
+              .thenComparingInt(LeaseRow::tenantId)
+              .thenComparingLong(LeaseRow::leaseId));
+
+  private record Name(int tenantId, long leaseId) {
+    static Name of(LeaseRow lease) {
+      return new Name(lease.tenantId(), lease.leaseId());
+    }
+  }
+
+  /** What an expiry came to. */
+  record Ended(int leases, int keys) {}
+
+  LeaseTable(MvccStore store, KeyWriter writer) {
+    this(store, writer, Limits.MAX_LEASES);
+  }
+
+  /**
+   * Leases with a bound of their own.
+   *
+   * @param capacity of each tenant
+   */
+  LeaseTable(MvccStore store, KeyWriter writer, int capacity) {
+    this.store = store;
+    this.writer = writer;
+    this.capacity = capacity;
+    StoreKeys.forEachOwn(
+        store,
+        StoreKeys.LEASES,
+        record -> index(LeaseRow.read(record.key(), record.version().value())));
+  }
+
+  private static long endOf(LeaseRow lease) {
+    return lease.ending() ? 0 : lease.expiresAtMs();
+  }
+
+  /** How many a tenant has. From any thread. */
+  int count(int tenantId) {
+    return counts.getOrDefault(tenantId, 0);
+  }
+
+  /**
+   * The time at which the next lease is to be ended, {@link ExpirationIndex#NEVER} when there is
+   * none.
+   */
+  long firstMs() {
+    return byEnd.isEmpty() ? ExpirationIndex.NEVER : endOf(byEnd.first());
+  }
+
+  /** Whether a key of that shard can have that lifetime; null when it can. */
+  @Nullable ErrorCode refusal(int tenantId, int shard, Lifetime lifetime) {
+    long leaseId = lifetime.leaseId();
+    boolean isFit =
+        leaseId == 0 || (LeaseIds.takes(leaseId, shard) && live(tenantId, leaseId) != null);
+    return isFit ? null : ErrorCode.LEASE_NOT_FOUND;
+  }
+
+  private @Nullable LeaseRow live(int tenantId, long leaseId) {
+    LeaseRow lease = leases.get(new Name(tenantId, leaseId));
+    return lease == null || lease.ending() ? null : lease;
+  }
+
+  /**
+   * Does what is asked of a lease. Anything but a refusal takes the revision.
+   *
+   * @param revision the next one
+   */
+  Outcome apply(Operation.OfLease operation, long stampMs, long revision) {
+    LeaseRow lease = live(operation.tenantId(), operation.leaseId());
+    Outcome notFound = new Outcome.Refused(ErrorCode.LEASE_NOT_FOUND);
+    return switch (operation.kind()) {
+      case GRANT_LEASE -> grant((Operation.GrantLease) operation, stampMs, revision);
+      case KEEP_LEASE -> lease == null ? notFound : begin(lease, stampMs, revision);
+      case REVOKE_LEASE -> lease == null ? notFound : revoke(lease, revision);
+      case PUT, DELETE, DELETE_RANGE, TRANSACT, ONCE ->
+          throw new IllegalArgumentException("not an operation of a lease: " + operation.kind());
+    };
+  }
+
+  private Outcome revoke(LeaseRow lease, long revision) {
+    int keys = end(lease, revision);
+    boolean hasMore = leases.containsKey(Name.of(lease));
+    return new Outcome.Deleted(revision, keys, hasMore);
+  }
+
+  private Outcome grant(Operation.GrantLease grant, long stampMs, long revision) {
+    if (leases.containsKey(new Name(grant.tenantId(), grant.leaseId()))) {
+      return new Outcome.Refused(ErrorCode.LEASE_EXISTS);
+    }
+    if (counts.getOrDefault(grant.tenantId(), 0) >= capacity) {
+      return new Outcome.Refused(ErrorCode.TOO_MANY_LEASES);
+    }
+    LeaseRow lease = new LeaseRow(grant.tenantId(), grant.leaseId(), grant.ttlMs(), 0, false);
+    return begin(lease, stampMs, revision);
+  }
+
+  /** Gives it its whole time from now on. */
+  private Outcome begin(LeaseRow lease, long stampMs, long revision) {
+    write(lease.until(stampMs + lease.ttlMs()), revision);
+    return new Outcome.Leased(revision, lease.ttlMs());
+  }
+
+  /**
+   * Ends leases whose time is over, and goes on with those that are ending. The first one is done
+   * as far as a step goes whatever it takes.
+   *
+   * @param limit of leases, and of keys before the last lease
+   */
+  Ended expire(long upToMs, int limit, long revision) {
+    int ended = 0;
+    int keys = 0;
+    while (ended < limit && keys < limit && !byEnd.isEmpty() && endOf(byEnd.first()) <= upToMs) {
+      LeaseRow lease = byEnd.first();
+      keys += end(lease, revision);
+      ended++;
+      if (leases.containsKey(Name.of(lease))) {
+        // Its keys are more than a step: the next one goes on with it, at another revision.
+        break;
+      }
+    }
+    return new Ended(ended, keys);
+  }
+
+  /** Ends leases of a tenant that has no keys any more; gives how many. */
+  int endAll(int tenantId, int limit, long revision) {
+    List<LeaseRow> ended =
+        byEnd.stream().filter(lease -> lease.tenantId() == tenantId).limit(limit).toList();
+    ended.forEach(lease -> remove(lease, revision));
+    return ended.size();
+  }
+
+  /** Deletes the lease's keys, and the lease with the last of them. */
+  private int end(LeaseRow lease, long revision) {
+    byte[] start = LeaseRow.keyRows(lease.tenantId(), lease.leaseId());
+    byte[] end = LeaseRow.endOfKeyRows(lease.tenantId(), lease.leaseId());
+    // One more than may be deleted tells whether any are left.
+    List<KeyVersion> rows = store.latest(start, end, Limits.MAX_DELETE_STEP + 1);
+    int count = Math.min(rows.size(), Limits.MAX_DELETE_STEP);
+    for (KeyVersion row : rows.subList(0, count)) {
+      LeaseKey key = LeaseRow.keyOf(row.key());
+      writer.delete(StoreKeys.of(lease.tenantId(), key.shard(), key.key()), revision);
+    }
+    if (rows.size() == count) {
+      remove(lease, revision);
+    } else if (!lease.ending()) {
+      write(
+          new LeaseRow(lease.tenantId(), lease.leaseId(), lease.ttlMs(), lease.expiresAtMs(), true),
+          revision);
+    }
+    return count;
+  }
+
+  private void write(LeaseRow lease, long revision) {
+    writer.put(lease.storeKey(), lease.value(), revision);
+    index(lease);
+  }
+
+  private void index(LeaseRow lease) {
+    LeaseRow before = leases.put(Name.of(lease), lease);
+    if (before == null) {
+      counts.merge(lease.tenantId(), 1, Integer::sum);
+    } else {
+      byEnd.remove(before);
+    }
+    byEnd.add(lease);
+  }
+
+  private void remove(LeaseRow lease, long revision) {
+    writer.delete(lease.storeKey(), revision);
+    leases.remove(Name.of(lease));
+    byEnd.remove(lease);
+    counts.computeIfPresent(lease.tenantId(), (id, count) -> count == 1 ? null : count - 1);
+  }
+}

@@ -1,0 +1,225 @@
+package io.quorate.storage.config;
+
+import io.quorate.proto.config.ConfigException;
+import io.quorate.proto.config.HostPort;
+import io.quorate.proto.config.Secret;
+import io.quorate.proto.config.Setting;
+import io.quorate.proto.config.Settings;
+import io.quorate.proto.secret.MasterKeySource;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+
+/** A node's file, key by key; what they mean is in {@link NodeConfig}. */
+public final class NodeConfigFile {
+  /**
+   * JRaft looks once per timeout, and up to a third later, whether the leader was heard within one:
+   * a dead leader is noticed after one to 2.3 of them. Writes must go on within two seconds.
+   */
+  private static final int ELECTION_TIMEOUT_MS = 700;
+
+  /** Longer, and history would be compacted before it is archived. */
+  private static final long LONGEST_ARCHIVE_INTERVAL_MS = 600_000;
+
+  /** The keys of a storage node, beside {@link Settings#OF_ALL}. */
+  public static final List<Setting> SETTINGS =
+      List.of(
+          Setting.text("node.id", "The node's name in the cluster; it can't be changed"),
+          Setting.text("node.data_dir", "Directory of all its data"),
+          Setting.text(
+              "node.listen",
+              "Address of its one port, for gateways, other nodes and direct clients"),
+          Setting.text(
+              "node.advertise", "Address at which others reach it; default: as `peers` has it"),
+          Setting.text(
+              "node.metrics_listen",
+              "Address of `/metrics`, `/livez` and `/readyz`, for operators"),
+          Setting.threads("node.event_loops", "Event loop threads for network I/O"),
+          Setting.text(
+              "node.zone",
+              "Failure domain, such as a data centre; a group's replicas are spread over zones"),
+          Setting.text(
+              "peers.*",
+              "Addresses of the cluster's first nodes, by node id; the same in all of them"),
+          Setting.text(
+              "join.addresses[]",
+              "For a new node instead of `peers`: any nodes of the cluster, or a name of SRV records"),
+          Setting.text("join.token_file", "File with the output of `quorate cluster join-token`"),
+          Setting.number("bootstrap.groups", 4, 1, 256)
+              .means("Raft groups for data of a new cluster"),
+          Setting.number("bootstrap.default_shards", 16, 1, 1 << 14)
+              .means("Shards of the tenant `default`, a power of two"),
+          Setting.number("bootstrap.replicas", 3, 1, 5)
+              .means("Voters of each group of tenants: 1, 3 or 5, if there are that many"),
+          Setting.text(
+              "bootstrap.admin_password_hash_file",
+              "File with the first password, as `quorate hash-password` prints it"),
+          Setting.secret("bootstrap.admin_password_hash", "That hash itself, instead of a file"),
+          Setting.number("raft.election_timeout_ms", ELECTION_TIMEOUT_MS, 100, 60_000)
+              .means("Time without a leader after which a replica starts an election"),
+          Setting.number("raft.snapshot_log_bytes", 64L << 20, 1 << 20, 1L << 40)
+              .means(
+                  "A replica makes a snapshot when its log has grown by this much, and by as much as its"
+                      + " last snapshot, up to 8 times this"),
+          Setting.number("raft.snapshot_entries", 0, 0, 1L << 40)
+              .means("New log entries that trigger a snapshot; 0: no limit"),
+          Setting.number("raft.snapshot_interval_ms", 0, 0, 365L * 24 * 3_600 * 1_000)
+              .means(
+                  "Age of the last snapshot that triggers a new one, if there are new entries; 0: no limit"),
+          Setting.number("raft.history_ms", 600_000, 1_000, 7L * 24 * 3_600 * 1_000)
+              .means(
+                  "How long old versions of keys can be read, of the last 100,000 writes of a"
+                      + " group"),
+          Setting.number("raft.history_bytes", 2L << 30, 64L << 20, 1L << 40)
+              .means("Space for a group's old versions; beyond it the oldest are compacted early"),
+          Setting.text(
+              "backup.directory", "Backup store of all nodes: a directory that they share"),
+          Setting.text(
+              "backup.s3.bucket",
+              "Backup store of all nodes: a bucket in S3 or an S3-compatible store"),
+          Setting.text("backup.s3.prefix", "Prefix of all object names"),
+          Setting.text("backup.s3.region", "us-east-1", "Region of the bucket"),
+          Setting.text("backup.s3.endpoint", "URL of a store that is not Amazon's"),
+          Setting.text(
+              "backup.s3.allowed_endpoints[]",
+              "Hosts that `backup.s3.endpoint` can have, such as `s3.example`; default: any"),
+          Setting.text("backup.s3.ca", "PEM file that its certificate is verified with"),
+          Setting.text(
+              "backup.key_file",
+              "File with the key that encrypts backups; default: the cluster's master key"),
+          Setting.secret(
+              "backup.key_command",
+              "Shell command that prints that key, run at start; instead of `backup.key_file`"),
+          Setting.number("backup.bytes_per_second", 0, 0, 1L << 40)
+              .means("Rate limit of a node's backups; 0: 64 MiB, shared with its snapshots"),
+          Setting.number("backup.archive_interval_ms", 0, 0, LONGEST_ARCHIVE_INTERVAL_MS)
+              .means("How often changes are archived for point-in-time restores; 0: never"),
+          Setting.number("backup.owner_restores", 3, 0, 1_000)
+              .means("Restored tenants that a tenant's owners can have at a time"),
+          Setting.text(
+              "tls.ca",
+              "PEM file that certificates of gateways and other nodes are verified with. Read again"
+                  + " when it changes"));
+
+  private NodeConfigFile() {}
+
+  /** Reads a file, with the environment over it. */
+  public static NodeConfig read(Path file, Map<String, String> environment) {
+    return Settings.read(file, NodeConfigFile::yaml, environment, SETTINGS, NodeConfigFile::config);
+  }
+
+  private static Object yaml(String text) {
+    LoaderOptions options = new LoaderOptions();
+    options.setAllowDuplicateKeys(false);
+    return new Yaml(new SafeConstructor(options)).load(text);
+  }
+
+  private static NodeConfig config(Settings settings) {
+    HostPort listen = settings.address("node.listen");
+    String id = settings.required("node.id");
+    SortedMap<String, HostPort> peers = settings.addresses("peers");
+    MasterKeySource masterKeys = settings.masterKeys();
+    return new NodeConfig(
+        new NodeConfig.Cluster(
+            settings.required("cluster.name"), settings.clusterSecret(), masterKeys),
+        new NodeConfig.Node(
+            id,
+            settings.path("node.data_dir"),
+            listen,
+            settings.text("node.advertise").isPresent()
+                ? settings.address("node.advertise")
+                : peers.getOrDefault(id, listen),
+            settings.address("node.metrics_listen"),
+            settings.integer("node.event_loops"),
+            settings.text("node.zone").orElse("")),
+        peers,
+        settings.text("join.addresses").isEmpty()
+            ? Optional.empty()
+            : Optional.of(
+                new NodeConfig.Join(
+                    settings.addressList("join.addresses"), settings.secret("join.token_file", 1))),
+        new NodeConfig.Bootstrap(
+            settings.integer("bootstrap.groups"),
+            settings.integer("bootstrap.default_shards"),
+            settings.integer("bootstrap.replicas"),
+            passwordHash(settings)),
+        new NodeConfig.Raft(
+            settings.integer("raft.election_timeout_ms"),
+            settings.number("raft.snapshot_log_bytes"),
+            settings.number("raft.history_ms"),
+            settings.number("raft.history_bytes"),
+            settings.number("raft.snapshot_entries"),
+            settings.number("raft.snapshot_interval_ms")),
+        settings.tls("tls", true),
+        settings.flag("plaintext"),
+        backup(settings, masterKeys),
+        settings.inForce());
+  }
+
+  private static BackupConfig backup(Settings settings, MasterKeySource masterKeys) {
+    return new BackupConfig(
+        settings
+            .text("backup.directory")
+            // The environment can't remove a key of the file, but make it empty.
+            .filter(text -> !text.isBlank())
+            .map(unused -> settings.path("backup.directory")),
+        settings.text("backup.s3.bucket").map(name -> bucket(name, settings)),
+        backupKeys(settings, masterKeys),
+        settings.number("backup.archive_interval_ms"),
+        settings.integer("backup.owner_restores"),
+        settings.number("backup.bytes_per_second"));
+  }
+
+  private static BackupConfig.S3Bucket bucket(String name, Settings settings) {
+    return new BackupConfig.S3Bucket(
+        name,
+        settings.text("backup.s3.prefix").orElse(""),
+        settings.required("backup.s3.region"),
+        settings.text("backup.s3.endpoint").map(text -> endpoint(text, settings)),
+        settings.text("backup.s3.ca").map(unused -> settings.file("backup.s3.ca")));
+  }
+
+  private static MasterKeySource backupKeys(Settings settings, MasterKeySource masterKeys) {
+    Optional<String> command = settings.text("backup.key_command");
+    if (settings.text("backup.key_file").isEmpty()) {
+      return command.map(CommandKeySource::run).orElse(masterKeys);
+    }
+    if (command.isPresent()) {
+      throw new ConfigException("set either backup.key_file or backup.key_command");
+    }
+    return settings.keyFile("backup.key_file");
+  }
+
+  private static URI endpoint(String text, Settings settings) {
+    List<String> allowedHosts = settings.list("backup.s3.allowed_endpoints");
+    try {
+      URI endpoint = new URI(text);
+      if (endpoint.getHost() != null && String.valueOf(endpoint.getScheme()).matches("https?")) {
+        if (!allowedHosts.isEmpty() && !allowedHosts.contains(endpoint.getHost())) {
+          throw new ConfigException(
+              "backup.s3.endpoint is forbidden: backup.s3.allowed_endpoints lacks "
+                  + endpoint.getHost());
+        }
+        return endpoint;
+      }
+    } catch (URISyntaxException e) {
+      throw new ConfigException("backup.s3.endpoint is not a URL: " + e.getMessage(), e);
+    }
+    throw new ConfigException(
+        "backup.s3.endpoint is \"" + text + "\"; it must be like https://s3.example.org");
+  }
+
+  private static Optional<Secret> passwordHash(Settings settings) {
+    String file = "bootstrap.admin_password_hash_file";
+    return settings.text(file).isPresent()
+        ? Optional.of(settings.secret(file, 1))
+        : settings.text("bootstrap.admin_password_hash").map(Secret::new);
+  }
+}

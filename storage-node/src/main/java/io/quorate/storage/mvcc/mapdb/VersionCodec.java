@@ -1,0 +1,78 @@
+package io.quorate.storage.mvcc.mapdb;
+
+import io.quorate.proto.bytes.ByteReader;
+import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.storage.mvcc.Version;
+import java.util.Arrays;
+
+/**
+ * The bytes of a version in a leaf or in the history.
+ *
+ * <pre>
+ *   u8 flags | varint modRevision | varint modRevision - createRevision | varint version
+ *   with TIMED: varint expiresAtMs, varint leaseId
+ *   the value to the end; with EXTERNAL instead the ids of its records, i64 each
+ * </pre>
+ */
+final class VersionCodec {
+  private static final int TIMED = 1;
+  private static final int EXTERNAL = 2;
+  private static final byte[] NOTHING = new byte[0];
+
+  /** No version has more bytes before its value. */
+  static final int MAX_HEAD_BYTES = 51;
+
+  private VersionCodec() {}
+
+  /**
+   * @param isExternal whether the version has the ids of {@link LargeValues} as its value
+   */
+  static byte[] encode(Version version, boolean isExternal) {
+    ByteWriter head = head(new ByteWriter(MAX_HEAD_BYTES), version, isExternal ? EXTERNAL : 0);
+    byte[] value = version.value();
+    byte[] record = Arrays.copyOf(head.array(), head.size() + value.length);
+    System.arraycopy(value, 0, record, head.size(), value.length);
+    return record;
+  }
+
+  static ByteWriter head(ByteWriter out, Version version, int flags) {
+    boolean timed = version.expiresAtMs() != 0 || version.leaseId() != 0;
+    out.u8(flags | (timed ? TIMED : 0))
+        .varint(version.modRevision())
+        .varint(version.modRevision() - version.createRevision())
+        .varint(version.version());
+    if (timed) {
+      out.varint(version.expiresAtMs()).varint(version.leaseId());
+    }
+    return out;
+  }
+
+  static long modRevision(byte[] bytes) {
+    return new ByteReader(bytes, 1, bytes.length - 1).varint();
+  }
+
+  static boolean isExternal(byte[] bytes) {
+    return (bytes[0] & EXTERNAL) != 0;
+  }
+
+  /** The version; the value of an external one is the ids of its records. */
+  static Version decode(byte[] bytes, boolean withoutValue) {
+    return decode(new ByteReader(bytes), withoutValue);
+  }
+
+  /** Without the value, it leaves the reader at the value's first byte. */
+  static Version decode(ByteReader in, boolean withoutValue) {
+    int flags = in.u8();
+    long modRevision = in.varint();
+    long createRevision = modRevision - in.varint();
+    long version = in.varint();
+    long expiresAtMs = 0;
+    long leaseId = 0;
+    if ((flags & TIMED) != 0) {
+      expiresAtMs = in.varint();
+      leaseId = in.varint();
+    }
+    byte[] value = withoutValue ? NOTHING : in.rest();
+    return new Version(modRevision, createRevision, version, expiresAtMs, leaseId, value);
+  }
+}

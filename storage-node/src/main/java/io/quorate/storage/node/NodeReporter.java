@@ -1,0 +1,116 @@
+package io.quorate.storage.node;
+
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.NodeRecord;
+import io.quorate.internal.v1.NodeState;
+import io.quorate.internal.v1.NodeState.LedGroup;
+import io.quorate.internal.v1.UsageTotals;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.storage.apply.Usage;
+import io.quorate.storage.backup.Archiver;
+import io.quorate.storage.catalog.CatalogFeed;
+import io.quorate.storage.group.Group;
+import io.quorate.storage.raft.RaftReplica;
+import io.quorate.storage.rpc.UsageReporter;
+import io.vertx.core.net.SocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * What a node reports to the leader of {@code meta}: its state, and tenants' usage in the groups
+ * that it leads. Also finds that leader's address. Thread-safe.
+ */
+record NodeReporter(
+    long startedAtMs,
+    Supplier<NodeRecord> self,
+    Replicas replicas,
+    Network network,
+    CatalogFeed feed,
+    MembershipSteps members,
+    BackupSteps backups,
+    Archiver archiver)
+    implements UsageReporter.Node {
+
+  /** What a follower may lack and still lead without a pause. */
+  private static final long SMALL_LAG_ENTRIES = 1_000;
+
+  @Override
+  public Map<String, SortedMap<Integer, Usage>> usage() {
+    Map<String, SortedMap<Integer, Usage>> usages = new TreeMap<>();
+    replicas
+        .led()
+        .filter(group -> !group.groupId().equals(CatalogKeys.GROUP))
+        .forEach(group -> usages.put(group.groupId(), group.machine().usageByTenant()));
+    return usages;
+  }
+
+  @Override
+  public NodeState state() {
+    CatalogView view = feed.current().orElse(CatalogView.getDefaultInstance());
+    return NodeState.newBuilder()
+        .setNode(self.get())
+        .setNodeStartedAtMs(startedAtMs)
+        .setCatalogEpoch(members.catalogEpoch())
+        .addAllGroups(replicas.led().map(group -> state(group, view)).toList())
+        .build();
+  }
+
+  @Override
+  public void answered(UsageTotals totals) {
+    members.nodesAreAt(totals.getCatalogEpochsMap());
+  }
+
+  private LedGroup state(Group group, CatalogView view) {
+    LedGroup.Builder state =
+        LedGroup.newBuilder()
+            .setGroupId(group.groupId())
+            .setChangedEpoch(members.changedEpoch(group.groupId()))
+            .addAllBackupSteps(backups.ended(group.groupId()))
+            .setArchiveGapAtMs(archiver.gapAtMs(group.groupId()))
+            .addAllBehind(behind(group.replica().status()));
+    if (view.getRemovedTenantsCount() > 0 && !group.groupId().equals(CatalogKeys.GROUP)) {
+      state.addAllRemovedTenants(DataRemover.removed(group, view));
+    }
+    return state.build();
+  }
+
+  /** How many entries the slowest member lacks of the groups that this node leads. */
+  double mostBehind() {
+    return replicas
+        .led()
+        .map(group -> group.replica().status())
+        .flatMapToLong(
+            status ->
+                status.members().stream()
+                    // A new leader has not heard from all yet.
+                    .filter(member -> member.matchIndex() > 0)
+                    .mapToLong(member -> status.logLastIndex() - member.matchIndex()))
+        .max()
+        .orElse(0);
+  }
+
+  private static List<String> behind(RaftReplica.Status status) {
+    return status.members().stream()
+        .filter(
+            member ->
+                !member.alive() || status.logLastIndex() - member.matchIndex() > SMALL_LAG_ENTRIES)
+        .map(RaftReplica.Member::nodeId)
+        .toList();
+  }
+
+  /**
+   * The leader of {@code meta}, or whoever may lead it: a node that has just moved hears of no
+   * leader until the leader knows its new address by such a report.
+   */
+  @Override
+  public List<SocketAddress> listeners() {
+    return replicas
+        .serving(CatalogKeys.GROUP)
+        .map(meta -> meta.replica().leaderId())
+        .map(network::addresses)
+        .orElseGet(network::otherNodes);
+  }
+}

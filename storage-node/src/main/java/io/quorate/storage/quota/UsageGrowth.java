@@ -1,0 +1,59 @@
+package io.quorate.storage.quota;
+
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.TxnStep;
+import io.quorate.storage.mvcc.Version;
+import java.util.Comparator;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a write adds to its tenant's usage. A tenant at its quota can still do what adds nothing:
+ * delete, increment, and put a value that is no larger than the present one. Pure.
+ */
+enum UsageGrowth {
+  NONE,
+  BYTES,
+  KEYS;
+
+  /**
+   * Of a write, by what is present: what is under way may make that wrong, by a little.
+   *
+   * @param present a key's version, null when it is absent
+   */
+  static UsageGrowth of(Operation operation, Function<byte[], @Nullable Version> present) {
+    return switch (operation.kind()) {
+      case PUT -> {
+        Operation.Put put = (Operation.Put) operation;
+        yield ofPut(present.apply(put.key()), put.value());
+      }
+      // Whichever branch it will be.
+      case TRANSACT ->
+          ((Operation.Transact) operation)
+              .txn()
+              .steps()
+              .map(step -> of(step, present))
+              .reduce(NONE, BinaryOperator.maxBy(Comparator.naturalOrder()));
+      case ONCE -> of(((Operation.Once) operation).operation(), present);
+      case DELETE, DELETE_RANGE, GRANT_LEASE, KEEP_LEASE, REVOKE_LEASE -> NONE;
+    };
+  }
+
+  private static UsageGrowth of(TxnStep step, Function<byte[], @Nullable Version> present) {
+    return switch (step.kind()) {
+      case PUT -> {
+        TxnStep.Put put = (TxnStep.Put) step;
+        yield ofPut(present.apply(put.key()), put.value());
+      }
+      case APPEND -> present.apply(((TxnStep.Append) step).key()) == null ? KEYS : BYTES;
+      // A digit more now and then is nothing to stop a counter for.
+      case INCREMENT -> present.apply(((TxnStep.Increment) step).key()) == null ? KEYS : NONE;
+      case GET, DELETE, DELETE_RANGE -> NONE;
+    };
+  }
+
+  private static UsageGrowth ofPut(@Nullable Version before, byte[] value) {
+    return before == null ? KEYS : value.length > before.value().length ? BYTES : NONE;
+  }
+}

@@ -1,0 +1,78 @@
+package io.quorate.storage.rpc;
+
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.PreconditionFailedException;
+import io.quorate.proto.error.QuorateException;
+import io.vertx.grpc.common.GrpcStatus;
+import io.vertx.grpc.server.GrpcServerResponse;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Why a call failed, as the gRPC status and the trailers that clients of kv.proto read. */
+final class GrpcFailure extends RuntimeException {
+  private static final Logger LOG = LoggerFactory.getLogger(GrpcFailure.class);
+
+  static final String TRAILER_CODE = "quorate-code";
+  static final String TRAILER_LEADER = "quorate-leader";
+  static final String TRAILER_EPOCH = "quorate-epoch";
+  static final String TRAILER_REVISION = "quorate-current-revision";
+
+  private final ErrorCode code;
+  private final String detail;
+  private final String leader;
+  private final long epoch;
+  private final long currentRevision;
+
+  /**
+   * @param leader the address to go to instead, or empty
+   * @param epoch of the routing table that this node knows, 0: not relevant
+   * @param currentRevision of the key whose condition failed, 0: it is absent; -1: not relevant
+   */
+  GrpcFailure(ErrorCode code, String detail, String leader, long epoch, long currentRevision) {
+    super(detail, null, false, false);
+    this.code = code;
+    this.detail = detail;
+    this.leader = leader;
+    this.epoch = epoch;
+    this.currentRevision = currentRevision;
+  }
+
+  static GrpcFailure of(ErrorCode code, String detail) {
+    return new GrpcFailure(code, detail, "", 0, -1);
+  }
+
+  /** An operating error as it is; anything else is a bug, and is logged with its trace. */
+  static GrpcFailure of(Throwable error, String method) {
+    if (error instanceof GrpcFailure failure) {
+      return failure;
+    } else if (error instanceof QuorateException expected) {
+      return of(expected, "", 0);
+    }
+    LOG.error("{} failed", method, error);
+    return of(ErrorCode.INTERNAL, "internal error; the node's log says more");
+  }
+
+  /** An operating error, with where else to go. */
+  static GrpcFailure of(QuorateException error, String leader, long epoch) {
+    long revision =
+        error instanceof PreconditionFailedException refusal ? refusal.currentRevision() : -1;
+    return new GrpcFailure(error.code(), error.detail(), leader, epoch, revision);
+  }
+
+  /** Ends the response; on its event loop. */
+  void end(GrpcServerResponse<?, ?> response) {
+    GrpcStatus status = GrpcStatus.valueOf(code.grpcStatus());
+    response.status(status == null ? GrpcStatus.UNKNOWN : status).statusMessage(detail);
+    response.trailers().set(TRAILER_CODE, code.code());
+    if (!leader.isEmpty()) {
+      response.trailers().set(TRAILER_LEADER, leader);
+    }
+    if (epoch > 0) {
+      response.trailers().set(TRAILER_EPOCH, Long.toString(epoch));
+    }
+    if (currentRevision >= 0) {
+      response.trailers().set(TRAILER_REVISION, Long.toString(currentRevision));
+    }
+    response.end();
+  }
+}

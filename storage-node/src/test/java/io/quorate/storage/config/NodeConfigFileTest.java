@@ -1,0 +1,191 @@
+package io.quorate.storage.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.proto.config.ConfigException;
+import io.quorate.proto.config.HostPort;
+import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.proto.secret.MasterKeys;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class NodeConfigFileTest {
+  private static final String GOOD =
+      """
+      cluster: {name: dev, secret_file: secret}
+      node: {id: n1, data_dir: data, listen: "127.0.0.1:7101", metrics_listen: "127.0.0.1:7201"}
+      peers: {n1: "127.0.0.1:7101", n2: "127.0.0.1:7102", n3: "127.0.0.1:7103"}
+      bootstrap: {groups: 2, admin_password_hash: "$argon2id$abc"}
+      raft: {election_timeout_ms: 500}
+      """;
+
+  /** Every key of release f94122fc. A later release may add keys, and removes none. */
+  private static final String RELEASED =
+      """
+      cluster: {name: prod, secret_file: secret, master_key: "91Q2L8o+QqEC7libE87lvgvppISvyzASskKEBe1T1kI="}
+      node:
+        id: n1
+        data_dir: data
+        listen: 0.0.0.0:7101
+        advertise: 10.0.0.1:7101
+        metrics_listen: 127.0.0.1:7201
+        event_loops: 2
+      peers: {n1: "10.0.0.1:7101"}
+      bootstrap: {groups: 8, default_shards: 32, replicas: 1, admin_password_hash: "$argon2id$abc"}
+      raft: {election_timeout_ms: 900, snapshot_log_bytes: 33554432, history_ms: 300000}
+      tls: {certificate: secret, private_key: secret, ca: secret}
+      plaintext: true
+      """;
+
+  @TempDir Path directory;
+
+  @BeforeEach
+  void secret() throws IOException {
+    Files.writeString(directory.resolve("secret"), "0123456789abcdef\n");
+  }
+
+  @Test
+  void readsWhatIsGivenAndFillsInTheRest() throws IOException {
+    NodeConfig config = read(GOOD, Map.of());
+
+    assertThat(config.node().id()).isEqualTo("n1");
+    assertThat(config.node().dataDir()).isEqualTo(directory.resolve("data"));
+    assertThat(config.node().advertise()).isEqualTo(new HostPort("127.0.0.1", 7101));
+    assertThat(config.cluster().secret().reveal()).isEqualTo("0123456789abcdef");
+    assertThat(config.bootstrap().groups()).isEqualTo(2);
+    assertThat(config.bootstrap().defaultShards()).isEqualTo(16);
+    assertThat(config.raft().electionTimeoutMs()).isEqualTo(500);
+    assertThat(config.metaMembers()).containsExactly("n1", "n2", "n3");
+    assertThat(config.tls()).isEmpty();
+  }
+
+  @Test
+  void knowsAllKeysOfARelease() throws IOException {
+    NodeConfig config = read(RELEASED, Map.of());
+
+    assertThat(config.raft().electionTimeoutMs()).isEqualTo(900);
+    assertThat(config.node().advertise()).isEqualTo(new HostPort("10.0.0.1", 7101));
+  }
+
+  @Test
+  void neverShowsSecrets() throws IOException {
+    assertThat(read(GOOD, Map.of()).toString())
+        .doesNotContain("0123456789abcdef")
+        .doesNotContain("argon2id");
+  }
+
+  @Test
+  void letsTheEnvironmentWin() throws IOException {
+    NodeConfig config =
+        read(
+            GOOD,
+            Map.of(
+                "QUORATE_NODE_ID", "n2",
+                "QUORATE_NODE_LISTEN", "127.0.0.1:9",
+                "QUORATE_PEERS", "n2=localhost:1,n3=localhost:2",
+                "QUORATE_HOME", "/x"));
+
+    assertThat(config.node().id()).isEqualTo("n2");
+    assertThat(config.node().listen().port()).isEqualTo(9);
+    assertThat(config.peers()).containsOnlyKeys("n2", "n3");
+  }
+
+  @Test
+  void namesAnUnknownKeyAndTheNearestKnownOne() {
+    assertThatThrownBy(() -> read(GOOD.replace("election_timeout_ms", "election_timout"), Map.of()))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining("unknown key \"raft.election_timout\"")
+        .hasMessageContaining("did you mean \"raft.election_timeout_ms\"");
+    assertThatThrownBy(() -> read(GOOD.replace("cluster:", "clutser:"), Map.of()))
+        .hasMessageContaining("unknown key \"clutser\"; did you mean \"cluster\"");
+    assertThatThrownBy(() -> read(GOOD.replace("id: n1", "ident: n1"), Map.of()))
+        .hasMessageContaining("unknown key \"node.ident\"; did you mean \"node.id\"");
+  }
+
+  @Test
+  void refusesAddressesThatOthersReachWithoutTls() {
+    String open = GOOD.replace("listen: \"127.0.0.1:7101\"", "listen: \"0.0.0.0:7101\"");
+
+    assertThatThrownBy(() -> read(open, Map.of())).hasMessageContaining("plaintext: true");
+    assertThat(readUnchecked(open + "plaintext: true\n").plaintext()).isTrue();
+  }
+
+  @Test
+  void saysWhichKeyIsMissingOrWrong() {
+    assertThatThrownBy(() -> read(GOOD.replace("id: n1, ", ""), Map.of()))
+        .hasMessageContaining("node.id is missing");
+    assertThatThrownBy(() -> read(GOOD.replace("groups: 2", "groups: two"), Map.of()))
+        .hasMessageContaining("bootstrap.groups is \"two\", not a whole number");
+    assertThatThrownBy(
+            () -> read(GOOD.replace("groups: 2", "groups: 2, default_shards: 12"), Map.of()))
+        .hasMessageContaining("power of two");
+    assertThatThrownBy(() -> read(GOOD.replace("127.0.0.1:7102", "127.0.0.1"), Map.of()))
+        .hasMessageContaining("peers.n2")
+        .hasMessageContaining("host:port");
+  }
+
+  @Test
+  void takesTheFirstPasswordsHashFromAFile() throws IOException {
+    Files.writeString(directory.resolve("admin.hash"), "$argon2id$file\n");
+    String key = "admin_password_hash_file: admin.hash";
+    NodeConfig config = read(GOOD.replace("admin_password_hash: \"$argon2id$abc\"", key), Map.of());
+    assertThat(config.bootstrap().adminPasswordHash().orElseThrow().reveal())
+        .isEqualTo("$argon2id$file");
+    assertThatThrownBy(() -> read(GOOD.replace("$argon2id$abc", "a password"), Map.of()))
+        .hasMessageContaining("quorate hash-password")
+        .hasMessageNotContaining("a password\"");
+  }
+
+  @Test
+  void takesTheKeyOfBackupsFromACommand() throws IOException {
+    String key = MasterKeys.newKey();
+    MasterKeySource keys =
+        read(GOOD + "backup: {key_command: \"echo " + key + "\"}\n", Map.of()).backup().keys();
+    byte[] sealed = MasterKeys.parse(key).seal("a", new byte[] {7});
+    assertThat(keys.keys().orElseThrow().open("a", sealed)).containsExactly(7);
+    assertThatThrownBy(() -> read(GOOD + "backup: {key_command: exit 3}\n", Map.of()))
+        .hasMessageContaining("backup.key_command failed with exit code 3");
+    assertThatThrownBy(() -> read(GOOD + "backup: {key_command: echo short}\n", Map.of()))
+        .hasMessageContaining("backup.key_command gave no key")
+        .hasMessageNotContaining("short");
+  }
+
+  @Test
+  void refusesAnEndpointThatIsNotAllowed() throws IOException {
+    String store =
+        GOOD
+            + "backup: {s3: {bucket: b, endpoint: \"https://s3.example\", allowed_endpoints: [%s]}}\n";
+    assertThat(read(store.formatted("other.example, s3.example"), Map.of()).backup().bucket())
+        .isPresent();
+    assertThatThrownBy(() -> read(store.formatted("other.example"), Map.of()))
+        .hasMessageContaining("backup.s3.endpoint is forbidden")
+        .hasMessageContaining("s3.example");
+  }
+
+  @Test
+  void takesFiveMembersOfMetaFromFiveNodesOn() {
+    String five = GOOD.replace("n3: \"127.0.0.1:7103\"", "n3: \"h:3\", n4: \"h:4\", n5: \"h:5\"");
+
+    assertThat(readUnchecked(five).metaMembers()).hasSize(5);
+  }
+
+  private NodeConfig readUnchecked(String yaml) {
+    try {
+      return read(yaml, Map.of());
+    } catch (IOException e) {
+      throw new java.io.UncheckedIOException(e);
+    }
+  }
+
+  private NodeConfig read(String yaml, Map<String, String> environment) throws IOException {
+    Path file = directory.resolve("node.yaml");
+    Files.writeString(file, yaml);
+    return NodeConfigFile.read(file, environment);
+  }
+}

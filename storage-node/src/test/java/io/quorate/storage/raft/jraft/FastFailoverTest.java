@@ -1,0 +1,87 @@
+package io.quorate.storage.raft.jraft;
+
+import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.core.NodeImpl;
+import io.quorate.storage.Await;
+import io.quorate.storage.raft.jraft.TestCluster.TestNode;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Three nodes whose election timeout is longer than the tests wait, so that nothing else elects a
+ * leader. The first leads all groups.
+ */
+final class FastFailoverTest {
+  private static final int TIMEOUT_MS = 60_000;
+  private static final List<String> GROUPS = IntStream.range(0, 8).mapToObj(i -> "g" + i).toList();
+
+  @TempDir Path directory;
+  private TestCluster cluster;
+  private TestNode gone;
+
+  @BeforeEach
+  void start() {
+    ReplicaOptions slow = ReplicaOptions.defaults().withElectionTimeoutMs(TIMEOUT_MS);
+    cluster = new TestCluster(directory, 3, GROUPS, slow);
+    gone = cluster.nodes().get(0);
+    others().forEach(node -> gone.engine.transport().connect(node.id));
+    Await.until(() -> others().allMatch(node -> gone.engine.transport().isConnected(node.id)));
+    GROUPS.forEach(group -> stand(gone, group));
+    Await.until(() -> GROUPS.stream().allMatch(group -> gone.replicas.get(group).isLeader()), 40);
+    GROUPS.forEach(group -> cluster.write(group, "before"));
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void aLeaderThatIsGoneIsSucceededAtOnce() {
+    gone.vanish();
+    awaitOtherLeaders();
+  }
+
+  @Test
+  void aSplitVoteIsFollowedByAnotherElection() {
+    gone.vanish();
+    GROUPS.forEach(group -> others().parallel().forEach(node -> stand(node, group)));
+    awaitOtherLeaders();
+  }
+
+  @Test
+  void electionsAreRepeatedUntilAMajorityIsThere() {
+    String late = cluster.nodes().get(2).id;
+    cluster.stop(late);
+    GROUPS.forEach(group -> cluster.write(group, "without it"));
+    gone.vanish();
+    cluster.start(late);
+    awaitOtherLeaders();
+  }
+
+  private void awaitOtherLeaders() {
+    Await.until(
+        () ->
+            GROUPS.stream()
+                .allMatch(group -> others().anyMatch(n -> n.replicas.get(group).isLeader())),
+        40);
+    cluster.stop(gone.id);
+    GROUPS.forEach(group -> cluster.write(group, "after"));
+  }
+
+  private Stream<TestNode> others() {
+    return cluster.nodes().stream().filter(node -> node != gone);
+  }
+
+  private static void stand(TestNode node, String group) {
+    FastFailover.stand(
+        (NodeImpl) NodeManager.getInstance().get(group, PeerIds.of(node.id)),
+        node.replicas.get(group).status().term());
+  }
+}
