@@ -38,7 +38,7 @@
     <!-- A fixed time stamp in every jar: the same sources give the same bytes. -->
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- Network. Vert.x 5.0.10 as a base (later lines lack modules); core and gRPC are newer patches of it. -->
+    <!-- Network. Vert.x 5.0.10 as a base (later lines lack modules); core and gRPC have versions of their own. -->
     <netty.version>4.2.21.Final</netty.version>
     <vertx.version>5.0.10</vertx.version>
     <!-- 5.0.12 fixes CVE-2026-6860. -->
@@ -442,7 +442,7 @@
         <artifactId>caffeine</artifactId>
         <version>${caffeine.version}</version>
       </dependency>
-      <!-- A client of S3 that has no HTTP client but the JDK's own. -->
+      <!-- A client of S3 with one HTTP client: Apache's, which can abort a blocked write over TLS. -->
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>s3</artifactId>
@@ -456,15 +456,11 @@
             <groupId>software.amazon.awssdk</groupId>
             <artifactId>apache-client</artifactId>
           </exclusion>
-          <exclusion>
-            <groupId>software.amazon.awssdk</groupId>
-            <artifactId>apache5-client</artifactId>
-          </exclusion>
         </exclusions>
       </dependency>
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
-        <artifactId>url-connection-client</artifactId>
+        <artifactId>apache5-client</artifactId>
         <version>${aws-sdk.version}</version>
       </dependency>
       <dependency>

@@ -30,7 +30,7 @@ import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
@@ -56,8 +56,8 @@ final class S3Files implements BackupFiles {
 
   /**
    * Deadline of a call with its retries. Sockets have no write timeout, so only this ends an upload
-   * to a store that has stopped reading. Over TLS it may not: the JDK's close waits for a blocked
-   * write.
+   * to a store that has stopped reading. The JDK's HTTP client can't be used for that: its close of a
+   * TLS connection waits for the blocked write.
    */
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(10);
 
@@ -100,8 +100,8 @@ final class S3Files implements BackupFiles {
     return client;
   }
 
-  private UrlConnectionHttpClient.Builder httpClient() {
-    UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder();
+  private Apache5HttpClient.Builder httpClient() {
+    Apache5HttpClient.Builder http = Apache5HttpClient.builder();
     bucket.ca().ifPresent(ca -> http.tlsTrustManagersProvider(() -> trusting(ca)));
     return http;
   }

@@ -1,5 +1,13 @@
 package io.quorate.storage.backup;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import javax.net.ServerSocketFactory;
+import javax.net.ssl.SSLContext;
+import io.vertx.core.Vertx;
+import io.vertx.core.net.PemKeyCertOptions;
+import io.quorate.proto.tls.TlsFiles;
+import io.quorate.storage.node.TestCertificates;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.storage.config.BackupConfig.S3Bucket;
@@ -14,20 +22,22 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 
 class S3FilesTest {
-  @Test
+  private static final TlsFiles STORE = new TestCertificates("n1").files();
+
+  @ParameterizedTest
+  @ValueSource(strings = {"http", "https"})
   @Timeout(value = 40, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  void anUploadToAStoreThatStopsReadingTimesOut() throws Exception {
+  void anUploadToAStoreThatStopsReadingTimesOut(String scheme) throws Exception {
     S3Server.setCredentials("");
-    try (ServerSocket store = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+    try (ServerSocket store = sockets(scheme).createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       CompletableFuture<Socket> stalled = CompletableFuture.supplyAsync(() -> stall(store));
-      URI endpoint = URI.create("http://127.0.0.1:" + store.getLocalPort());
+      URI endpoint = URI.create(scheme + "://127.0.0.1:" + store.getLocalPort());
       S3Bucket bucket =
-          new S3Bucket("backups", "", "us-east-1", Optional.of(endpoint), Optional.empty());
+          new S3Bucket("backups", "", "us-east-1", Optional.of(endpoint), STORE.ca());
       try (NewFile file = new S3Files(bucket, Duration.ofSeconds(5)).create("backup", "part")) {
         // More than the sockets buffer, and less than a part.
         file.write(new byte[15 << 20]);
@@ -35,10 +45,26 @@ class S3FilesTest {
             .isInstanceOf(IOException.class)
             .hasCauseInstanceOf(ApiCallTimeoutException.class);
       }
-      if (stalled.isDone()) {
-        stalled.join().close();
-      }
+      stalled.join().close();
     }
+  }
+
+  private static ServerSocketFactory sockets(String scheme) throws Exception {
+    if (scheme.equals("http")) {
+      return ServerSocketFactory.getDefault();
+    }
+    PemKeyCertOptions pem =
+        new PemKeyCertOptions()
+            .setCertPath(STORE.certificate().toString())
+            .setKeyPath(STORE.privateKey().toString());
+    SSLContext tls = SSLContext.getInstance("TLS");
+    Vertx vertx = Vertx.vertx();
+    try {
+      tls.init(pem.getKeyManagerFactory(vertx).getKeyManagers(), null, null);
+    } finally {
+      vertx.close().await();
+    }
+    return tls.getServerSocketFactory();
   }
 
   /** Accepts a connection, lets the client send its body, and reads nothing. */

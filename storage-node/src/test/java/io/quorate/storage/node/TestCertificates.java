@@ -10,9 +10,9 @@ import java.util.Optional;
  * to {@code n3}, a {@code gateway} and a {@code client}. A {@code stranger} says that he is the
  * gateway, and another authority signed that.
  */
-record TestCertificates(String name) {
+public record TestCertificates(String name) {
 
-  TlsFiles files() {
+  public TlsFiles files() {
     return new TlsFiles(file(name + ".pem"), file(name + ".key"), Optional.of(file("ca.pem")));
   }
 
