@@ -91,7 +91,7 @@ public final class GrpcNodeClient implements NodeClient {
             ignored ->
                 new RequestOptions()
                     .setMethod(HttpMethod.POST)
-                    .setHost(address.host())
+                    .setHost(address.socketAddress().host())
                     .setPort(address.port())
                     .setURI("/" + method.fullName()));
   }

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 /** Which failures are certainly "not sent", and which are not known. */
 final class GrpcNodeClientTest {
   private final Vertx vertx = Vertx.vertx();
+  private String host = "127.0.0.1";
 
   @AfterEach
   void close() throws Exception {
@@ -33,6 +34,13 @@ final class GrpcNodeClientTest {
 
   @Test
   void anEcho() throws Exception {
+    int port = serve(request -> request.bodyHandler(body -> answer(request, body, "0", null)));
+    assertThat(call(port, 5_000)).isEqualTo("OK hello");
+  }
+
+  @Test
+  void aNodeIsReachedByIpv6() throws Exception {
+    host = "::1";
     int port = serve(request -> request.bodyHandler(body -> answer(request, body, "0", null)));
     assertThat(call(port, 5_000)).isEqualTo("OK hello");
   }
@@ -162,7 +170,7 @@ final class GrpcNodeClientTest {
                   request.exceptionHandler(ignored -> {});
                   handler.accept(request);
                 });
-    await(server.listen(0));
+    await(server.listen(0, host));
     return server.actualPort();
   }
 
@@ -174,7 +182,7 @@ final class GrpcNodeClientTest {
           UpstreamOptions options = new UpstreamOptions("key", Optional.empty(), 1_000, 300);
           GrpcNodeClient client =
               new GrpcNodeClient(
-                  vertx, options, id -> port == 0 ? null : new HostPort("127.0.0.1", port));
+                  vertx, options, id -> port == 0 ? null : new HostPort(host, port));
           client
               .call("n1", Methods.DATA_WRITE, Buffer.buffer("hello"), timeoutMs)
               .onComplete(
