@@ -1,5 +1,6 @@
 package io.quorate.cli.dev;
 
+import java.util.stream.Collectors;
 import java.util.Locale;
 
 /** What a person needs to know about a cluster that has just come up. */
@@ -19,6 +20,7 @@ final class StartupBanner {
       Tenant "default", user "admin": keys and values
       Tenant "system",  user "admin": the cluster
       Password of both:  %5$s
+      Metrics: %10$s
 
       %7$s login %1$s%8$s --user admin --password-file %5$s
       %7$s kv put greeting hello
@@ -41,6 +43,9 @@ final class StartupBanner {
                 : "Ctrl-C stops it. Logs are in " + data + "/*/log.",
             LAUNCHER,
             tls ? " --ca " + layout.certificates().certificateFile() : "",
-            tls ? " --cacert " + layout.certificates().certificateFile() : "");
+            tls ? " --cacert " + layout.certificates().certificateFile() : "",
+            topology.services().stream()
+                .map(service -> service.id() + " http://" + service.metrics() + "/metrics")
+                .collect(Collectors.joining("\n           ")));
   }
 }
