@@ -110,16 +110,21 @@ public record Txn(List<Compare> compares, List<TxnStep> success, List<TxnStep> f
   }
 
   private static void note(Map<Integer, byte[]> keyOfShard, TxnStep step, int shards) {
-    if (step instanceof TxnStep.OnKey onKey) {
-      keyOfShard.putIfAbsent(Shards.shardOf(onKey.key(), shards), onKey.key());
-    } else if (step instanceof TxnStep.DeleteRange range) {
-      int shard = Shards.shardOfRange(range.start(), range.end(), shards);
-      if (shard < 0) {
-        throw new QuorateException(
-            ErrorCode.CROSS_SHARD_TXN,
-            "a range in a transaction must be in one shard: its bounds need a common {tag}");
+    switch (step.kind()) {
+      case GET, PUT, DELETE, INCREMENT, APPEND -> {
+        byte[] key = ((TxnStep.OnKey) step).key();
+        keyOfShard.putIfAbsent(Shards.shardOf(key, shards), key);
       }
-      keyOfShard.putIfAbsent(shard, range.start());
+      case DELETE_RANGE -> {
+        TxnStep.DeleteRange range = (TxnStep.DeleteRange) step;
+        int shard = Shards.shardOfRange(range.start(), range.end(), shards);
+        if (shard < 0) {
+          throw new QuorateException(
+              ErrorCode.CROSS_SHARD_TXN,
+              "a range in a transaction must be in one shard: its bounds need a common {tag}");
+        }
+        keyOfShard.putIfAbsent(shard, range.start());
+      }
     }
   }
 
