@@ -1,5 +1,8 @@
 package io.quorate.cli;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import java.nio.charset.Charset;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -56,6 +59,14 @@ class ContextCommandsTest {
     Cli.Result none = cli.run("login", gateway.url());
     assertThat(none.code()).isEqualTo(2);
     assertThat(none.err()).contains("--password-file");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+  void aPasswordFileMayHaveAByteOrderMark(String encoding) throws IOException {
+    Files.writeString(password, "\uFEFF" + FakeGateway.PASSWORD + "\r\n", Charset.forName(encoding));
+    Cli.Result login = cli.run("login", gateway.url(), "--password-file", password.toString());
+    assertThat(login.code()).as(login.err()).isZero();
   }
 
   @Test

@@ -103,6 +103,22 @@ class LockCommandsTest {
     return ProcessHandle.of(pid).flatMap(process -> process.info().command()).isPresent();
   }
 
+  /** Whether the process runs at the moment when the gateway gets the release of the lock. */
+  private CompletableFuture<Boolean> runsAtRelease(Path pid) {
+    CompletableFuture<Boolean> runs = new CompletableFuture<>();
+    gateway.beforeRequest(
+        request -> {
+          try {
+            if (request.startsWith("DELETE ")) {
+              runs.complete(runs(Long.parseLong(Files.readString(pid).strip())));
+            }
+          } catch (IOException e) {
+            runs.completeExceptionally(e);
+          }
+        });
+    return runs;
+  }
+
   @Test
   void aLeaseThatIsLostEndsTheCommandAndWhatItStarted() throws Exception {
     Path pid = home.resolve("pid");
@@ -123,9 +139,10 @@ class LockCommandsTest {
   @Test
   void whatACommandLeavesRunningEndsBeforeTheRelease() throws Exception {
     Path pid = home.resolve("pid");
+    CompletableFuture<Boolean> runsAtRelease = runsAtRelease(pid);
     assertThat(cli.run("lock", "deploy", "--", "sh", "-c", background(pid) + "exit 4").code())
         .isEqualTo(4);
-    assertThat(runs(awaitPid(pid))).isFalse();
+    assertThat(runsAtRelease).isCompletedWithValue(false);
   }
 
   @ParameterizedTest
@@ -144,9 +161,10 @@ class LockCommandsTest {
             .start();
     long background = awaitPid(pid);
     assertThat(runs(background)).isTrue();
+    CompletableFuture<Boolean> runsAtRelease = runsAtRelease(pid);
     holder.destroy();
     assertThat(holder.waitFor(60, TimeUnit.SECONDS)).isTrue();
-    assertThat(runs(background)).isFalse();
+    assertThat(runsAtRelease).isCompletedWithValue(false);
     assertThat(gateway.requests()).last().isEqualTo("DELETE /v1/leases/1");
   }
 

@@ -58,7 +58,7 @@ class CopiedClusterTest {
   }
 
   @Test
-  void aCopyRunsBesideItsOriginal() throws Exception {
+  void aCopyDoesNotTakeTheOriginalsProcessesForItsOwn() throws Exception {
     Path original = start("original");
     Path copy = copy(original, "copy");
     DevCluster copied = new DevCluster(new DevLayout(copy), ignored -> {});

@@ -43,6 +43,7 @@ public final class FakeGateway implements AutoCloseable {
   private volatile String lastBody = "";
   private final List<Integer> batchSizes = new CopyOnWriteArrayList<>();
   private final ConcurrentLinkedQueue<ErrorCode> refusals = new ConcurrentLinkedQueue<>();
+  private final AtomicReference<Consumer<String>> beforeRequest = new AtomicReference<>(request -> {});
   private final AtomicReference<Consumer<Integer>> beforeBatch =
       new AtomicReference<>(number -> {});
   private final AtomicReference<String> watchEvents = new AtomicReference<>("");
@@ -97,6 +98,11 @@ public final class FakeGateway implements AutoCloseable {
     beforeBatch.set(action);
   }
 
+  /** Runs before each request is served, with its method and target. */
+  public void beforeRequest(Consumer<String> action) {
+    beforeRequest.set(action);
+  }
+
   /** Operations on these keys fail with what the function says; null lets them be. */
   public void refuseKeys(Function<String, ErrorCode> code) {
     refuseKey.set(code);
@@ -127,6 +133,7 @@ public final class FakeGateway implements AutoCloseable {
     try (exchange) {
       String target = exchange.getRequestURI().toString();
       targets.add(exchange.getRequestMethod() + " " + target);
+      beforeRequest.get().accept(exchange.getRequestMethod() + " " + target);
       byte[] body = exchange.getRequestBody().readAllBytes();
       lastBody = new String(body, StandardCharsets.UTF_8);
       try {

@@ -378,6 +378,11 @@ final class AdminRoutesTest {
     assertThat(list.getJsonArray("unanswered")).containsExactly("n3");
   }
 
+  @Test
+  void headIsTakenWhereGetIs() {
+    assertThat(send("HEAD", "/admin/v1/cluster").statusCode()).isEqualTo(200);
+  }
+
   private static SnapshotInfo snapshot(String node, long index, long ageMs, int bytes) {
     return SnapshotInfo.newBuilder()
         .setSnapshotId("g1-" + index)

@@ -258,6 +258,20 @@ final class ClusterViewTest {
   }
 
   @Test
+  void theRemedyForAFailedOrMissingReplicaIsTheCommandThatRepairsIt() {
+    for (TestCluster cluster :
+        List.of(
+            new TestCluster(3).replica("g1", "n3", r -> r.setRole("failed")),
+            new TestCluster(3).node("n3", n -> n.removeReplicas(1)))) {
+      assertThat(cluster.view().health().findings())
+          .filteredOn(finding -> finding.subject().equals("g1@n3"))
+          .singleElement()
+          .satisfies(
+              finding -> assertThat(finding.remedy()).endsWith("quorate cluster repair g1 n3"));
+    }
+  }
+
+  @Test
   void aGroupThatLacksAReplicaServes() {
     ClusterInfo cluster = new TestCluster(3).silence("n3").view().cluster();
     assertThat(cluster.groupsServing()).isEqualTo(2);

@@ -83,6 +83,29 @@ final class ApiDocumentTest {
   }
 
   @Test
+  void leaseIdsHaveTheirMaximum() {
+    JsonObject chosen = schema("LeaseGrant").getJsonObject("properties").getJsonObject("id");
+    assertThat(List.of(schema("LeaseIdGiven"), chosen))
+        .extracting(id -> id.getJsonArray("oneOf").getJsonObject(1).getLong("maximum"))
+        .containsExactly(Long.MAX_VALUE, (1L << 62) - 1);
+  }
+
+  @Test
+  void optionsCanHaveATargetThatIsTooLong() {
+    assertThat(Contract.documented().operations())
+        .filteredOn(operation -> operation.method().equalsIgnoreCase("OPTIONS"))
+        .isNotEmpty()
+        .allMatch(operation -> operation.json().getJsonObject("responses").containsKey("414"));
+  }
+
+  @Test
+  void aTransactionWithoutOperationsIsInvalid() {
+    JsonObject txn = new JsonObject().put("$ref", "#/components/schemas/Txn");
+    JsonObject empty = new JsonObject().put("success", new JsonArray());
+    assertThat(new Schemas(DOCUMENT).errors(txn, empty)).isNotEmpty();
+  }
+
+  @Test
   void operationsAreNamedOnce() {
     Set<String> names = new HashSet<>();
     for (Operation operation : Contract.documented().operations()) {

@@ -72,6 +72,15 @@ final class UiRoutesTest {
   }
 
   @Test
+  void headHasTheStatusOfGet() {
+    for (String path : List.of("/", "/ui/", assets() + "app.js")) {
+      HttpResponse<byte[]> head =
+          send(HttpRequest.newBuilder(uri(path)).method("HEAD", HttpRequest.BodyPublishers.noBody()));
+      assertThat(head.statusCode()).as(path).isEqualTo(get(path).statusCode());
+    }
+  }
+
+  @Test
   void nothingElseIsReadable() {
     for (String name :
         List.of(

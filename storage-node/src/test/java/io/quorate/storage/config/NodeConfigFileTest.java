@@ -1,5 +1,11 @@
 package io.quorate.storage.config;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import org.slf4j.LoggerFactory;
+import io.quorate.proto.config.Settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -63,6 +69,24 @@ class NodeConfigFileTest {
     assertThat(config.raft().electionTimeoutMs()).isEqualTo(500);
     assertThat(config.metaMembers()).containsExactly("n1", "n2", "n3");
     assertThat(config.tls()).isEmpty();
+  }
+
+  @Test
+  void warnsWithoutAMasterKey() throws IOException {
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    Logger logger = (Logger) LoggerFactory.getLogger(Settings.class);
+    logger.addAppender(lines);
+    try {
+      read(RELEASED, Map.of());
+      assertThat(lines.list).noneMatch(line -> line.getMessage().contains("master key"));
+      read(GOOD, Map.of());
+    } finally {
+      logger.detachAppender(lines);
+    }
+
+    assertThat(lines.list)
+        .anyMatch(line -> line.getLevel().equals(Level.WARN) && line.getMessage().startsWith("no master key"));
   }
 
   @Test

@@ -151,9 +151,13 @@ public final class DevCluster implements AutoCloseable {
       }
     }
     adopt();
-    awaitServing();
-    // Before a test disturbs the cluster: a sign-in needs the catalog's leader.
+    if (options.environment().containsKey("QUORATE_LIB")) {
+      // Older builds said that they serve before people could sign in.
+      awaitServing();
+    }
+    // Without a wait or a retry: once `quorate dev` has returned, a sign-in must succeed.
     String unusedToken = session.authorization();
+    awaitServing();
     startMillis = (System.nanoTime() - start) / 1_000_000;
   }
 

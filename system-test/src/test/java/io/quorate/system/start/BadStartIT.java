@@ -100,7 +100,7 @@ final class BadStartIT {
     String home = process.equals("node") ? "n1" : process;
     Path file = cluster.data().resolve(home).resolve("bad.yaml");
     Files.writeString(file, config);
-    List<String> line = cluster.distribution().command(process, "--config", file.toString());
+    List<String> line = cluster.distribution().command(process, "--config=" + file);
     Command.Ended ended = Command.run(line, cluster.distribution().environment(), DEADLINE);
     String said = ended.out() + ended.err();
     assertThat(ended.exitCode()).as(said).isNotZero();

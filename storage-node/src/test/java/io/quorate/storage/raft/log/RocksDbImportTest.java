@@ -119,6 +119,16 @@ class RocksDbImportTest {
     assertTakenOver();
   }
 
+  /** The release named files with the digits of its locale. */
+  @Test
+  void aWriteAheadLogNamedInArabicDigitsIsTakenOver() throws IOException {
+    Path file = directory.resolve("rocksdb").resolve("wal").resolve("000000000001.wal");
+    // By a URI, since the JVM's encoding of file names may not have these digits.
+    Files.move(file, Path.of(file.toUri().resolve("%D9%A0".repeat(11) + "%D9%A1.wal")));
+
+    assertTakenOver();
+  }
+
   @Test
   void aCopyThatWasCutOffBeginsAnew() throws IOException {
     Path half = Files.createDirectory(directory.resolve("segments.new"));

@@ -1,0 +1,67 @@
+package io.quorate.system.start;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.system.cluster.Await;
+import io.quorate.system.cluster.Command;
+import io.quorate.system.cluster.DevCluster;
+import io.quorate.system.cluster.KvApi;
+import io.quorate.system.http.HttpConnection;
+import io.quorate.system.http.Json;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** A copy of a cluster's directory is a cluster of its own, on other ports than the original's. */
+final class CopiedClusterIT {
+  private static final DevCluster.Options ONE_NODE =
+      new DevCluster.Options(1, 1, Map.of(), false).forBusyMachine();
+
+  @Test
+  void aCopyServesBesideItsOriginalAndDoesNotWriteToIt() throws Exception {
+    try (DevCluster original = DevCluster.start("original", ONE_NODE)) {
+      put(original, "both");
+      original.killAll();
+      DevCluster.Preparation copying =
+          data -> {
+            List<String> command = List.of("cp", "-a", original.data().toString(), data.toString());
+            Command.Ended unused = Command.run(command, Map.of(), Await.PATIENCE).orFail();
+            original.startAgain();
+          };
+      try (DevCluster copy = DevCluster.start("copy", ONE_NODE, copying)) {
+        assertThat(readiness(copy)).containsPattern("applied ([1-9]\\d*) of \\1 log entries");
+        assertThat(copy.address("n1")).isNotEqualTo(original.address("n1"));
+        put(copy, "copy");
+        put(original, "original");
+
+        assertThat(keys(copy)).containsOnlyKeys("k/both", "k/copy");
+        assertThat(keys(original)).containsOnlyKeys("k/both", "k/original");
+      }
+    }
+  }
+
+  /** Of the node, which has replayed its log since it was killed. */
+  private static String readiness(DevCluster cluster) throws IOException {
+    JsonNode running = Json.parse(Files.readString(cluster.data().resolve("cluster.json")));
+    URI metrics = URI.create("http://" + running.at("/nodes/0/metrics").asText());
+    try (HttpConnection connection = new HttpConnection(metrics, 60_000)) {
+      return connection.send("GET", "/readyz?verbose", new byte[0]).text();
+    }
+  }
+
+  private static void put(DevCluster cluster, String key) throws IOException {
+    try (KvApi kv = new KvApi(cluster)) {
+      kv.put("k/" + key, "");
+    }
+  }
+
+  private static Map<String, String> keys(DevCluster cluster) throws IOException {
+    try (KvApi kv = new KvApi(cluster)) {
+      return kv.scan("k/");
+    }
+  }
+}
