@@ -69,6 +69,10 @@ public final class AuthCost {
     List<String> list = Arrays.asList(arguments);
     boolean ofTraces = list.contains("--traces");
     boolean ofMetrics = list.contains("--metrics");
+    if (list.contains("--write") && ofTraces != ofMetrics) {
+      System.err.println("--write needs both --traces and --metrics, or neither");
+      System.exit(2);
+    }
     String section = ofMetrics || ofTraces ? "metrics-cost" : "auth-cost";
     Class<?> other =
         ofMetrics
@@ -93,8 +97,7 @@ public final class AuthCost {
     } finally {
       collector.stop(0);
     }
-    // The document has no table for only one of the two.
-    if (list.contains("--write") && ofTraces == ofMetrics) {
+    if (list.contains("--write")) {
       table.write();
     }
   }

@@ -53,11 +53,31 @@ public final class DocumentTable {
     return "| " + String.join(" | ", cells) + " |";
   }
 
-  /** Replaces what stands between the marks of docs/BENCHMARKS.md. */
+  /** Updates the table in docs/BENCHMARKS.md. Rows that were not measured stay. */
   public void write() throws IOException {
     Path document = Distribution.find().root().resolve("docs/BENCHMARKS.md");
-    new MarkedText(document, mark).replace(text());
+    MarkedText marked = new MarkedText(document, mark);
+    marked.replace(text() + notMeasured(marked.present()));
     System.out.println("wrote " + document);
+  }
+
+  /** The rows of the same table that this run lacks, each with the date of its own run. */
+  String notMeasured(String present) {
+    int from = present.indexOf(head);
+    if (from < 0) {
+      return "";
+    }
+    String date = " (of " + present.split(";", 2)[0] + ")";
+    StringBuilder kept = new StringBuilder();
+    for (String row : present.substring(from + head.length()).lines().toList()) {
+      String cell = row.substring(0, row.indexOf(" |"));
+      String title = cell.replaceFirst(" \\(of \\d{4}-.*\\)$", "");
+      if (rows.stream().noneMatch(measured -> measured.startsWith(title + " |"))) {
+        kept.append('\n').append(cell.equals(title) ? title + date : cell);
+        kept.append(row.substring(cell.length()));
+      }
+    }
+    return kept.toString();
   }
 
   String text() throws IOException {
