@@ -15,7 +15,12 @@ public final class UsageChecks {
         most == Long.MAX_VALUE
             ? String.format(Locale.ROOT, "invalid %s: %,d is less than %,d", option, value, least)
             : String.format(
-                Locale.ROOT, "invalid %s: %,d is not between %,d and %,d", option, value, least, most));
+                Locale.ROOT,
+                "invalid %s: %,d is not between %,d and %,d",
+                option,
+                value,
+                least,
+                most));
   }
 
   public static void check(boolean holds, String message) {

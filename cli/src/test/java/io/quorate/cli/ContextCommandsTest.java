@@ -1,8 +1,5 @@
 package io.quorate.cli;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.nio.charset.Charset;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +19,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ContextCommandsTest {
   @TempDir Path home;
@@ -64,7 +64,8 @@ class ContextCommandsTest {
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
   void aPasswordFileMayHaveAByteOrderMark(String encoding) throws IOException {
-    Files.writeString(password, "\uFEFF" + FakeGateway.PASSWORD + "\r\n", Charset.forName(encoding));
+    Files.writeString(
+        password, "\uFEFF" + FakeGateway.PASSWORD + "\r\n", Charset.forName(encoding));
     Cli.Result login = cli.run("login", gateway.url(), "--password-file", password.toString());
     assertThat(login.code()).as(login.err()).isZero();
   }

@@ -96,7 +96,8 @@ public final class AsyncKv {
 
   /** Adds to a counter; as {@link Kv#increment(byte[], long, Condition)}. */
   public CompletableFuture<Counted> increment(byte[] key, long by, Condition condition) {
-    HttpCall call = ofOneRevision(HttpCall.post(path(key) + "?op=increment&by=" + by), condition).once();
+    HttpCall call =
+        ofOneRevision(HttpCall.post(path(key) + "?op=increment&by=" + by), condition).once();
     return transport.send(
         call,
         ResponseDecoder.of(SingleKey::counted),
@@ -113,7 +114,8 @@ public final class AsyncKv {
 
   /** Adds at a value's end; as {@link Kv#append(byte[], byte[], Condition)}. */
   public CompletableFuture<WriteResult> append(byte[] key, byte[] suffix, Condition condition) {
-    HttpCall call = ofOneRevision(HttpCall.post(path(key) + "?op=append").bytes(suffix), condition).once();
+    HttpCall call =
+        ofOneRevision(HttpCall.post(path(key) + "?op=append").bytes(suffix), condition).once();
     return transport.send(
         call,
         ResponseDecoder.of(SingleKey::written),
@@ -136,14 +138,18 @@ public final class AsyncKv {
     // Deleting again deletes what is left, so an unknown outcome is no reason to stop.
     HttpCall call =
         new HttpCall(
-            "DELETE", ROOT + "?prefix=" + encoded + "&confirm=" + encoded, HttpCall.Effect.REPEATABLE);
-    return transport.send(call, ResponseDecoder.ofBody(body -> Json.object(body).path("deleted").asLong()));
+            "DELETE",
+            ROOT + "?prefix=" + encoded + "&confirm=" + encoded,
+            HttpCall.Effect.REPEATABLE);
+    return transport.send(
+        call, ResponseDecoder.ofBody(body -> Json.object(body).path("deleted").asLong()));
   }
 
   /** One page of at most so many rows; {@code pageToken} is null for the first. */
   public CompletableFuture<Page> page(ScanRequest request, int rows, @Nullable String pageToken) {
     return transport.send(
-        HttpCall.get(ROOT + request.query(rows, pageToken)), ResponseDecoder.ofBody(KvResponses::page));
+        HttpCall.get(ROOT + request.query(rows, pageToken)),
+        ResponseDecoder.ofBody(KvResponses::page));
   }
 
   /**

@@ -60,13 +60,15 @@ public final class AsyncLeases {
     body.putAll(options);
     return transport.send(
         HttpCall.post(ROOT).json(Json.body(body)).once(),
-        ResponseDecoder.ofBody(json -> granted.apply(KvResponses.leaseId(Json.object(json).path("id")))));
+        ResponseDecoder.ofBody(
+            json -> granted.apply(KvResponses.leaseId(Json.object(json).path("id")))));
   }
 
   /** Renews a lease for its full TTL; completes with that time in milliseconds. */
   public CompletableFuture<Long> keepAlive(long leaseId) {
     HttpCall call = new HttpCall("PUT", path(leaseId), HttpCall.Effect.REPEATABLE);
-    return transport.send(call, ResponseDecoder.ofBody(body -> KvResponses.number(Json.object(body), "ttl_ms")));
+    return transport.send(
+        call, ResponseDecoder.ofBody(body -> KvResponses.number(Json.object(body), "ttl_ms")));
   }
 
   /** The same, within a time of its own. */

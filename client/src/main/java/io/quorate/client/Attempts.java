@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * The retry loop of a call, as the future that its caller holds: backoff, token refresh, and one
  * deadline for all attempts.
  *
- * <p>A write must never be applied twice. So a retry needs both a {@link FailedAttempt} that permits it
- * and a {@link HttpCall.Effect} that makes it safe. Blocking calls wait for this future, so the rules
- * exist only here.
+ * <p>A write must never be applied twice. So a retry needs both a {@link FailedAttempt} that
+ * permits it and a {@link HttpCall.Effect} that makes it safe. Blocking calls wait for this future,
+ * so the rules exist only here.
  *
  * <p>Each attempt runs on the thread that completed the previous one; no thread waits. Cancelling
  * the future, or a timeout on it, cancels the request in flight.

@@ -96,7 +96,8 @@ public final class Auth {
 
   public Identity whoami() {
     return transport.await(
-        HttpCall.get("/v1/auth/whoami"), ResponseDecoder.ofBody(body -> Json.read(body, Identity.class)));
+        HttpCall.get("/v1/auth/whoami"),
+        ResponseDecoder.ofBody(body -> Json.read(body, Identity.class)));
   }
 
   /**

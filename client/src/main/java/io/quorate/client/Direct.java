@@ -43,7 +43,8 @@ final class Direct {
    * The same call by this way where that is open, else by the gateway's. When a node has left it
    * without an answer, its further attempts are the gateway's.
    */
-  <T> AttemptSender<T> way(DirectCall<?, ?, T> call, HttpCall.Effect effect, AttemptSender<T> gateway) {
+  <T> AttemptSender<T> way(
+      DirectCall<?, ?, T> call, HttpCall.Effect effect, AttemptSender<T> gateway) {
     AtomicBoolean isLost = new AtomicBoolean();
     return (tokens, remaining) -> {
       Routes routes = routes();

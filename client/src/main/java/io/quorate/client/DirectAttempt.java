@@ -101,7 +101,9 @@ final class DirectAttempt<R, T> extends AsyncChain<AttemptResult<T>> {
       if (lost.isSilent()) {
         direct.rest(address);
       }
-      complete(new AttemptResult.Failed<>(FailedAttempt.lost(lost.why(), null, effect, ErrorCode.UNAVAILABLE)));
+      complete(
+          new AttemptResult.Failed<>(
+              FailedAttempt.lost(lost.why(), null, effect, ErrorCode.UNAVAILABLE)));
     }
   }
 

@@ -42,7 +42,8 @@ final class EventReader {
       }
       line.write(bytes, start, bytes.length - start);
       if (line.size() + data.length() > MAX_EVENT_BYTES) {
-        throw ErrorCode.INTERNAL.error("the server sent a watch event of more than " + MAX_EVENT_BYTES + " bytes");
+        throw ErrorCode.INTERNAL.error(
+            "the server sent a watch event of more than " + MAX_EVENT_BYTES + " bytes");
       }
     }
     return events;

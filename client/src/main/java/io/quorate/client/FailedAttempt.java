@@ -92,7 +92,8 @@ record FailedAttempt(QuorateException error, boolean applied, long retryAfterMs)
     return unknown(detail, cause, 0);
   }
 
-  private static FailedAttempt unknown(String detail, @Nullable Throwable cause, long retryAfterMs) {
+  private static FailedAttempt unknown(
+      String detail, @Nullable Throwable cause, long retryAfterMs) {
     return new FailedAttempt(
         ErrorCode.OUTCOME_UNKNOWN.error(detail + "; the write may have been applied or not", cause),
         true,

@@ -41,7 +41,8 @@ final class NodeOperations {
         : new DirectCall<>(key, Methods.KV_PUT, put.build(), NodeMessages::written, null);
   }
 
-  static @Nullable DirectCall<?, ?, Boolean> delete(byte[] key, Condition condition, String requestId) {
+  static @Nullable DirectCall<?, ?, Boolean> delete(
+      byte[] key, Condition condition, String requestId) {
     DeleteRequest.Builder delete = NodeMessages.delete(key, condition, requestId);
     return delete == null
         ? null

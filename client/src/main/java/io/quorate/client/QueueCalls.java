@@ -140,7 +140,8 @@ final class QueueCalls {
 
   private JsonNode send(HttpCall call, Duration timeout) {
     ResponseDecoder<JsonNode> json =
-        ResponseDecoder.ofBody(body -> body.length == 0 ? Json.MAPPER.nullNode() : Json.object(body));
+        ResponseDecoder.ofBody(
+            body -> body.length == 0 ? Json.MAPPER.nullNode() : Json.object(body));
     return transport.withTimeout(timeout).await(call, json);
   }
 

@@ -59,7 +59,8 @@ final class RouteTable {
     lookedNanos = System.nanoTime();
     Known before = known;
     HttpCall call = HttpCall.get("/v1/routing");
-    HttpCall conditional = before.etag().isEmpty() ? call : call.with("If-None-Match", before.etag());
+    HttpCall conditional =
+        before.etag().isEmpty() ? call : call.with("If-None-Match", before.etag());
     var unused =
         gateway
             .send(conditional, ResponseDecoder.of(response -> answered(response, before)))

@@ -40,7 +40,8 @@ final class SingleKey {
   /** The same for requests that know no more than one revision. */
   static HttpCall ofOneRevision(HttpCall call, Condition condition) {
     if (condition instanceof Condition.Revisions wanted && wanted.revisions().length > 1) {
-      throw new IllegalArgumentException("the condition of an increment or append can have only one revision");
+      throw new IllegalArgumentException(
+          "the condition of an increment or append can have only one revision");
     }
     return conditional(call, condition);
   }
@@ -89,8 +90,7 @@ final class SingleKey {
     } catch (NumberFormatException e) {
       String shown =
           text.length() <= SHOWN_CHARACTERS ? text : text.substring(0, SHOWN_CHARACTERS) + "…";
-      throw ErrorCode.INTERNAL.error(
-          "the server sent \"" + shown + "\" instead of a number", e);
+      throw ErrorCode.INTERNAL.error("the server sent \"" + shown + "\" instead of a number", e);
     }
   }
 

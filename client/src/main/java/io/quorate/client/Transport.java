@@ -70,7 +70,9 @@ record Transport(
    * @param onNode how a node takes the call; null when it can't
    */
   <T> CompletableFuture<T> send(
-      HttpCall call, ResponseDecoder<T> answer, Supplier<? extends @Nullable DirectCall<?, ?, T>> onNode) {
+      HttpCall call,
+      ResponseDecoder<T> answer,
+      Supplier<? extends @Nullable DirectCall<?, ?, T>> onNode) {
     AttemptSender<T> gateway = throughGateway(call, answer);
     DirectCall<?, ?, T> forNode = direct == null ? null : onNode.get();
     return start(
@@ -100,7 +102,8 @@ record Transport(
     return new Attempts<>(way, call.effect(), credentials, retries, timeout).start();
   }
 
-  private static <T> Function<HttpResponse<byte[]>, AttemptResult<T>> read(HttpCall call, ResponseDecoder<T> answer) {
+  private static <T> Function<HttpResponse<byte[]>, AttemptResult<T>> read(
+      HttpCall call, ResponseDecoder<T> answer) {
     return response -> {
       // 304 is the response to a conditional GET.
       if (response.statusCode() / 100 == 2 || response.statusCode() == 304) {
@@ -127,7 +130,8 @@ record Transport(
                 error == null ? read.apply(response) : new Failed<>(failure(error, call)));
     Future<?> late =
         Timer.in(
-            remaining, () -> tried.complete(new Failed<>(FailedAttempt.late(call.effect(), server))));
+            remaining,
+            () -> tried.complete(new Failed<>(FailedAttempt.late(call.effect(), server))));
     var unused =
         tried.whenComplete(
             (result, error) -> {

@@ -136,7 +136,8 @@ class TransactionTest {
         .isEqualTo(HttpCall.Effect.NONE);
     assertThat(Transaction.always().get("a").otherwise().delete("a").build().effect())
         .isEqualTo(HttpCall.Effect.ONCE);
-    assertThat(Transaction.always().increment("a", 0).build().effect()).isEqualTo(HttpCall.Effect.ONCE);
+    assertThat(Transaction.always().increment("a", 0).build().effect())
+        .isEqualTo(HttpCall.Effect.ONCE);
   }
 
   @Test

@@ -74,7 +74,8 @@ final class WorkloadOptions {
   Workload workload(WorkloadName name) {
     Mix mix = name.mix;
     if (reads != null) {
-      UsageChecks.check(name == WorkloadName.MIXED, "--reads is only valid with the workload \"mixed\"");
+      UsageChecks.check(
+          name == WorkloadName.MIXED, "--reads is only valid with the workload \"mixed\"");
       UsageChecks.check("--reads", reads, 0, 100);
       mix = Mix.reads(reads);
     }

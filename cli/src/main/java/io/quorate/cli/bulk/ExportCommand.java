@@ -54,7 +54,8 @@ public final class ExportCommand extends GatewayCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    UsageChecks.check(file != null || state == null, "--state is for an export into a file: give -o");
+    UsageChecks.check(
+        file != null || state == null, "--state is for an export into a file: give -o");
     var target = connection.open(shell, ConnectionOptions.Audience.DATA);
     ScanRequest request =
         prefix == null

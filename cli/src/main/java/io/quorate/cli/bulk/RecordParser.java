@@ -80,7 +80,8 @@ final class RecordParser {
   private static long remainingMs(JsonParser parser) throws IOException {
     long ms = parser.currentToken() == JsonToken.VALUE_NUMBER_INT ? parser.getLongValue() : -1;
     if (ms < 0 || ms > Limits.MAX_TTL_MS) {
-      throw new MalformedJsonException("\"expires_in_ms\" must be an integer from 0 to " + Limits.MAX_TTL_MS);
+      throw new MalformedJsonException(
+          "\"expires_in_ms\" must be an integer from 0 to " + Limits.MAX_TTL_MS);
     }
     return ms;
   }

@@ -70,7 +70,11 @@ public record CertificateAuthority(Path directory) {
    * @return the certificate's file
    */
   public Path issue(
-      CertificateKind holder, String name, List<String> hosts, List<String> addresses, Duration lifetime)
+      CertificateKind holder,
+      String name,
+      List<String> hosts,
+      List<String> addresses,
+      Duration lifetime)
       throws IOException {
     List<GeneralName> names = new ArrayList<>();
     hosts.forEach(host -> names.add(new GeneralName(GeneralName.dNSName, host)));
@@ -95,7 +99,8 @@ public record CertificateAuthority(Path directory) {
   private Signed authority() throws IOException {
     if (!Files.exists(keyFile())) {
       throw new CliException(
-          ExitCode.NOT_FOUND, "there is no certificate authority in " + directory + "; see: quorate certs ca");
+          ExitCode.NOT_FOUND,
+          "there is no certificate authority in " + directory + "; see: quorate certs ca");
     }
     return new Signed(Pem.certificates(certificateFile()).get(0), Pem.privateKey(keyFile()));
   }

@@ -75,7 +75,8 @@ public final class CertsCommand extends CommandGroup {
         Stream.of(rotate, retire, force).filter(Boolean::booleanValue).count() <= 1,
         "--rotate, --retire and --force exclude each other");
     if ((rotate || retire) && !authority.exists()) {
-      throw new CliException(ExitCode.NOT_FOUND, "there is no certificate authority in " + directory.path);
+      throw new CliException(
+          ExitCode.NOT_FOUND, "there is no certificate authority in " + directory.path);
     }
     if (rotate) {
       authority.rotate();

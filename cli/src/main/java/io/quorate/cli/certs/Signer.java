@@ -65,7 +65,11 @@ final class Signer {
    * @param hosts names and addresses under which a server is reached
    */
   static Signed leaf(
-      Signed authority, CertificateKind holder, String name, List<GeneralName> hosts, Duration lifetime) {
+      Signed authority,
+      CertificateKind holder,
+      String name,
+      List<GeneralName> hosts,
+      Duration lifetime) {
     X509Certificate issuer = authority.certificate();
     try {
       KeyPair keys = newKeys();

@@ -308,7 +308,9 @@ abstract class MembershipCommand extends ResultCommand {
 
     @Override
     public Integer call() {
-      UsageChecks.check(waitOption.waits, "decommission does not support --no-wait; use drain --no-wait, and later remove-node");
+      UsageChecks.check(
+          waitOption.waits,
+          "decommission does not support --no-wait; use drain --no-wait, and later remove-node");
       int drained = super.call();
       if (drained == ExitCode.OK && !dryRun) {
         var unused = admin().call(new RemoveNode(node));

@@ -1,10 +1,10 @@
 package io.quorate.cli.context;
 
+import io.quorate.cli.BuildVersion;
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
 import io.quorate.cli.UsageChecks;
-import io.quorate.cli.BuildVersion;
 import io.quorate.client.Admin;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.TokenStore;

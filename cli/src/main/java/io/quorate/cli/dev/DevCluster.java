@@ -89,7 +89,8 @@ final class DevCluster {
       if (nodes > started.topology().nodes().size()) {
         addNodes(started.topology(), nodes);
         started = launch(wishes, starter, supervisor, children);
-        new ReadinessWait(layout, progress).await(started.topology(), running(), children, patience);
+        new ReadinessWait(layout, progress)
+            .await(started.topology(), running(), children, patience);
       }
       serves = true;
       return started;

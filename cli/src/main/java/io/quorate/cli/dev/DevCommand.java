@@ -91,7 +91,8 @@ public final class DevCommand extends ShellCommand implements Callable<Integer> 
     UsageChecks.check("--port", port, 0, 65_535);
     DevLayout layout = new DevLayout(data);
     DevCluster cluster = new DevCluster(layout, shell::say);
-    ProcessStarter starter = new ProcessStarter(layout, property("quorate.launcher"), property("quorate.lib"));
+    ProcessStarter starter =
+        new ProcessStarter(layout, property("quorate.launcher"), property("quorate.lib"));
     Thread onSignal = new Thread(cluster::stopOnSignal, "stop");
     ProcessRecord self = detach ? null : ProcessRecord.of(ProcessHandle.current());
     // From before the first process is started: Ctrl-C must leave none behind.

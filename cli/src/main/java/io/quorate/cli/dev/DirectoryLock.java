@@ -23,7 +23,8 @@ record DirectoryLock(FileChannel channel) implements AutoCloseable {
       if (System.nanoTime() > deadline) {
         channel.close();
         throw new CliException(
-            ExitCode.CONFLICT, "another command is starting or stopping the cluster (" + file + ")");
+            ExitCode.CONFLICT,
+            "another command is starting or stopping the cluster (" + file + ")");
       }
       TimeUnit.MILLISECONDS.sleep(CHECK_INTERVAL_MS);
     }

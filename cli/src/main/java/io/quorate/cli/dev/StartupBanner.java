@@ -1,7 +1,7 @@
 package io.quorate.cli.dev;
 
-import java.util.stream.Collectors;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /** What a person needs to know about a cluster that has just come up. */
 final class StartupBanner {

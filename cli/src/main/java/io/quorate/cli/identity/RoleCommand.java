@@ -104,9 +104,12 @@ public final class RoleCommand extends CommandGroup {
     String verbs = grant.read() && grant.write() ? "read, write" : grant.read() ? "read" : "write";
     if (grant.isPrefix()) {
       return verbs
-          + (grant.start().length == 0 ? " all keys" : " " + RecordFormatter.text(grant.start()) + "*");
+          + (grant.start().length == 0
+              ? " all keys"
+              : " " + RecordFormatter.text(grant.start()) + "*");
     }
-    String end = grant.end().length == 0 ? "the end" : "before " + RecordFormatter.text(grant.end());
+    String end =
+        grant.end().length == 0 ? "the end" : "before " + RecordFormatter.text(grant.end());
     return verbs + " from " + RecordFormatter.text(grant.start()) + " to " + end;
   }
 

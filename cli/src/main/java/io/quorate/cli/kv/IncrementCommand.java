@@ -59,7 +59,8 @@ final class IncrementCommand extends KeyCommand {
         .code()
         .error(
             "%s: \"%s\". To replace it: quorate kv put %s 0"
-                .formatted(refusal.detail(), RecordFormatter.shortText(present.requireValue()), key),
+                .formatted(
+                    refusal.detail(), RecordFormatter.shortText(present.requireValue()), key),
             refusal.getCause());
   }
 }

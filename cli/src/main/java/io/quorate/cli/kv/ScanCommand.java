@@ -4,8 +4,8 @@ import io.quorate.cli.ExitCode;
 import io.quorate.cli.TimeSpanArgument;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultCommand;
-import io.quorate.cli.output.RowWriter;
 import io.quorate.cli.output.RecordFormatter;
+import io.quorate.cli.output.RowWriter;
 import io.quorate.cli.output.Table;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Scan;
@@ -37,7 +37,8 @@ final class ScanCommand extends ResultCommand {
           .number("REVISION", KeyValue::modRevision)
           .number("VERSION", KeyValue::version);
 
-  static final Table<KeyValue> ROWS = KEYS.text("VALUE", row -> RecordFormatter.shortText(row.requireValue()));
+  static final Table<KeyValue> ROWS =
+      KEYS.text("VALUE", row -> RecordFormatter.shortText(row.requireValue()));
 
   @Mixin RangeOptions keys = new RangeOptions();
 

@@ -98,7 +98,8 @@ final class WatchCommand extends GatewayCommand {
             case "put" -> request.putsOnly();
             case "delete" -> request.deletesOnly();
             default ->
-                throw new CliException(ExitCode.USAGE, "invalid --filter: it must be put or delete");
+                throw new CliException(
+                    ExitCode.USAGE, "invalid --filter: it must be put or delete");
           };
     }
     if (after != null) {

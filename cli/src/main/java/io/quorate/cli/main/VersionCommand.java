@@ -1,7 +1,7 @@
 package io.quorate.cli.main;
 
-import io.quorate.cli.ShellCommand;
 import io.quorate.cli.BuildVersion;
+import io.quorate.cli.ShellCommand;
 import picocli.CommandLine.Command;
 
 /** {@code quorate version}. */

@@ -43,7 +43,8 @@ public final class FakeGateway implements AutoCloseable {
   private volatile String lastBody = "";
   private final List<Integer> batchSizes = new CopyOnWriteArrayList<>();
   private final ConcurrentLinkedQueue<ErrorCode> refusals = new ConcurrentLinkedQueue<>();
-  private final AtomicReference<Consumer<String>> beforeRequest = new AtomicReference<>(request -> {});
+  private final AtomicReference<Consumer<String>> beforeRequest =
+      new AtomicReference<>(request -> {});
   private final AtomicReference<Consumer<Integer>> beforeBatch =
       new AtomicReference<>(number -> {});
   private final AtomicReference<String> watchEvents = new AtomicReference<>("");

@@ -99,7 +99,8 @@ public record ActionRoutes(Router router, Access access, AuditTrail trail, Runna
 
   private static void fail(RoutingContext context, Throwable failure) {
     if (context.response().headWritten()) {
-      log.warn("download aborted request={} error={}", CorrelationId.of(context), failure.toString());
+      log.warn(
+          "download aborted request={} error={}", CorrelationId.of(context), failure.toString());
       Exchange.abort(context.response());
     } else {
       context.fail(failure);

@@ -1,55 +1,34 @@
 package io.quorate.gateway.admin;
 
-import com.google.protobuf.ByteString;
 import io.quorate.client.admin.BackupInfo;
-import io.quorate.client.admin.BackupRequests.CancelRestore;
 import io.quorate.client.admin.BackupRequests.CreateBackup;
 import io.quorate.client.admin.BackupRequests.CreateGroupBackup;
 import io.quorate.client.admin.BackupRequests.DeleteBackup;
 import io.quorate.client.admin.BackupRequests.GetBackup;
 import io.quorate.client.admin.BackupRequests.ListBackupSchedules;
 import io.quorate.client.admin.BackupRequests.ListBackups;
-import io.quorate.client.admin.BackupRequests.ListRestores;
-import io.quorate.client.admin.BackupRequests.PlanRestore;
-import io.quorate.client.admin.BackupRequests.RestoreBackup;
-import io.quorate.client.admin.BackupRequests.RestoreCluster;
-import io.quorate.client.admin.BackupRequests.RestoreInPlace;
 import io.quorate.client.admin.BackupRequests.ScheduleBackups;
-import io.quorate.client.admin.BackupRequests.TryBackup;
 import io.quorate.client.admin.BackupRequests.UnscheduleBackups;
 import io.quorate.client.admin.BackupRequests.VerifyBackup;
 import io.quorate.client.admin.BackupScheduleInfo;
-import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.JobInfo;
-import io.quorate.client.admin.RestorePlan;
 import io.quorate.gateway.admin.ActionRoutes.Call;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.json.Timestamps;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.BackupSchedule;
-import io.quorate.internal.v1.CancelJobRequest;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CreateBackupRequest;
-import io.quorate.internal.v1.JobRecord;
-import io.quorate.internal.v1.RestoreBackupRequest;
-import io.quorate.internal.v1.RestoreInPlaceRequest;
 import io.quorate.internal.v1.ScheduleBackupsRequest;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.internal.v1.TenantUsage;
 import io.quorate.proto.auth.Principal;
-import io.quorate.proto.catalog.BackupWorks;
-import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.time.TimeSpan;
 import io.vertx.core.Future;
-import java.time.DateTimeException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -88,8 +67,7 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
   private Future<BackupInfo> delete(Call<DeleteBackup> call) {
     String backupId = call.request().backup();
     // The owner of a damaged backup is unknown, so staff skip the lookup.
-    Future<?> mayDelete =
-        call.caller().isStaff() ? Future.succeededFuture() : find(call, backupId);
+    Future<?> mayDelete = call.caller().isStaff() ? Future.succeededFuture() : find(call, backupId);
     return mayDelete
         .compose(may -> client.backups(Methods.NODE_DELETE_BACKUP, backupId))
         .map(found -> found.get(0));

@@ -3,46 +3,28 @@ package io.quorate.gateway.admin;
 import com.google.protobuf.ByteString;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.BackupRequests.CancelRestore;
-import io.quorate.client.admin.BackupRequests.CreateBackup;
-import io.quorate.client.admin.BackupRequests.CreateGroupBackup;
-import io.quorate.client.admin.BackupRequests.DeleteBackup;
-import io.quorate.client.admin.BackupRequests.GetBackup;
-import io.quorate.client.admin.BackupRequests.ListBackupSchedules;
-import io.quorate.client.admin.BackupRequests.ListBackups;
 import io.quorate.client.admin.BackupRequests.ListRestores;
 import io.quorate.client.admin.BackupRequests.PlanRestore;
 import io.quorate.client.admin.BackupRequests.RestoreBackup;
 import io.quorate.client.admin.BackupRequests.RestoreCluster;
 import io.quorate.client.admin.BackupRequests.RestoreInPlace;
-import io.quorate.client.admin.BackupRequests.ScheduleBackups;
 import io.quorate.client.admin.BackupRequests.TryBackup;
-import io.quorate.client.admin.BackupRequests.UnscheduleBackups;
-import io.quorate.client.admin.BackupRequests.VerifyBackup;
-import io.quorate.client.admin.BackupScheduleInfo;
 import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.RestorePlan;
 import io.quorate.gateway.admin.ActionRoutes.Call;
 import io.quorate.gateway.catalog.CatalogClient;
-import io.quorate.gateway.json.Timestamps;
-import io.quorate.gateway.routing.CatalogSource;
-import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.CancelJobRequest;
 import io.quorate.internal.v1.CatalogChange;
-import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.RestoreInPlaceRequest;
-import io.quorate.internal.v1.ScheduleBackupsRequest;
-import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TenantUsage;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.rpc.Methods;
-import io.quorate.proto.time.TimeSpan;
 import io.vertx.core.Future;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -50,7 +32,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,7 +72,8 @@ record RestoreActions(
               ? "into: name the new tenant (`quorate restore start --into TENANT`)"
               : "omit 'into': the cluster names the new tenant");
     }
-    return backups.find(call, request.backup())
+    return backups
+        .find(call, request.backup())
         .compose(
             backup -> {
               String source =
@@ -155,7 +137,8 @@ record RestoreActions(
         RestoreInPlaceRequest.newBuilder()
             .setUntilMs(moment(request.at()))
             .setPrefix(ByteString.copyFromUtf8(Objects.requireNonNullElse(request.prefix(), "")));
-    return backups.requireBelowLimit(call.caller())
+    return backups
+        .requireBelowLimit(call.caller())
         .compose(isBelow -> backups.find(call, request.backup()))
         .compose(
             backup -> {
@@ -181,7 +164,8 @@ record RestoreActions(
     }
     if (!backups.isOfThisCluster(backup)) {
       throw ErrorCode.CONFLICT.error(
-          "backup %s was taken from another cluster%s".formatted(backup.backupId(), otherwise(backup)));
+          "backup %s was taken from another cluster%s"
+              .formatted(backup.backupId(), otherwise(backup)));
     }
   }
 
@@ -191,7 +175,8 @@ record RestoreActions(
 
   /** Whether a backup is of the tenant that has this name at present. */
   private boolean hasPresent(String tenant, BackupInfo backup) {
-    return backups.named(tenant)
+    return backups
+        .named(tenant)
         .anyMatch(
             present ->
                 backup.tenants().stream()
@@ -226,7 +211,8 @@ record RestoreActions(
   /** Fails if a group has keys of tenants, or if that is not known. */
   private static void requireEmpty(GroupInfo group) {
     if (group.keys() > 0) {
-      throw ErrorCode.CONFLICT.error("this cluster has keys: a cluster backup can only be restored into a new, empty cluster");
+      throw ErrorCode.CONFLICT.error(
+          "this cluster has keys: a cluster backup can only be restored into a new, empty cluster");
     }
     if (group.leader() == null || HealthState.isWithoutQuorum(group)) {
       throw ErrorCode.UNAVAILABLE.error(
@@ -249,7 +235,8 @@ record RestoreActions(
 
   private Future<RestorePlan> plan(Call<PlanRestore> call) {
     PlanRestore request = call.request();
-    return backups.find(call, request.backup())
+    return backups
+        .find(call, request.backup())
         .compose(
             backup -> {
               String target =

@@ -1,8 +1,8 @@
 package io.quorate.gateway.auth;
 
-import io.quorate.gateway.auth.SignIn.Credentials;
 import io.quorate.gateway.auth.SessionTokens.Issued;
 import io.quorate.gateway.auth.SessionTokens.Session;
+import io.quorate.gateway.auth.SignIn.Credentials;
 import io.quorate.gateway.catalog.RequestOrigin;
 import io.quorate.gateway.http.RequestReader;
 import io.quorate.proto.auth.Principal;

@@ -21,7 +21,8 @@ final class BatchQueue<O, R> {
 
   private final BatchLimits limits;
   private final BatchCoalescer.Member coalescer;
-  private final FairQueue<PendingOperation<O, R>> waiting = new FairQueue<>(TURN_COST, BatchQueue::costOf);
+  private final FairQueue<PendingOperation<O, R>> waiting =
+      new FairQueue<>(TURN_COST, BatchQueue::costOf);
   private long bytes;
 
   BatchQueue(BatchLimits limits, BatchCoalescer.Member coalescer) {

@@ -1,8 +1,8 @@
 package io.quorate.gateway.batch;
 
 import io.quorate.gateway.metrics.GatewayMetrics;
-import io.quorate.gateway.routing.GroupRoute;
 import io.quorate.gateway.routing.CurrentRouting;
+import io.quorate.gateway.routing.GroupRoute;
 import io.quorate.gateway.routing.RoutingTable;
 import io.quorate.gateway.routing.TenantRoute;
 import io.quorate.gateway.trace.SlowLog;
@@ -109,7 +109,8 @@ public final class Dispatcher {
    *
    * @param operation of the tenant and that shard, under whatever epoch
    */
-  public Future<Outcome> lease(WriteOrigin origin, Operation.OfLease operation, long deadlineNanos) {
+  public Future<Outcome> lease(
+      WriteOrigin origin, Operation.OfLease operation, long deadlineNanos) {
     return write(origin, (tenantId, shards, epoch) -> operation.withEpoch(epoch), deadlineNanos);
   }
 
@@ -372,7 +373,8 @@ public final class Dispatcher {
   }
 
   /** Waits a little for a newer catalog, then sends the operations where it says. */
-  private <O, R> void reroute(BatchType<O, R> type, List<PendingOperation<O, R>> operations, int attempt) {
+  private <O, R> void reroute(
+      BatchType<O, R> type, List<PendingOperation<O, R>> operations, int attempt) {
     routing().suspectStale();
     // Only what is in a queue is ended at its deadline.
     long now = timer().nanoTime();
@@ -388,7 +390,9 @@ public final class Dispatcher {
       return;
     }
     if (pending.overdue(timer().nanoTime())) {
-      pending.fail(ErrorCode.STALE_EPOCH, "timed out waiting for an up-to-date route to the shard; retry later");
+      pending.fail(
+          ErrorCode.STALE_EPOCH,
+          "timed out waiting for an up-to-date route to the shard; retry later");
       return;
     }
     try {

@@ -1,8 +1,8 @@
 package io.quorate.gateway.batch;
 
 import io.quorate.gateway.metrics.GatewayMetrics;
-import io.quorate.gateway.routing.GroupRoute;
 import io.quorate.gateway.routing.CurrentRouting;
+import io.quorate.gateway.routing.GroupRoute;
 import io.quorate.gateway.trace.BatchTiming;
 import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
@@ -114,7 +114,9 @@ final class GroupBatcher<O, R> {
     pending.queuedNanos = timer.nanoTime();
     for (PendingOperation<O, R> shed : queue.add(pending)) {
       shared.metrics().queueRefused(traits.queueKind());
-      shed.fail(ErrorCode.OVERLOADED, "the request queue for group " + group.groupId() + " is full; retry later");
+      shed.fail(
+          ErrorCode.OVERLOADED,
+          "the request queue for group " + group.groupId() + " is full; retry later");
     }
     pumpSoon();
   }
@@ -141,7 +143,11 @@ final class GroupBatcher<O, R> {
   private void expire(PendingOperation<O, R> pending) {
     QuorateException failure = lastFailure;
     if (failure == null) {
-      pending.fail(ErrorCode.OVERLOADED, "the request timed out in the queue for group " + group.groupId() + " and was not sent; retry later");
+      pending.fail(
+          ErrorCode.OVERLOADED,
+          "the request timed out in the queue for group "
+              + group.groupId()
+              + " and was not sent; retry later");
     } else if (failure.code().fate() == ErrorCode.Fate.UNKNOWN && !traits.writes()) {
       pending.fail(
           ErrorCode.DEADLINE_EXCEEDED, "group " + group.groupId() + ": " + failure.detail());

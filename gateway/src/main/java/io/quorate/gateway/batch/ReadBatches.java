@@ -75,7 +75,8 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
   }
 
   @Override
-  public Buffer encode(String groupId, List<PendingOperation<ReadOperation, ReadResult>> operations) {
+  public Buffer encode(
+      String groupId, List<PendingOperation<ReadOperation, ReadResult>> operations) {
     List<ReadOperation> reads = new ArrayList<>(operations.size());
     int bytes = OVERHEAD_BYTES;
     for (PendingOperation<ReadOperation, ReadResult> pending : operations) {

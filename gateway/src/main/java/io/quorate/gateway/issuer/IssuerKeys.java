@@ -96,7 +96,9 @@ final class IssuerKeys {
                 issuer.equals(found.getValue("issuer"))
                         && found.getValue("jwks_uri") instanceof String url
                     ? fetch.get(url)
-                    : Future.failedFuture(new IOException("its OpenID configuration names another issuer or has no jwks_uri")))
+                    : Future.failedFuture(
+                        new IOException(
+                            "its OpenID configuration names another issuer or has no jwks_uri")))
         .<Void>map(
             set -> {
               keys = keysOf(set);

@@ -75,7 +75,8 @@ public final class BatchExecution {
     operations.forEach(operation -> operation.requireRights(caller));
     plane.rateLimit().more(caller.tenantId(), operations.size() - 1);
     BufferBudget.Share room = plane.answers().of(caller.tenantId());
-    BatchExecution batch = new BatchExecution(plane.dispatcher(), room, requestKey, operations, deadlineNanos);
+    BatchExecution batch =
+        new BatchExecution(plane.dispatcher(), room, requestKey, operations, deadlineNanos);
     return plane
         .leases()
         .requireAll(caller, BatchOperation.leaseIds(operations), deadlineNanos)

@@ -50,7 +50,8 @@ public sealed interface BatchOperation {
     }
 
     /** Sends it when the caller may use its lease. */
-    Future<Outcome> send(DataPlane plane, Principal caller, WriteOrigin origin, long deadlineNanos) {
+    Future<Outcome> send(
+        DataPlane plane, Principal caller, WriteOrigin origin, long deadlineNanos) {
       return lifetime.leaseId() == 0
           ? send(plane.dispatcher(), origin, deadlineNanos)
           : plane

@@ -78,7 +78,8 @@ public record GrpcKv(DataPlane plane) {
     List<BatchOperation> operations =
         request.getOperationsList().stream().map(GrpcKv::operation).toList();
     RequestKey requestKey = RequestKey.of(caller.tenantId(), request.getRequestId());
-    return BatchExecution.run(plane, caller, requestKey, operations, deadline).map(KeyMessages::batch);
+    return BatchExecution.run(plane, caller, requestKey, operations, deadline)
+        .map(KeyMessages::batch);
   }
 
   private Future<TxnResponse> txn(Principal caller, TxnRequest request, long deadline) {

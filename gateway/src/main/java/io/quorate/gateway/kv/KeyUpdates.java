@@ -65,7 +65,8 @@ public record KeyUpdates(DataPlane plane) {
       TxnStep step = new TxnStep.Increment(key, by(query.text("by")));
       return body -> {
         if (body.length > 0) {
-          throw invalid("an increment must not have a body; give the amount in the query parameter 'by'");
+          throw invalid(
+              "an increment must not have a body; give the amount in the query parameter 'by'");
         }
         return step;
       };

@@ -83,7 +83,8 @@ public record GrpcLeases(LeaseOperations leases, DataPlane plane) {
       Principal caller, LeaseListRequest request, long deadline) {
     int limit = request.getLimit() == 0 ? USUAL_PAGE : request.getLimit();
     if (limit < 0 || limit > Limits.MAX_LEASE_PAGE || request.getAfterId() < 0) {
-      throw invalid("'limit' must be from 1 to " + Limits.MAX_LEASE_PAGE + ", and 'after_id' less than 2^63");
+      throw invalid(
+          "'limit' must be from 1 to " + Limits.MAX_LEASE_PAGE + ", and 'after_id' less than 2^63");
     }
     Authorizer.requireRead(caller, NO_BOUND, NO_BOUND);
     return leases

@@ -67,7 +67,8 @@ record GrpcQueueCalls(Queues queues, QueueName.Kind kind, GrpcMethods methods) {
       boolean keep,
       String requestId) {
     if (leaseId < 0 || waitMs < 0 || waitMs > queues.maxWaitMs()) {
-      throw invalid("wait_ms must be at most " + queues.maxWaitMs() + ", and the lease id less than 2^63");
+      throw invalid(
+          "wait_ms must be at most " + queues.maxWaitMs() + ", and the lease id less than 2^63");
     }
     return new AcquireOptions(
         RequestKey.of(call.caller().tenantId(), requestId),

@@ -51,7 +51,8 @@ record QueueReader(Dispatcher dispatcher) {
   private static Future<Snapshot> compacted(Throwable failure) {
     return Future.failedFuture(
         failure instanceof QuorateException error && error.code() == ErrorCode.REVISION_COMPACTED
-            ? ErrorCode.STALE_EPOCH.error("history was compacted while the lock or election was being read; retry", error)
+            ? ErrorCode.STALE_EPOCH.error(
+                "history was compacted while the lock or election was being read; retry", error)
             : failure);
   }
 

@@ -198,6 +198,7 @@ public final class ScanRoute {
     return TimeSpan.parseMs(before).stream()
         .filter(ageMs -> ageMs > 0 && ageMs <= ReadOperation.Scan.MAX_AGE_MS)
         .findFirst()
-        .orElseThrow(() -> invalid("'before' must be a positive time span such as 5m, up to one year"));
+        .orElseThrow(
+            () -> invalid("'before' must be a positive time span such as 5m, up to one year"));
   }
 }

@@ -108,7 +108,8 @@ public final class GatewayConfigFile {
   private GatewayConfigFile() {}
 
   static GatewayConfig read(Path file, Map<String, String> environment) {
-    return Settings.read(file, GatewayConfigFile::yaml, environment, SETTINGS, GatewayConfigFile::config);
+    return Settings.read(
+        file, GatewayConfigFile::yaml, environment, SETTINGS, GatewayConfigFile::config);
   }
 
   private static Object yaml(String text) {
@@ -144,7 +145,8 @@ public final class GatewayConfigFile {
   private static Optional<String> traceEndpoint(Settings settings) {
     Optional<String> endpoint = settings.text("tracing.endpoint");
     if (endpoint.filter(url -> !url.matches("https?://[^/]+.*")).isPresent()) {
-      throw new ConfigException("tracing.endpoint must be a URL that begins with http:// or https://");
+      throw new ConfigException(
+          "tracing.endpoint must be a URL that begins with http:// or https://");
     }
     return endpoint;
   }

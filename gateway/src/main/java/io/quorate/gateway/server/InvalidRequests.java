@@ -2,8 +2,8 @@ package io.quorate.gateway.server;
 
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
-import io.quorate.gateway.problem.Problem;
 import io.quorate.gateway.problem.CorrelationId;
+import io.quorate.gateway.problem.Problem;
 import io.quorate.proto.error.ErrorCode;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;

@@ -294,7 +294,12 @@ final class DispatcherTest {
       long deadline = loop.nanoTime() + timeoutMs * 1_000_000L;
       Future<Outcome> write =
           dispatcher.put(
-              WriteOrigin.of(2), Condition.ALWAYS, bytes("a"), bytes("v"), Lifetime.FOREVER, deadline);
+              WriteOrigin.of(2),
+              Condition.ALWAYS,
+              bytes("a"),
+              bytes("v"),
+              Lifetime.FOREVER,
+              deadline);
       while (loop.nanoTime() < deadline + 50_000_000) {
         loop.advance(1);
         if (!nodes.last().promise().future().isComplete()) {
@@ -471,11 +476,21 @@ final class DispatcherTest {
     long deadline = loop.nanoTime() + SECOND_NANOS;
     for (int i = 0; i < 5_000; i++) {
       wide.put(
-          WriteOrigin.of(2), Condition.ALWAYS, bytes("a" + i), new byte[0], Lifetime.FOREVER, deadline);
+          WriteOrigin.of(2),
+          Condition.ALWAYS,
+          bytes("a" + i),
+          new byte[0],
+          Lifetime.FOREVER,
+          deadline);
     }
     for (int i = 0; i < 3; i++) {
       wide.put(
-          WriteOrigin.of(3), Condition.ALWAYS, bytes("b" + i), new byte[0], Lifetime.FOREVER, deadline);
+          WriteOrigin.of(3),
+          Condition.ALWAYS,
+          bytes("b" + i),
+          new byte[0],
+          Lifetime.FOREVER,
+          deadline);
     }
     loop.run();
     List<String> sent = keys(nodes.last());

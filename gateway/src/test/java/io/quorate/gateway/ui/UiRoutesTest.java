@@ -75,7 +75,9 @@ final class UiRoutesTest {
   void headHasTheStatusOfGet() {
     for (String path : List.of("/", "/ui/", assets() + "app.js")) {
       HttpResponse<byte[]> head =
-          send(HttpRequest.newBuilder(uri(path)).method("HEAD", HttpRequest.BodyPublishers.noBody()));
+          send(
+              HttpRequest.newBuilder(uri(path))
+                  .method("HEAD", HttpRequest.BodyPublishers.noBody()));
       assertThat(head.statusCode()).as(path).isEqualTo(get(path).statusCode());
     }
   }

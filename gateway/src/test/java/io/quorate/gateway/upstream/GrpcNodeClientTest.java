@@ -181,8 +181,7 @@ final class GrpcNodeClientTest {
         ignored -> {
           UpstreamOptions options = new UpstreamOptions("key", Optional.empty(), 1_000, 300);
           GrpcNodeClient client =
-              new GrpcNodeClient(
-                  vertx, options, id -> port == 0 ? null : new HostPort(host, port));
+              new GrpcNodeClient(vertx, options, id -> port == 0 ? null : new HostPort(host, port));
           client
               .call("n1", Methods.DATA_WRITE, Buffer.buffer("hello"), timeoutMs)
               .onComplete(

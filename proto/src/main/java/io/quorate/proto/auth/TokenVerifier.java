@@ -138,7 +138,9 @@ public final class TokenVerifier {
 
   private Principal read(String text) {
     SignedToken token =
-        signed(text).orElseThrow(() -> rejection("invalid token: it is malformed or not signed by this cluster"));
+        signed(text)
+            .orElseThrow(
+                () -> rejection("invalid token: it is malformed or not signed by this cluster"));
     long now = nowSeconds.getAsLong();
     if (token.claims().get("exp") instanceof Number exp && exp.longValue() <= now) {
       throw rejection("the token has expired");
@@ -146,7 +148,10 @@ public final class TokenVerifier {
     String keyId = String.valueOf(token.header().get("kid"));
     Principal caller =
         TokenClaims.read(token.claims(), keyId, clusterId(), customRoles, now)
-            .orElseThrow(() -> rejection("invalid token: its claims are not those of a valid access token for this cluster"));
+            .orElseThrow(
+                () ->
+                    rejection(
+                        "invalid token: its claims are not those of a valid access token for this cluster"));
     if (revocations.revokes(caller)) {
       throw rejection("the session has ended, or its rights were changed: renew the token");
     }

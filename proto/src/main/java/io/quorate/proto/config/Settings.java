@@ -312,7 +312,8 @@ public final class Settings {
     try {
       HostPort address = HostPort.parse(text);
       if (address.isService()) {
-        throw new ConfigException("\"" + text + "\" is a DNS SRV name; this setting takes one host:port");
+        throw new ConfigException(
+            "\"" + text + "\" is a DNS SRV name; this setting takes one host:port");
       }
       return address;
     } catch (ConfigException e) {

@@ -50,7 +50,8 @@ public final class LeaseIds {
    */
   public static long checkChosen(long leaseId) {
     if (leaseId < 1 || isOfShard(leaseId)) {
-      throw QuorateException.invalid("invalid lease id: it must be from 1 to 4611686018427387903 (2^62 - 1)");
+      throw QuorateException.invalid(
+          "invalid lease id: it must be from 1 to 4611686018427387903 (2^62 - 1)");
     }
     return leaseId;
   }

@@ -43,7 +43,8 @@ public record Lifetime(long ttlMs, long leaseId) {
    */
   public static long checkTtl(long ttlMs) {
     if (!isValidTtl(ttlMs)) {
-      throw ErrorCode.TTL_INVALID.error("the time to live must be from 1 second to 10 years (3650d)");
+      throw ErrorCode.TTL_INVALID.error(
+          "the time to live must be from 1 second to 10 years (3650d)");
     }
     return ttlMs;
   }

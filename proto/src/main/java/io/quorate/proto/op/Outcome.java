@@ -113,7 +113,8 @@ public sealed interface Outcome {
         case COUNTER_OVERFLOW -> "the counter would overflow 64 bits";
         case RANGE_TOO_LARGE ->
             "range deletes in one transaction are limited to " + Limits.MAX_DELETE_STEP + " keys";
-        case PAYLOAD_TOO_LARGE -> "the value or the results of the gets would exceed the size limit";
+        case PAYLOAD_TOO_LARGE ->
+            "the value or the results of the gets would exceed the size limit";
         case OVERLOADED -> "concurrent transactions read too much data; retry later";
         case LEASE_NOT_FOUND -> "there is no such lease, or it is scoped to another shard";
         default -> code.title();

@@ -57,7 +57,9 @@ public record QueueName(Kind kind, byte[] name) {
     }
     if (name.length == 0 || name.length > MAX_NAME_BYTES || hasBrace) {
       throw QuorateException.invalid(
-          "invalid lock or election name: it must be 1 to " + MAX_NAME_BYTES + " bytes without '}'");
+          "invalid lock or election name: it must be 1 to "
+              + MAX_NAME_BYTES
+              + " bytes without '}'");
     }
   }
 

@@ -158,7 +158,9 @@ public final class MasterKeys {
       // Its message would quote the key.
     }
     throw new SealedException(
-        "a master key must be " + KEY_BYTES + " bytes in base64; create one with: openssl rand -base64 32");
+        "a master key must be "
+            + KEY_BYTES
+            + " bytes in base64; create one with: openssl rand -base64 32");
   }
 
   /** The names of the keys, which tell nothing of them. */

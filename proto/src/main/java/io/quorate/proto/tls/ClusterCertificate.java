@@ -101,7 +101,6 @@ public record ClusterCertificate(Kind kind, String name) {
     return shown.equals(Optional.of(new ClusterCertificate(Kind.NODE, nodeId)))
         ? null
         : "its certificate was issued to %s, not to node %s"
-            .formatted(
-                shown.map(ClusterCertificate::subject).orElse("an unknown subject"), nodeId);
+            .formatted(shown.map(ClusterCertificate::subject).orElse("an unknown subject"), nodeId);
   }
 }

@@ -77,7 +77,10 @@ record Credentials(
       return (X509ExtendedKeyManager) managers[0];
     } catch (Exception e) { // As Vert.x declares it.
       throw new TlsFileException(
-          files.certificate() + " and " + files.privateKey() + " can't be loaded as a certificate and its private key",
+          files.certificate()
+              + " and "
+              + files.privateKey()
+              + " can't be loaded as a certificate and its private key",
           e);
     }
   }
@@ -88,7 +91,8 @@ record Credentials(
         .filter(aliases -> aliases != null && aliases.length > 0)
         .map(aliases -> aliases[0])
         .findFirst()
-        .orElseThrow(() -> new TlsFileException("the private key's algorithm is not supported for TLS"));
+        .orElseThrow(
+            () -> new TlsFileException("the private key's algorithm is not supported for TLS"));
   }
 
   private static boolean isPair(X509Certificate certificate, PrivateKey key) {

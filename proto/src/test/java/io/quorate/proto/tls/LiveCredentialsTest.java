@@ -124,7 +124,8 @@ class LiveCredentialsTest {
 
     Files.writeString(file("certificate"), "-----BEGIN CERTIFICATE-----\nMIIB");
     lookTwice(credentials);
-    assertThat(credentials.state().refusal()).contains("can't be loaded as a certificate and its private key");
+    assertThat(credentials.state().refusal())
+        .contains("can't be loaded as a certificate and its private key");
     assertThat(get(client(credentials, new HttpClientOptions()), port)).startsWith("HTTP_2");
 
     install("one-n1", "one-ca");

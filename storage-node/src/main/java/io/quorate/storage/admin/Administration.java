@@ -87,7 +87,8 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
           answer.setTenant(TenantCreation.apply(change.getCreateTenant(), catalog, historyMs));
       case SUSPEND_TENANT ->
           answer.setTenant(TenantLifecycle.suspend(change.getSuspendTenant(), catalog));
-      case DELETE_TENANT -> answer.setTenant(TenantLifecycle.delete(change.getDeleteTenant(), catalog));
+      case DELETE_TENANT ->
+          answer.setTenant(TenantLifecycle.delete(change.getDeleteTenant(), catalog));
       case UNDELETE_TENANT ->
           answer.setTenant(TenantLifecycle.undelete(change.getUndeleteTenant(), catalog));
       case PURGE_TENANT -> answer.setTenant(TenantPurge.apply(change.getPurgeTenant(), catalog));

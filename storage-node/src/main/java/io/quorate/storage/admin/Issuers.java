@@ -28,7 +28,8 @@ final class Issuers {
   static IssuerRecord put(IssuerRecord wanted, CatalogTransaction catalog) {
     catalog.describe("issuer.put", "issuer/" + wanted.getName());
     checkArgument(
-        NAME.matcher(wanted.getName()).matches(), "invalid issuer name: it must be 1 to 32 characters of a-z, 0-9 and -, starting with a letter");
+        NAME.matcher(wanted.getName()).matches(),
+        "invalid issuer name: it must be 1 to 32 characters of a-z, 0-9 and -, starting with a letter");
     checkArgument(isHttps(wanted.getUrl()), "'url' must be an https URL without a query");
     requireText("audience", wanted.getAudience());
     requireText("username_claim", wanted.getUsernameClaim());

@@ -46,7 +46,8 @@ final class NodeChanges {
     catalog.describe("join_token.create", "join-token");
     long ttlMs = request.getTtlMs() == 0 ? DEFAULT_TTL_MS : request.getTtlMs();
     checkArgument(
-        ttlMs >= 1_000 && ttlMs <= MAX_TTL_MS, "the TTL of a join token must be from 1 second to 7 days");
+        ttlMs >= 1_000 && ttlMs <= MAX_TTL_MS,
+        "the TTL of a join token must be from 1 second to 7 days");
     for (String name : catalog.names(CatalogKeys.JOIN_TOKENS, MAX_NODES)) {
       if (!isValid(catalog.get(name, JoinToken.parser()), catalog.nowMs())) {
         catalog.delete(name);

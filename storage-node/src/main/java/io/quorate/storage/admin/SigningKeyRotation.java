@@ -50,7 +50,9 @@ final class SigningKeyRotation {
     }
     if (present.size() == MAX_KEYS) {
       throw conflict(
-          "the limit of " + MAX_KEYS + " signing keys is reached; retry when the tokens of the oldest have expired");
+          "the limit of "
+              + MAX_KEYS
+              + " signing keys is reached; retry when the tokens of the oldest have expired");
     }
     SigningKeyRecord key =
         SigningKeys.generate(catalog.nowMs(), masterKeys).toBuilder()

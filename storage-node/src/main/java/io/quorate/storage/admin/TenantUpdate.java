@@ -53,7 +53,10 @@ final class TenantUpdate {
     }
     TenantRecord changed = next.build();
     if (present.getShards() == 0 && !changed.equals(present)) {
-      throw invalid("tenant " + present.getName() + " holds no data, so it can't have limits or a history window");
+      throw invalid(
+          "tenant "
+              + present.getName()
+              + " holds no data, so it can't have limits or a history window");
     }
     return changed;
   }

@@ -12,8 +12,8 @@ import io.quorate.storage.mvcc.MvccStore.ChangePage;
 import io.quorate.storage.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.Version;
-import io.quorate.storage.snapshot.SnapshotMetadata;
 import io.quorate.storage.snapshot.BackgroundThrottle;
+import io.quorate.storage.snapshot.SnapshotMetadata;
 import io.quorate.storage.snapshot.SnapshotWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -270,7 +270,8 @@ public final class Archiver {
       StateView view, Archive archive, Archive.Segment segment, Map<Long, Long> marks)
       throws IOException {
     SnapshotMetadata info =
-        new SnapshotMetadata(archive.clusterId(), archive.groupId(), segment.endMs(), view.position());
+        new SnapshotMetadata(
+            archive.clusterId(), archive.groupId(), segment.endMs(), view.position());
     try (BackupFile file = store.createFile(archive.directory(), segment.name());
         SnapshotWriter out = SnapshotWriter.create(file, info, true, throttle, stopping)) {
       NavigableMap<Long, Long> left = new TreeMap<>(marks);

@@ -14,9 +14,9 @@ import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.config.BackupConfig;
 import io.quorate.storage.mvcc.MvccStores.Row;
 import io.quorate.storage.mvcc.Version;
+import io.quorate.storage.snapshot.BackgroundThrottle;
 import io.quorate.storage.snapshot.SnapshotDamagedException;
 import io.quorate.storage.snapshot.SnapshotReader;
-import io.quorate.storage.snapshot.BackgroundThrottle;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -293,7 +293,8 @@ public final class BackupStore implements StoredBackups {
    *
    * @param cancelled asked while files are read; true makes it throw {@link CancellationException}
    */
-  public BackupInfo verify(String backupId, BackgroundThrottle throttle, BooleanSupplier cancelled) {
+  public BackupInfo verify(
+      String backupId, BackgroundThrottle throttle, BooleanSupplier cancelled) {
     return access(
         () -> {
           Map<String, String> sums = sums(backupId);

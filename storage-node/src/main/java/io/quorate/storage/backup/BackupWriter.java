@@ -21,8 +21,8 @@ import io.quorate.storage.group.ShardCursor;
 import io.quorate.storage.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.mvcc.MvccStore.ScanBudget;
-import io.quorate.storage.snapshot.SnapshotMetadata;
 import io.quorate.storage.snapshot.BackgroundThrottle;
+import io.quorate.storage.snapshot.SnapshotMetadata;
 import io.quorate.storage.snapshot.SnapshotWriter;
 import java.io.IOException;
 import java.time.Instant;
@@ -110,7 +110,8 @@ public record BackupWriter(
     }
     long nowMs = System.currentTimeMillis();
     String name = "%s-%s-%s%s".formatted(groupId, nodeId, nowMs, WITH_TENANTS);
-    SnapshotMetadata info = new SnapshotMetadata(work.getBackupId(), groupId, nowMs, view.position());
+    SnapshotMetadata info =
+        new SnapshotMetadata(work.getBackupId(), groupId, nowMs, view.position());
     try (BackupFile file = store.create(work.getBackupId(), name);
         SnapshotWriter out = SnapshotWriter.create(file, info, true, throttle, cancelled)) {
       for (KeyRange range : ranges) {

@@ -56,8 +56,8 @@ final class S3Files implements BackupFiles {
 
   /**
    * Deadline of a call with its retries. Sockets have no write timeout, so only this ends an upload
-   * to a store that has stopped reading. The JDK's HTTP client can't be used for that: its close of a
-   * TLS connection waits for the blocked write.
+   * to a store that has stopped reading. The JDK's HTTP client can't be used for that: its close of
+   * a TLS connection waits for the blocked write.
    */
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(10);
 

@@ -27,7 +27,10 @@ final class EntryInFlight implements AppliedProposal {
    *     while they are told
    */
   EntryInFlight(
-      List<QueuedCommands> waiting, LogEntry entry, GroupClock clock, Consumer<EntryInFlight> answered) {
+      List<QueuedCommands> waiting,
+      LogEntry entry,
+      GroupClock clock,
+      Consumer<EntryInFlight> answered) {
     this.waiting = waiting;
     this.entry = entry;
     this.answered = answered;

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** A command of the node's own. */
-record PendingCommand(Command command, CompletableFuture<CommandResult> result) implements QueuedCommands {
+record PendingCommand(Command command, CompletableFuture<CommandResult> result)
+    implements QueuedCommands {
   // Commands of the node are few, but for those that write the catalog.
   private static final long OVERHEAD_BYTES = 32;
 

@@ -85,7 +85,10 @@ final class ReadRounds {
     }
     if (refused != null) {
       waiting.failed(
-          refused, refused == ErrorCode.OVERLOADED ? "the read queue is full; retry later" : refused.title());
+          refused,
+          refused == ErrorCode.OVERLOADED
+              ? "the read queue is full; retry later"
+              : refused.title());
     }
     begin(start);
   }

@@ -142,7 +142,8 @@ final class ReadService {
   }
 
   private static void refuse(List<Waiting> ready) {
-    ready.forEach(waiting -> waiting.failed(ErrorCode.OVERLOADED, "too many reads in progress; retry later"));
+    ready.forEach(
+        waiting -> waiting.failed(ErrorCode.OVERLOADED, "too many reads in progress; retry later"));
   }
 
   /** What a failed read is answered with. */

@@ -92,7 +92,11 @@ public final class DataDirectory implements AutoCloseable {
     NodeIdentity present = identity;
     if (!present.clusterId().isEmpty() && !present.clusterId().equals(clusterId)) {
       throw new IdentityException(
-          path + " belongs to cluster " + present.clusterId() + ", but the node received the catalog of cluster " + clusterId);
+          path
+              + " belongs to cluster "
+              + present.clusterId()
+              + ", but the node received the catalog of cluster "
+              + clusterId);
     }
     NodeIdentity next = present.withCatalog(clusterId, incarnations, addresses);
     if (!next.equals(present)) {

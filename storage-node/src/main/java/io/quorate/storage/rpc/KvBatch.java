@@ -57,14 +57,16 @@ final class KvBatch {
     }
   }
 
-  private KvBatch(KvSession session, InboundCall<BatchRequest, BatchResponse> call, BatchRequest request) {
+  private KvBatch(
+      KvSession session, InboundCall<BatchRequest, BatchResponse> call, BatchRequest request) {
     this.session = session;
     this.call = call;
     this.requestId = request.getRequestId();
     this.results = new Object[request.getOperationsCount()];
   }
 
-  static void run(KvSession session, InboundCall<BatchRequest, BatchResponse> call, BatchRequest request) {
+  static void run(
+      KvSession session, InboundCall<BatchRequest, BatchResponse> call, BatchRequest request) {
     if (request.getOperationsCount() > Limits.MAX_BATCH_OPERATIONS) {
       throw QuorateException.invalid(
           "a batch has at most " + Limits.MAX_BATCH_OPERATIONS + " operations");

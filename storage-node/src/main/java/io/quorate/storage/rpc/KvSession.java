@@ -54,7 +54,10 @@ record KvSession(
 
   /** One write in a call of its own. */
   <R> void write(
-      Operation operation, String requestId, InboundCall<?, R> call, Function<Outcome, R> response) {
+      Operation operation,
+      String requestId,
+      InboundCall<?, R> call,
+      Function<Outcome, R> response) {
     String groupId = groupOf(operation.shard());
     byte[] bytes = signed(operation, requestId, 0);
     leaders.require(groupId, false).write(List.of(bytes), answer(groupId, call, response));

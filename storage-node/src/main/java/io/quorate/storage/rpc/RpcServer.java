@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * on one loop: a gateway's connection per loop, and a peer's Raft stream, spread over the loops by
  * the order in which they come.
  *
- * <p>Cluster services and public ones are two gRPC servers behind one {@link RpcAuthenticator}: they differ in
- * the largest message that is read.
+ * <p>Cluster services and public ones are two gRPC servers behind one {@link RpcAuthenticator}:
+ * they differ in the largest message that is read.
  */
 public final class RpcServer {
   /** A Raft message carries entries up to a full frame, and several of them. */

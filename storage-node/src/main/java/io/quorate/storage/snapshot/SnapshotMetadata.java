@@ -11,7 +11,8 @@ import io.quorate.storage.mvcc.Position;
  *     informative only
  * @param position where the group's state stood
  */
-public record SnapshotMetadata(String clusterId, String groupId, long createdAtMs, Position position) {
+public record SnapshotMetadata(
+    String clusterId, String groupId, long createdAtMs, Position position) {
   static final int MAX_ID_BYTES = 256;
 
   /** Chars of UTF-16 take at most three bytes each. */

@@ -301,7 +301,8 @@ class LeaseTest {
   @Test
   void aTenantHasABoundedNumberOfLeases() {
     MvccStore store = new InMemoryStores().create(Path.of("store"));
-    LeaseTable leases = new LeaseTable(store, new KeyWriter(store, new UsageCounts(), key -> {}), 2);
+    LeaseTable leases =
+        new LeaseTable(store, new KeyWriter(store, new UsageCounts(), key -> {}), 2);
     Outcome tooMany = new Outcome.Refused(ErrorCode.TOO_MANY_LEASES);
     for (int i = 1; i <= 2; i++) {
       assertThat(leases.apply(new Operation.GrantLease(1, 0, 1, i, TTL_MS), 0, i))

@@ -419,7 +419,8 @@ abstract class BackupStoreTest {
     AtomicInteger asked = new AtomicInteger();
     assertThatThrownBy(
             () ->
-                store.verify(ID, BackgroundThrottle.unlimited(), () -> asked.incrementAndGet() == 1))
+                store.verify(
+                    ID, BackgroundThrottle.unlimited(), () -> asked.incrementAndGet() == 1))
         .isInstanceOf(CancellationException.class);
     assertThat(asked).hasValue(1);
   }

@@ -1,17 +1,13 @@
 package io.quorate.storage.backup;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import javax.net.ServerSocketFactory;
-import javax.net.ssl.SSLContext;
-import io.vertx.core.Vertx;
-import io.vertx.core.net.PemKeyCertOptions;
-import io.quorate.proto.tls.TlsFiles;
-import io.quorate.storage.node.TestCertificates;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.proto.tls.TlsFiles;
 import io.quorate.storage.config.BackupConfig.S3Bucket;
 import io.quorate.storage.file.NewFile;
+import io.quorate.storage.node.TestCertificates;
+import io.vertx.core.Vertx;
+import io.vertx.core.net.PemKeyCertOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -22,7 +18,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import javax.net.ServerSocketFactory;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 
 class S3FilesTest {
@@ -33,11 +33,11 @@ class S3FilesTest {
   @Timeout(value = 40, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void anUploadToAStoreThatStopsReadingTimesOut(String scheme) throws Exception {
     S3Server.setCredentials("");
-    try (ServerSocket store = sockets(scheme).createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+    try (ServerSocket store =
+        sockets(scheme).createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       CompletableFuture<Socket> stalled = CompletableFuture.supplyAsync(() -> stall(store));
       URI endpoint = URI.create(scheme + "://127.0.0.1:" + store.getLocalPort());
-      S3Bucket bucket =
-          new S3Bucket("backups", "", "us-east-1", Optional.of(endpoint), STORE.ca());
+      S3Bucket bucket = new S3Bucket("backups", "", "us-east-1", Optional.of(endpoint), STORE.ca());
       try (NewFile file = new S3Files(bucket, Duration.ofSeconds(5)).create("backup", "part")) {
         // More than the sockets buffer, and less than a part.
         file.write(new byte[15 << 20]);

@@ -1,16 +1,15 @@
 package io.quorate.storage.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import org.slf4j.LoggerFactory;
-import io.quorate.proto.config.Settings;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
+import io.quorate.proto.config.Settings;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.proto.secret.MasterKeys;
 import java.io.IOException;
@@ -20,6 +19,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 class NodeConfigFileTest {
   private static final String GOOD =
@@ -86,7 +86,10 @@ class NodeConfigFileTest {
     }
 
     assertThat(lines.list)
-        .anyMatch(line -> line.getLevel().equals(Level.WARN) && line.getMessage().startsWith("no master key"));
+        .anyMatch(
+            line ->
+                line.getLevel().equals(Level.WARN)
+                    && line.getMessage().startsWith("no master key"));
   }
 
   @Test

@@ -59,8 +59,7 @@ class GroupWriteTest {
     Map<Integer, Long> bill = new HashMap<>();
     write.costs(bill::put);
     assertThat(bill)
-        .isEqualTo(
-            Map.of(GroupFixture.TENANT, (long) WriteQueue.OPERATION_COST + accepted.length));
+        .isEqualTo(Map.of(GroupFixture.TENANT, (long) WriteQueue.OPERATION_COST + accepted.length));
   }
 
   @Test

@@ -487,7 +487,8 @@ class ClusterLifeTest {
     return new GroupCalls(cluster.calls(), cluster.addressOf(nodeId));
   }
 
-  private static Operation put(KeyRouter.Route route, byte[] key, Condition condition, String value) {
+  private static Operation put(
+      KeyRouter.Route route, byte[] key, Condition condition, String value) {
     return new Operation.Put(2, route.shard(), route.epoch(), condition, key, bytes(value));
   }
 

@@ -56,7 +56,11 @@ final class SnapshotFileTest {
     Path file = directory.resolve("s.qsnap");
     try (SnapshotWriter writer =
         SnapshotWriter.create(
-            DurableFiles.create(file), INFO, compress, BackgroundThrottle.unlimited(), () -> false)) {
+            DurableFiles.create(file),
+            INFO,
+            compress,
+            BackgroundThrottle.unlimited(),
+            () -> false)) {
       for (Row row : rows) {
         writer.add(row.key(), row.versions());
       }

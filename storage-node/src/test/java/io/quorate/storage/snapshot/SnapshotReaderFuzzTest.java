@@ -106,7 +106,11 @@ class SnapshotReaderFuzzTest {
     Files.deleteIfExists(file);
     try (SnapshotWriter writer =
         SnapshotWriter.create(
-            DurableFiles.create(file), info, compress, BackgroundThrottle.unlimited(), () -> false)) {
+            DurableFiles.create(file),
+            info,
+            compress,
+            BackgroundThrottle.unlimited(),
+            () -> false)) {
       for (Row one : rows) {
         writer.add(one.key(), one.versions());
       }

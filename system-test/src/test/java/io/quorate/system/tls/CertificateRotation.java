@@ -78,7 +78,10 @@ final class CertificateRotation {
     }
 
     for (String service : ports.keySet()) {
-      issue(authority, service.equals("gateway") ? CertificateKind.GATEWAY : CertificateKind.NODE, service);
+      issue(
+          authority,
+          service.equals("gateway") ? CertificateKind.GATEWAY : CertificateKind.NODE,
+          service);
     }
     issue(authority, CertificateKind.CLIENT, "client");
     for (Map.Entry<String, Port> port : ports.entrySet()) {

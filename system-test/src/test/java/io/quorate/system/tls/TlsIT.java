@@ -106,11 +106,13 @@ final class TlsIT {
     CertificateAuthority others = new CertificateAuthority(cluster.data().resolve("other-certs"));
     others.create();
     Path certificate =
-        others.issue(CertificateKind.NODE, "n1", List.of("localhost"), List.of(), Duration.ofDays(1));
+        others.issue(
+            CertificateKind.NODE, "n1", List.of("localhost"), List.of(), Duration.ofDays(1));
     assertThatThrownBy(
             () -> node.statusLine(Port.client(null, certificate, others.privateKey("n1"))))
         .isInstanceOf(IOException.class);
-    Path ours = authority.issue(CertificateKind.CLIENT, "scan", List.of(), List.of(), Duration.ofDays(1));
+    Path ours =
+        authority.issue(CertificateKind.CLIENT, "scan", List.of(), List.of(), Duration.ofDays(1));
     assertThat(node.statusLine(Port.client(null, ours, authority.privateKey("scan"))))
         .isEqualTo("HTTP/1.1 415 Unsupported Media Type");
   }

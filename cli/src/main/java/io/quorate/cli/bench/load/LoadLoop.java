@@ -66,7 +66,8 @@ final class LoadLoop implements Link.Owner {
     List<CallSlot> places =
         calls.computeIfAbsent(
             link,
-            opened -> Stream.generate(() -> new CallSlot(opened)).limit(opened.capacity()).toList());
+            opened ->
+                Stream.generate(() -> new CallSlot(opened)).limit(opened.capacity()).toList());
     // Those that were idle when it was lost are still there.
     free.removeAll(places);
     free.addAll(places);

@@ -76,7 +76,8 @@ public record LoadResult(
 
     void add(OperationKind kind, Histogram interval) {
       latencies
-          .computeIfAbsent(kind, k -> new Histogram(LoadStatistics.MAX_LATENCY_NANOS, LoadStatistics.DIGITS))
+          .computeIfAbsent(
+              kind, k -> new Histogram(LoadStatistics.MAX_LATENCY_NANOS, LoadStatistics.DIGITS))
           .add(interval);
     }
 

@@ -8,8 +8,8 @@ import io.netty.buffer.Unpooled;
 import io.quorate.cli.bench.http1.HttpSummary;
 import io.quorate.cli.bench.workload.Distribution;
 import io.quorate.cli.bench.workload.KeySpace;
-import io.quorate.cli.bench.workload.Mix;
 import io.quorate.cli.bench.workload.LoadOperation;
+import io.quorate.cli.bench.workload.Mix;
 import io.quorate.cli.bench.workload.Workload;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -113,7 +113,8 @@ class QuorateHttpTest {
             complaints::add,
             Duration.ofMillis(1))) {
       assertThat(later.await(60, TimeUnit.SECONDS)).isTrue();
-      assertThat(complaints).containsExactly("can't refresh the access token: unavailable: not now");
+      assertThat(complaints)
+          .containsExactly("can't refresh the access token: unavailable: not now");
       assertThat(credentials.get()).matches("Bearer t\\d+");
     }
     assertThatThrownBy(

@@ -59,7 +59,8 @@ record CleanShutdownMarker(Position position, List<Entry> files) {
   }
 
   /** Describes synced files. */
-  static CleanShutdownMarker of(Position position, Path directory, List<String> names) throws IOException {
+  static CleanShutdownMarker of(Position position, Path directory, List<String> names)
+      throws IOException {
     List<Entry> entries = new ArrayList<>();
     for (String name : names) {
       Path file = directory.resolve(name);

@@ -10,7 +10,10 @@ import java.util.function.Predicate;
  * @param pauseNanos between two rebuilds of one store, also when the first did not come to its end
  */
 record RebuildPolicy(
-    BackgroundRateLimit pace, Predicate<CurrentTree> isWasteful, long pauseNanos, TreeRebuild.Limits limits) {
+    BackgroundRateLimit pace,
+    Predicate<CurrentTree> isWasteful,
+    long pauseNanos,
+    TreeRebuild.Limits limits) {
 
   static RebuildPolicy of(BackgroundRateLimit pace) {
     return new RebuildPolicy(

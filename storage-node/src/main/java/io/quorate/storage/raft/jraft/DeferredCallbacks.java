@@ -25,7 +25,8 @@ final class DeferredCallbacks {
   /** More in a row than a round for each thread that reads; a queue for the others is fair then. */
   static final int MANY = 32;
 
-  private static final ThreadLocal<DeferredCallbacks> OF_THREAD = ThreadLocal.withInitial(DeferredCallbacks::new);
+  private static final ThreadLocal<DeferredCallbacks> OF_THREAD =
+      ThreadLocal.withInitial(DeferredCallbacks::new);
 
   private final ArrayDeque<Runnable> ends = new ArrayDeque<>();
   private boolean isOpen;

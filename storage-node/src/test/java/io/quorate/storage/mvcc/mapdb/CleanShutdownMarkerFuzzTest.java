@@ -58,7 +58,8 @@ class CleanShutdownMarkerFuzzTest {
       CleanShutdownMarker read = CleanShutdownMarker.read(directory);
       read.verify(directory);
       // A list of fewer files is right about them, and only a bug could have sealed it.
-      assertThat(FILES).containsAll(read.files().stream().map(CleanShutdownMarker.Entry::name).toList());
+      assertThat(FILES)
+          .containsAll(read.files().stream().map(CleanShutdownMarker.Entry::name).toList());
     } catch (MalformedException refused) {
       assertThat(marker).isNotEqualTo(good);
       return;

@@ -62,7 +62,8 @@ final class ConcurrentReadersTest {
   void everyReaderFindsTheWholeSumWhileTheFileIsRebuiltAgainAndAgain()
       throws InterruptedException, ExecutionException {
     RebuildPolicy always =
-        new RebuildPolicy(BackgroundRateLimit.UNLIMITED, tree -> true, 0, TreeRebuild.Limits.DEFAULT);
+        new RebuildPolicy(
+            BackgroundRateLimit.UNLIMITED, tree -> true, 0, TreeRebuild.Limits.DEFAULT);
     MvccStore store = new MapDbStores(always).create(directory.resolve("g"));
     AtomicBoolean isOver = new AtomicBoolean();
     ExecutorService rebuilder = Executors.newSingleThreadExecutor();

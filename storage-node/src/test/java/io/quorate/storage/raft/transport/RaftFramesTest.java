@@ -47,7 +47,8 @@ class RaftFramesTest {
     for (int i = 0; i < frame.length; i++) {
       byte[] damaged = frame.clone();
       damaged[i] ^= 0x10;
-      assertThatThrownBy(() -> RaftFrames.decode(Buffer.buffer(damaged), (kind, call, payload) -> {}))
+      assertThatThrownBy(
+              () -> RaftFrames.decode(Buffer.buffer(damaged), (kind, call, payload) -> {}))
           .as("byte %d", i)
           .isInstanceOf(IOException.class);
     }

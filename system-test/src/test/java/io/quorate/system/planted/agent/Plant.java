@@ -96,7 +96,8 @@ public enum Plant {
       new Graft("batch.WriteBatches", "repeatable", 1, "Operation", GatewayBugs.BlindRepeat.class)),
   /** A write whose outcome is unknown is reported as not applied. */
   UNKNOWN_AS_REFUSED(
-      Server.GATEWAY, new Graft("batch.PendingOperation", "fail", 2, GatewayBugs.UnknownAsRefused.class)),
+      Server.GATEWAY,
+      new Graft("batch.PendingOperation", "fail", 2, GatewayBugs.UnknownAsRefused.class)),
   /** The results of a frame go to each other's operations. */
   SWAPPED_RESULTS(
       Server.GATEWAY,
