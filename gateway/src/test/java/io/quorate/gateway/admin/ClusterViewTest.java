@@ -267,7 +267,7 @@ final class ClusterViewTest {
           .filteredOn(finding -> finding.subject().equals("g1@n3"))
           .singleElement()
           .satisfies(
-              finding -> assertThat(finding.remedy()).endsWith("quorate cluster repair g1 n3"));
+              finding -> assertThat(finding.remedy()).endsWith("quorate cluster repair n3 g1"));
     }
   }
 

@@ -47,6 +47,9 @@ public final class Contract {
   List<String> violations(Call call) {
     String path = routed(call.path());
     Optional<Operation> operation = find(call.method(), path);
+    if (operation.isEmpty() && call.method().equals("HEAD")) {
+      operation = find("GET", path);
+    }
     if (operation.isEmpty()) {
       return responses.ofUndocumented(call, methodsOf(path));
     }
