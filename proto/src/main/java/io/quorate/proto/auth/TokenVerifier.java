@@ -54,7 +54,7 @@ public final class TokenVerifier {
   private final Supplier<CatalogView> catalogs;
   private final LongSupplier nowSeconds;
   private final Consumer<Check> checked;
-  private final Cache<String, Principal> verified =
+  private final Cache<Header, Principal> verified =
       Caffeine.newBuilder()
           .maximumSize(MAX_CACHED)
           .expireAfterWrite(MAX_AGE)
@@ -71,6 +71,21 @@ public final class TokenVerifier {
     CACHED,
     VERIFIED,
     REJECTED
+  }
+
+  /** A key of the cache. Its hash is of the signature's end only: that of a whole token is slow. */
+  private record Header(String text) {
+    private static final int HASHED_CHARACTERS = 16;
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Header header && text.equals(header.text);
+    }
+
+    @Override
+    public int hashCode() {
+      return text.substring(Math.max(0, text.length() - HASHED_CHARACTERS)).hashCode();
+    }
   }
 
   /**
@@ -97,7 +112,8 @@ public final class TokenVerifier {
       throw rejection("a bearer token is needed");
     }
     refresh();
-    Principal known = verified.getIfPresent(authorization);
+    Header header = new Header(authorization);
+    Principal known = verified.getIfPresent(header);
     if (known != null) {
       checked.accept(Check.CACHED);
       if (known.expiresAtSeconds() > nowSeconds.getAsLong()) {
@@ -106,7 +122,7 @@ public final class TokenVerifier {
     }
     try {
       Principal caller = read(tokenOf(authorization));
-      verified.put(authorization, caller);
+      verified.put(header, caller);
       checked.accept(Check.VERIFIED);
       return caller;
     } catch (QuorateException rejected) {
