@@ -2,6 +2,7 @@ package io.quorate.system.compare;
 
 import io.quorate.cli.bench.workload.KeySpace;
 import io.quorate.system.bench.DocumentTable;
+import io.quorate.system.bench.Load;
 import io.quorate.system.bench.Measured;
 import io.quorate.system.bench.QuorateSide;
 import java.io.IOException;
@@ -15,12 +16,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToDoubleFunction;
 
 /**
- * This build and an older one under the same loads, by turns of some seconds, each in a cluster of
- * its own: what the machine does to one it does to the other. The JIT compiler optimizes each
- * process differently, which makes some percent, so each round starts new clusters, and the median
- * round counts. Started by {@code system-test/compare-commit}.
+ * This build and an older one under the same loads, by turns of a second, each in a cluster of its
+ * own: what the machine does to one it does to the other. The JIT compiler optimizes each process
+ * differently, which makes some percent, so each round starts new clusters, and the median round
+ * counts. Started by {@code system-test/compare-commit}.
  */
 public final class CommitComparison {
   /** In a few seconds a server only gets warm without the optimizing compiler. */
@@ -41,14 +43,20 @@ public final class CommitComparison {
     this.rows = Row.all().stream().filter(row -> options.wants(row.name())).toList();
   }
 
-  /** The medians of one round's turns. */
-  private record Round(Figures now, Figures then) {
-    double rate() {
-      return now.perSecond() / then.perSecond();
+  /**
+   * One round: the medians of its turns, and the ratios of their sums. A ratio of medians would
+   * leave out what costs only now and then, such as snapshots.
+   */
+  private record Round(Figures now, Figures then, double rate, double cpu) {
+    static Round of(List<Figures> now, List<Figures> then) {
+      double rate = sum(now, Figures::perSecond) / sum(then, Figures::perSecond);
+      ToDoubleFunction<Figures> cpuTime = turn -> turn.cpuMicros() * turn.perSecond();
+      double cpu = sum(now, cpuTime) / sum(then, cpuTime) / rate;
+      return new Round(Figures.median(now), Figures.median(then), rate, cpu);
     }
 
-    double cpu() {
-      return now.cpuMicros() / then.cpuMicros();
+    private static double sum(List<Figures> turns, ToDoubleFunction<Figures> figure) {
+      return turns.stream().mapToDouble(figure).sum();
     }
   }
 
@@ -113,8 +121,12 @@ public final class CommitComparison {
     }
     List<Figures> ofNow = new ArrayList<>();
     List<Figures> ofThen = new ArrayList<>();
-    Duration window = options.isQuick() ? Duration.ofSeconds(1) : options.measured();
-    for (int turn = 0; turn < (options.isQuick() ? 8 : 4); turn++) {
+    // The speed of a shared machine changes within seconds; a put of a large value can take as
+    // long.
+    boolean isLarge = row.load().workload().valueBytes() > Load.VALUE_BYTES;
+    Duration window = isLarge ? options.measured() : Duration.ofSeconds(1);
+    int turns = isLarge ? 4 : options.isQuick() ? 8 : 24;
+    for (int turn = 0; turn < turns; turn++) {
       // The second finds the machine warmer, or throttled, so the order alternates.
       boolean isNowFirst = turn % 2 == 0;
       for (boolean isNow : new boolean[] {isNowFirst, !isNowFirst}) {
@@ -122,7 +134,7 @@ public final class CommitComparison {
         (isNow ? ofNow : ofThen).add(Figures.of(measured));
       }
     }
-    Round round = new Round(Figures.median(ofNow), Figures.median(ofThen));
+    Round round = Round.of(ofNow, ofThen);
     System.out.println("  rate " + ratio(round.rate()) + ", CPU " + ratio(round.cpu()));
     return round;
   }
