@@ -15,6 +15,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.grpc.server.GrpcServerRequest;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -61,7 +62,8 @@ public record DataPlane(
 
   /** The same, by a gRPC call's metadata {@code authorization}. */
   public Principal require(GrpcServerRequest<?, ?> request, Permission permission) {
-    Principal caller = access.authenticator().authenticate(request.headers().get("authorization"));
+    Principal caller =
+        access.authenticator().authenticate(request.headers().get(HttpHeaders.AUTHORIZATION));
     Access.authorize(caller, permission);
     return caller;
   }

@@ -6,14 +6,42 @@ import io.quorate.proto.auth.Principal;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.Method;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
 import io.vertx.grpc.server.GrpcServer;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Binds gRPC methods on one event loop: the caller is verified before a message is taken, and what
  * a method throws fails its call.
  */
-public record GrpcMethods(DataPlane plane, GrpcServer server) {
+public final class GrpcMethods implements Handler<HttpServerRequest> {
+  private final DataPlane plane;
+  private final GrpcServer server;
+
+  /** While the server dispatches a call to its method: Vert.x does not pass it on. */
+  private @Nullable HttpServerResponse dispatched;
+
+  public GrpcMethods(DataPlane plane, GrpcServer server) {
+    this.plane = plane;
+    this.server = server;
+  }
+
+  public GrpcServer server() {
+    return server;
+  }
+
+  @Override
+  public void handle(HttpServerRequest request) {
+    dispatched = request.response();
+    try {
+      server.handle(request);
+    } finally {
+      dispatched = null;
+    }
+  }
 
   /** What a unary method does with a message. */
   @FunctionalInterface
@@ -41,7 +69,7 @@ public record GrpcMethods(DataPlane plane, GrpcServer server) {
     if (isRead && !plane.hasRoom(tenantId, bytes)) {
       call.reply().fail(DataPlane.noRoom());
     } else {
-      plane.sending(tenantId, bytes, call.reply().end(response));
+      plane.sending(tenantId, bytes, call.reply().endUnary(response));
     }
   }
 
@@ -51,7 +79,7 @@ public record GrpcMethods(DataPlane plane, GrpcServer server) {
     server.callHandler(
         method.server(),
         request -> {
-          GrpcReply<Q, R> reply = new GrpcReply<>(request);
+          GrpcReply<Q, R> reply = new GrpcReply<>(request, dispatched);
           try {
             Principal caller = plane.require(request, permission);
             long deadline = plane.nanoTime() + GrpcCall.timeoutNanos(request, plane.timeoutMs());

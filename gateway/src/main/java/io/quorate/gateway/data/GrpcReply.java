@@ -2,19 +2,31 @@ package io.quorate.gateway.data;
 
 import static io.quorate.proto.error.QuorateException.invalid;
 
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.MessageLite;
+import io.netty.buffer.Unpooled;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.PreconditionFailedException;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.rpc.GrpcRequests;
 import io.vertx.core.Future;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.grpc.common.GrpcMessage;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.common.InvalidMessageException;
 import io.vertx.grpc.common.MessageSizeOverflowException;
 import io.vertx.grpc.server.GrpcServerRequest;
 import io.vertx.grpc.server.GrpcServerResponse;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,9 +38,14 @@ import org.slf4j.LoggerFactory;
 public final class GrpcReply<Q, R> {
   private static final Logger log = LoggerFactory.getLogger(GrpcReply.class);
   private static final int MOST_IGNORED = 8;
+  private static final CharSequence OK = HttpHeaders.createOptimized("0");
+
+  /** Flag byte and length before a message. */
+  private static final int PREFIX_BYTES = 5;
 
   private final GrpcServerRequest<Q, R> request;
   private final GrpcServerResponse<Q, R> response;
+  private final @Nullable HttpServerResponse http;
   private boolean hasMessage;
   private int ignored;
   private boolean over;
@@ -38,8 +55,19 @@ public final class GrpcReply<Q, R> {
 
   private Runnable whenGone = () -> {};
 
+  /** Of a stream. */
   public GrpcReply(GrpcServerRequest<Q, R> request) {
+    this(request, null);
+  }
+
+  /**
+   * Of any call.
+   *
+   * @param http the call's HTTP response, for {@link #endUnary}
+   */
+  GrpcReply(GrpcServerRequest<Q, R> request, @Nullable HttpServerResponse http) {
     this.request = request;
+    this.http = http;
     this.response = request.response();
     request.errorHandler(error -> gone());
     request.exceptionHandler(failure -> gone());
@@ -135,6 +163,28 @@ public final class GrpcReply<Q, R> {
     }
     over = true;
     return response.end(message);
+  }
+
+  /**
+   * The same for the only message of a call, in three HTTP/2 frames. Vert.x would add an empty
+   * frame and two headers and copy the message again, which is a tenth of what a small get costs.
+   */
+  Future<Void> endUnary(MessageLite message) {
+    if (over) {
+      return Future.succeededFuture();
+    }
+    over = true;
+    int length = message.getSerializedSize();
+    byte[] frame = ByteBuffer.allocate(PREFIX_BYTES + length).putInt(1, length).array();
+    try {
+      message.writeTo(CodedOutputStream.newInstance(frame, PREFIX_BYTES, length));
+    } catch (IOException e) {
+      throw new UncheckedIOException("a message is longer than its size", e);
+    }
+    return Objects.requireNonNull(http)
+        .putHeader(HttpHeaders.CONTENT_TYPE, GrpcRequests.CONTENT_TYPE)
+        .putTrailer(GrpcRequests.STATUS, OK)
+        .end(BufferInternal.buffer(Unpooled.wrappedBuffer(frame)));
   }
 
   /** Ends a stream whose messages were sent. */

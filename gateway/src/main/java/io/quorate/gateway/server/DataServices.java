@@ -132,7 +132,7 @@ final class DataServices {
         DataRoute.of("/readyz", OTHER).on(GET, probe));
   }
 
-  GrpcServer grpc() {
+  GrpcMethods grpc() {
     GrpcServerOptions options =
         new GrpcServerOptions().setMaxMessageSize(Limits.MAX_REQUEST_BYTES + (64 << 10));
     for (GrpcProtocol protocol : GrpcProtocol.values()) {
@@ -148,7 +148,7 @@ final class DataServices {
     new GrpcLocks(queues).bind(methods);
     new GrpcElections(queues).bind(methods);
     new GrpcLeases(leases, plane).bind(methods);
-    return server;
+    return methods;
   }
 
   /** Ends calls that wait, which would keep a gateway from shutting down. */

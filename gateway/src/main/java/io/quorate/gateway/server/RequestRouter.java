@@ -40,7 +40,6 @@ final class RequestRouter implements Handler<HttpServerRequest> {
   private static final CharSequence NOSNIFF = HttpHeaders.createOptimized("nosniff");
 
   private static final String ONE_YEAR = "max-age=31536000";
-  private static final String GRPC_STATUS = "grpc-status";
 
   /** UNKNOWN, DEADLINE_EXCEEDED, INTERNAL, UNAVAILABLE, DATA_LOSS: not the caller's. */
   private static final Set<String> GRPC_FAULTS = Set.of("2", "4", "13", "14", "15");
@@ -170,8 +169,8 @@ final class RequestRouter implements Handler<HttpServerRequest> {
     /** gRPC answers failures with 200, too. */
     private int statusOfCall() {
       HttpServerResponse response = request.response();
-      String trailer = response.trailers().get(GRPC_STATUS);
-      String status = trailer == null ? response.headers().get(GRPC_STATUS) : trailer;
+      String trailer = response.trailers().get(GrpcRequests.STATUS);
+      String status = trailer == null ? response.headers().get(GrpcRequests.STATUS) : trailer;
       if (status == null || status.equals("0")) {
         return response.getStatusCode();
       }

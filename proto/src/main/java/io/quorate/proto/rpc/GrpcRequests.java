@@ -13,9 +13,14 @@ import java.util.concurrent.TimeUnit;
  * for opening a call.
  */
 public final class GrpcRequests {
-  private static final String CONTENT_TYPE = "application/grpc";
-  private static final String ENCODING = "grpc-encoding";
-  private static final String IDENTITY = "identity";
+  private static final String MEDIA_TYPE = "application/grpc";
+
+  // In the form that Netty hashes and validates without converting it.
+  public static final CharSequence CONTENT_TYPE = HttpHeaders.createOptimized(MEDIA_TYPE);
+  public static final CharSequence STATUS = HttpHeaders.createOptimized("grpc-status");
+  private static final CharSequence ENCODING = HttpHeaders.createOptimized("grpc-encoding");
+  private static final CharSequence IDENTITY = HttpHeaders.createOptimized("identity");
+
   private static final int UNIMPLEMENTED = 12;
 
   private static final long OPEN_TIMEOUT_MS = 5_000;
@@ -36,10 +41,10 @@ public final class GrpcRequests {
   public static boolean isCall(HttpServerRequest request) {
     String contentType = request.headers().get(HttpHeaders.CONTENT_TYPE);
     if (contentType == null
-        || !contentType.regionMatches(true, 0, CONTENT_TYPE, 0, CONTENT_TYPE.length())) {
+        || !contentType.regionMatches(true, 0, MEDIA_TYPE, 0, MEDIA_TYPE.length())) {
       return false;
     }
-    if (!contentType.startsWith(CONTENT_TYPE)) {
+    if (!contentType.startsWith(MEDIA_TYPE)) {
       // Vert.x compares the letter case too.
       request.headers().set(HttpHeaders.CONTENT_TYPE, contentType.toLowerCase(Locale.ROOT));
     }
@@ -59,7 +64,7 @@ public final class GrpcRequests {
       request.headers().set(ENCODING, IDENTITY);
       return false;
     }
-    if (encoding.equals(IDENTITY)) {
+    if (encoding.contentEquals(IDENTITY)) {
       return false;
     }
     request.response().putHeader("grpc-accept-encoding", IDENTITY);
@@ -76,7 +81,7 @@ public final class GrpcRequests {
     request
         .response()
         .putHeader(HttpHeaders.CONTENT_TYPE, CONTENT_TYPE)
-        .putHeader("grpc-status", Integer.toString(status))
+        .putHeader(STATUS, Integer.toString(status))
         .putHeader("grpc-message", Utils.utf8PercentEncode(detail))
         .putHeader("quorate-code", code)
         .end();
