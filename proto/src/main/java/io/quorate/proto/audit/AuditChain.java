@@ -55,7 +55,7 @@ public final class AuditChain {
       throw new BrokenException("line %s follows line %s".formatted(sequence, last.getSequence()));
     } else if (!last.equals(before)) {
       throw new BrokenException(
-          "line %s or line %s was changed: the hash chain breaks between them"
+          "line %s was changed, or else line %s: the hash chain breaks between them"
               .formatted(last.getSequence(), sequence));
     }
     last = AuditLine.position(sequence, AuditLine.digest(line));
