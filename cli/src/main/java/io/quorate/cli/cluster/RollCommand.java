@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
     header = "Restart the nodes one after the other.",
     description = {
       "Each node transfers its leaderships and is then restarted: by the --restart command, or by",
-      "you when you are told to. The next node follows when all replicas have caught up. Run this",
+      "hand after a prompt. The next node follows when all replicas have caught up. Run this",
       "command again to continue after an interruption; `quorate job cancel` cancels the roll."
     },
     footer = {
