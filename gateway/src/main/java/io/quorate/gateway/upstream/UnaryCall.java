@@ -4,6 +4,7 @@ import io.netty.buffer.Unpooled;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.DataFrame;
+import io.quorate.proto.rpc.GrpcRequests;
 import io.quorate.proto.rpc.Method;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -25,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * §8.7), is certain. On its event loop only.
  */
 record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
-  private static final CharSequence CONTENT_TYPE = HttpHeaders.createOptimized("application/grpc");
   private static final CharSequence TE = HttpHeaders.createOptimized("te");
   private static final CharSequence TIMES = HttpHeaders.createOptimized(DataFrame.TIMES_HEADER);
   private static final CharSequence TRAILERS = HttpHeaders.createOptimized("trailers");
@@ -50,7 +50,7 @@ record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
 
   Future<R> send(HttpClientRequest request, Q message, long deadlineNanos) {
     long timeoutMs = Math.max(1, (deadlineNanos - System.nanoTime()) / 1_000_000);
-    request.putHeader(HttpHeaders.CONTENT_TYPE, CONTENT_TYPE);
+    request.putHeader(HttpHeaders.CONTENT_TYPE, GrpcRequests.CONTENT_TYPE);
     request.putHeader(TE, TRAILERS);
     request.putHeader(TIMES, "1");
     request.putHeader(TIMEOUT, timeoutMs + "m");
