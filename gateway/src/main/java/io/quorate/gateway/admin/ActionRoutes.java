@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * before the request is parsed, actions outside the catalog are written to the audit log, and
  * responses are uncached JSON. One per event loop.
  *
- * @param onChange called after each action that is no read
+ * @param onChange called after each action that is neither a read nor a dry run
  */
 public record ActionRoutes(Router router, Access access, AuditTrail trail, Runnable onChange) {
   private static final Logger log = LoggerFactory.getLogger(ActionRoutes.class);
@@ -49,7 +49,7 @@ public record ActionRoutes(Router router, Access access, AuditTrail trail, Runna
   /** Parameters that a verb can follow, after a colon. */
   private static final Pattern WITH_VERBS = Pattern.compile("\\{(tenant|node|group|job|backup)}|:");
 
-  /** A request that was let through, and who sent it. */
+  /** An authorized request and its caller. */
   public record Call<Q extends AdminRequest<?>>(Q request, Principal caller, Actor actor) {}
 
   /** Serves all requests of a type. */
@@ -108,8 +108,8 @@ public record ActionRoutes(Router router, Access access, AuditTrail trail, Runna
   }
 
   /**
-   * A verb after a colon needs a regular expression: Vert.x takes it for a parameter, and for a
-   * part of the name before it.
+   * Creates the route. A custom verb after a colon needs a regular expression: Vert.x would parse
+   * it as a parameter, or as part of the name before it.
    */
   private Route route(String method, String path) {
     HttpMethod of = HttpMethod.valueOf(method);
@@ -119,8 +119,8 @@ public record ActionRoutes(Router router, Access access, AuditTrail trail, Runna
   }
 
   /**
-   * The target is what the path names first, such as {@code group/g1}. A tenant's own audit log has
-   * the line too.
+   * Builds the audit event. Its target is the first path parameter, such as {@code group/g1}. If
+   * that is a tenant, the tenant's own audit log gets the line too.
    */
   private static AuditEvent event(AdminAction<?> action, RoutingContext context, Actor actor) {
     AuditEvent.Builder event =

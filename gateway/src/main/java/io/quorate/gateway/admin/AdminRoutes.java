@@ -36,9 +36,9 @@ import java.util.function.Supplier;
  * groups exist. One per event loop.
  *
  * @param probe shared by all event loops
- * @param history what this gateway remembers of its metrics
+ * @param history this gateway's in-memory metrics history
  * @param settings the configuration of this gateway
- * @param passwordHash the hash to store of a password
+ * @param passwordHash hashes a password for storage
  */
 public record AdminRoutes(
     Vertx vertx,

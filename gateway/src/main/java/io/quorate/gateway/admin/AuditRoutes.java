@@ -51,7 +51,7 @@ record AuditRoutes(
   private static final int USUAL_LIMIT = 100;
 
   void mount(Router router, ActionRoutes routes) {
-    // Lines are sent as they are stored, so this is no action with a response of its own.
+    // Lines are sent as stored, so this route is not an action with a typed response.
     router.get("/admin/v1/audit").handler(this::lines);
     routes.serve(
         GetAuditHead.class,
@@ -99,7 +99,7 @@ record AuditRoutes(
     Set<String> known = new TreeSet<>(AuditFilter.MEMBERS);
     known.addAll(WHERE);
     if (!isExport) {
-      known.add("page_token"); // an export goes on by "after"
+      known.add("page_token"); // an export resumes with "after"
     }
     RawQuery query = RawQuery.parse(context.request().uri(), known);
     AuditFilter filter = filter(query);
@@ -153,7 +153,7 @@ record AuditRoutes(
     }
   }
 
-  /** A page's token is the last line that it showed. */
+  /** A page token is the sequence number at which the previous page stopped. */
   private static long pageToken(RawQuery query) {
     if (query.text("page_token") == null) {
       return Long.MAX_VALUE;
@@ -167,7 +167,7 @@ record AuditRoutes(
     }
   }
 
-  /** Lines as they are stored, byte for byte. */
+  /** Builds a page from the lines as they are stored, byte for byte. */
   private static Buffer json(Page page) {
     Buffer text = Buffer.buffer("{\"items\":[");
     String separator = "";

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 record BackupActions(CatalogSource catalogs, CatalogClient client) {
   private static final int DEFAULT_KEEP = 7;
 
-  /** What owners can have at a time without a schedule, and let each rule of theirs keep. */
+  /** Limit for owners on the number of manual backups, and on each keep count of a schedule. */
   private static final int MAX_OWNED = 30;
 
   void mount(ActionRoutes routes) {
@@ -99,7 +99,8 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
   }
 
   /**
-   * Names are reused, also by other clusters with the same store; a tenant's number here is not.
+   * Whether the caller may see the backup. Compares cluster and tenant ids, since tenant names are
+   * reused, also by other clusters that share the store.
    */
   private boolean isOf(Principal caller, BackupInfo backup) {
     return caller.isStaff()
@@ -110,7 +111,7 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
                 .allMatch(tenant -> tenant.tenantId() == caller.tenantId()));
   }
 
-  /** To owners, others' backups are as if they did not exist. */
+  /** Looks up a backup. To an owner, another tenant's backup is reported as not found. */
   Future<BackupInfo> find(Call<?> call, String backupId) {
     return client
         .backups(Methods.NODE_LIST_BACKUPS, backupId)
@@ -185,12 +186,12 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
     return begin(call, CatalogChange.newBuilder().setCreateBackup(create));
   }
 
-  /** A node of an earlier version, which knows no group, finds no tenant. */
+  /** Backs up a group. An older node ignores the group field, and fails to find a tenant. */
   private Future<JobInfo> createOfGroup(Call<?> call, String group) {
     return backUp(call, CreateBackupRequest.newBuilder().setGroup(group));
   }
 
-  /** Fails for an owner who has as many backups as owners may. */
+  /** Fails for an owner whose tenant has reached the limit on manual backups. */
   Future<?> requireBelowLimit(Principal caller) {
     if (caller.isStaff()) {
       return Future.succeededFuture();
@@ -216,7 +217,7 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
     return catalogs.current().getTenantsList().stream().filter(t -> t.getName().equals(tenant));
   }
 
-  /** Whether the tenant has these rules of retention already, which staff may have set. */
+  /** Whether the tenant already has these retention rules, which staff may have set. */
   private boolean isKept(String tenant, BackupSchedule schedule) {
     return named(tenant)
         .map(TenantRecord::getBackupSchedule)

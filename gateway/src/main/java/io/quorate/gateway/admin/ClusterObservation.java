@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 /**
  * The catalog and each node's status, as the gateway saw them in one probe round.
  *
- * @param nodes one answer for every node of the catalog, by node id
- * @param replicas what they said of each group, by group and node
+ * @param nodes the probe result for every node of the catalog, by node id
+ * @param replicas the reported replica statuses, by group and node
  */
 record ClusterObservation(
     Instant at,
@@ -36,25 +36,25 @@ record ClusterObservation(
     }
   }
 
-  /** A node's answer to the question how it is. */
+  /** The result of one node's status request. */
   sealed interface NodeAnswer {
 
     record Answered(NodeStatus status) implements NodeAnswer {}
 
     /**
-     * Nothing within the deadline.
+     * The request failed or timed out.
      *
-     * @param reason for a person
+     * @param reason human-readable
      */
     record Silent(String reason) implements NodeAnswer {}
   }
 
-  /** What all nodes said that answered. */
+  /** The statuses of all nodes that replied. */
   Stream<NodeStatus> answers() {
     return nodes.keySet().stream().flatMap(nodeId -> statusOf(nodeId).stream());
   }
 
-  /** What a node said; empty when it said nothing. */
+  /** A node's status; empty if it did not reply. */
   Optional<NodeStatus> statusOf(String nodeId) {
     return nodes.get(nodeId) instanceof NodeAnswer.Answered answered
         ? Optional.of(answered.status())

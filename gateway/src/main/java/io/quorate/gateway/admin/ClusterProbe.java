@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class ClusterProbe {
   static final long DEADLINE_MS = 700;
 
-  /** A node client may report its own deadline's end a little late. */
+  /** Allows for a node client that reports its own timeout a little late. */
   private static final long GRACE_MS = 50;
 
   private static final long MAX_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -58,7 +58,7 @@ public final class ClusterProbe {
     this.clock = clock;
   }
 
-  /** One round of questions; {@code endedAtNanos} is set before the result is. */
+  /** One round of status requests; {@code endedAtNanos} is set before the result is. */
   private static final class Round {
     final Promise<ClusterView> result = Promise.promise();
     final long catalogRevision;
@@ -76,10 +76,10 @@ public final class ClusterProbe {
   }
 
   /**
-   * The cluster as of half a second ago at most, on the caller's event loop.
+   * Returns a cluster view cached for at most half a second, on the caller's event loop.
    *
-   * @param nodes the caller's own connections, used when it is the one to ask
-   * @return fails with UNAVAILABLE before the first catalog
+   * @param nodes the caller's own connections, used if this call starts a new round
+   * @return fails with UNAVAILABLE until the first catalog is loaded
    */
   Future<ClusterView> view(CatalogSource catalogs, NodeClient nodes) {
     Context caller = vertx.getOrCreateContext();
@@ -88,7 +88,7 @@ public final class ClusterProbe {
     return onCaller.future();
   }
 
-  /** Asks all nodes at once, and returns by node what arrives within the deadline. */
+  /** Calls all nodes in parallel, and returns by node id the replies that meet the deadline. */
   static <Q, R> Future<SortedMap<String, R>> askAll(
       CatalogSource catalogs, NodeClient nodes, Method<Q, R> method, Q request) {
     List<String> nodeIds =
@@ -96,7 +96,7 @@ public final class ClusterProbe {
     return askEach(nodeIds, nodes, method, nodeId -> request);
   }
 
-  /** The same for the given nodes, each with its own request. */
+  /** Like {@code askAll} for the given nodes, each with its own request. */
   static <Q, R> Future<SortedMap<String, R>> askEach(
       List<String> nodeIds, NodeClient nodes, Method<Q, R> method, Function<String, Q> request) {
     SortedMap<String, R> replies = new TreeMap<>();
@@ -112,8 +112,8 @@ public final class ClusterProbe {
   }
 
   /**
-   * The last view, when it is a few seconds old at most: for showing at once, with its age, while a
-   * newer one is under way.
+   * Returns the last view if it is at most a few seconds old, so that it can be shown with its age
+   * while a new round is in flight.
    */
   Optional<ClusterView> recent() {
     ClusterView last = seen;
@@ -122,7 +122,7 @@ public final class ClusterProbe {
     return recent ? Optional.ofNullable(last) : Optional.empty();
   }
 
-  /** Something was changed by our own hand: the next one to look must see it. */
+  /** Invalidates the cached round, so that the next view reflects a change made just now. */
   void forget() {
     latest.set(null);
   }
@@ -146,7 +146,7 @@ public final class ClusterProbe {
         .map(ClusterView::assess)
         .onSuccess(
             view -> {
-              if (latest.get() == mine) { // Else a newer one may have ended before.
+              if (latest.get() == mine) { // A newer round may have finished first.
                 seen = view;
               }
             })
@@ -185,7 +185,7 @@ public final class ClusterProbe {
     if (failure instanceof QuorateException error) {
       return switch (error.code()) {
         case OUTCOME_UNKNOWN, DEADLINE_EXCEEDED -> NO_ANSWER;
-        // The operating system's words for it carry numbers that tell a person nothing.
+        // The operating system's message has numbers that mean nothing to an operator.
         case UNAVAILABLE ->
             error.detail().contains("refused") ? "connection refused" : error.detail();
         default -> error.detail();

@@ -34,7 +34,7 @@ record ClusterView(
                   Version.parse(Character.isDigit(version.charAt(0)) ? version : "0"))
           .thenComparing(Comparator.naturalOrder());
 
-  /** Of the groups with the same trouble, as many are named. */
+  /** The most groups that a merged finding lists by name. */
   private static final int MAX_NAMED = 6;
 
   static ClusterView assess(ClusterObservation observation) {
@@ -129,13 +129,13 @@ record ClusterView(
   /** A finding with the group that has it. */
   private record OfGroup(String groupId, Finding finding) {
 
-    /** Equal for the same trouble in another group. */
+    /** A key that is equal for the same problem in different groups. */
     String kind() {
       return finding.code() + "\n" + finding.message().replace(groupId, "");
     }
   }
 
-  /** A lost node touches all its groups alike: that is one line to read, not one per group. */
+  /** Merges equal findings: a failed node affects all its groups, but is reported only once. */
   private static List<Finding> merged(List<GroupInfo> groups) {
     Map<String, List<OfGroup>> alike = new LinkedHashMap<>();
     for (GroupInfo group : groups) {

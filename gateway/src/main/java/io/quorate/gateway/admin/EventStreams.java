@@ -45,7 +45,7 @@ final class EventStreams {
   private static final int MAX_STALLED_TICKS = 15;
   private static final long NO_TIMER = -1;
 
-  /** What a client gets on average: counters of a thousand groups are not sent each second. */
+  /** Average bandwidth per client, so that a thousand groups' counters aren't sent every second. */
   private static final long BYTES_PER_SECOND = 64 << 10;
 
   private final Vertx vertx;
@@ -56,7 +56,7 @@ final class EventStreams {
   private long timer = NO_TIMER;
   private boolean asking;
 
-  /** When all clients get the next overview, unless its state changes before. */
+  /** When the next overview is due, unless the cluster's state changes earlier. */
   private long dueNanos = System.nanoTime();
 
   private List<?> lastState = List.of();
@@ -67,8 +67,8 @@ final class EventStreams {
   /**
    * The streams of one event loop.
    *
-   * @param views asks the nodes, or joins those who do
-   * @param recent what a new client is shown while a silent node is still being waited for
+   * @param views probes the nodes, or joins a probe in flight
+   * @param recent the last view, sent to a new client while a probe waits for an unresponsive node
    */
   EventStreams(
       Vertx vertx,
@@ -82,9 +82,9 @@ final class EventStreams {
   }
 
   /**
-   * A view as it is sent.
+   * A view with its encoded event.
    *
-   * @param comparable the same without what differs each time although nothing happened
+   * @param comparable the view's JSON without volatile fields, to detect changes
    */
   private record Overview(ClusterView view, String comparable, Buffer event) {
     static Overview of(ClusterView view) {
@@ -96,13 +96,13 @@ final class EventStreams {
   private static final class Client {
     final HttpServerRequest request;
 
-    /** What it follows, and the right that it needs for that; null: the whole cluster. */
+    /** Looks up the job that the client follows; null if it follows the whole cluster. */
     final @Nullable Supplier<Future<JobInfo>> job;
 
     String lastSent = "";
     @Nullable JobInfo lastJob;
 
-    /** Whether the last whole view was not sent to it, since its socket was full. */
+    /** Whether the client missed the last overview because its socket was full. */
     boolean missed;
 
     int stalledTicks;
@@ -125,9 +125,10 @@ final class EventStreams {
    * Turns a request of an authorized caller into a stream. A job's stream sends {@code job} at once
    * and on each change, and ends with the job.
    *
-   * <p>Tenants' owners follow their jobs too, and must leave room for the cluster's staff.
+   * <p>Tenant owners can follow jobs, so job streams are rejected at half the limit, which reserves
+   * the rest for staff.
    *
-   * @param job null: the whole cluster
+   * @param job the job to follow; null for the whole cluster
    * @throws QuorateException TOO_MANY_REQUESTS
    */
   void open(RoutingContext context, @Nullable Supplier<Future<JobInfo>> job) {
@@ -162,7 +163,7 @@ final class EventStreams {
 
   private void tick() {
     if (asking) {
-      return; // a round outlasted the tick; its result is due
+      return; // the previous tick's probe is still in flight
     }
     asking = true;
     views
@@ -180,7 +181,7 @@ final class EventStreams {
     return changed || System.nanoTime() - dueNanos >= 0;
   }
 
-  /** Sends the whole view to those who have another one, or only a sign of life. */
+  /** Sends the overview to clients whose last one differs, and a heartbeat to the others. */
   private void publish(Set<Client> to, AsyncResult<ClusterView> view, boolean whole) {
     Overview overview = whole && view.succeeded() ? overview(view.result()) : null;
     if (to.size() == clients.size() && overview != null) {
@@ -210,7 +211,7 @@ final class EventStreams {
   private void publish(Client client, AsyncResult<JobInfo> found, AsyncResult<ClusterView> view) {
     HttpServerResponse response = client.response();
     if (!clients.contains(client)) {
-      return; // it left meanwhile
+      return; // the client has disconnected
     }
     JobInfo job = found.succeeded() ? found.result() : client.lastJob;
     response.write(job == null || job.equals(client.lastJob) ? heartbeat(view) : event("job", job));
@@ -230,7 +231,10 @@ final class EventStreams {
     return known;
   }
 
-  /** Whether this client gets something now; ends it when its right or its patience is used up. */
+  /**
+   * Whether the client can be written to now. Closes its stream if it is no longer authorized or
+   * has stalled too long.
+   */
   private boolean mayGoOn(Client client) {
     HttpServerResponse response = client.response();
     if (response.closed() || response.ended() || !clients.contains(client)) {
@@ -256,7 +260,7 @@ final class EventStreams {
     return true;
   }
 
-  /** A gateway that shuts down waits for what is open: streams would keep it waiting. */
+  /** Closes a connection's streams, which would otherwise delay a graceful shutdown. */
   private void endAll(HttpConnection connection) {
     for (Client client : new ArrayList<>(clients)) {
       if (client.request.connection().equals(connection)) {
@@ -274,7 +278,7 @@ final class EventStreams {
     }
   }
 
-  /** What a person should see at once when it changes. */
+  /** The parts of a view whose changes are pushed without delay. */
   private static List<?> state(ClusterView view) {
     return List.of(
         view.health().state(),
@@ -283,7 +287,7 @@ final class EventStreams {
         view.jobs().stream().map(job -> job.jobId() + job.state()).toList());
   }
 
-  /** Without what differs each time although nothing happened. */
+  /** The view's JSON without volatile fields, which change even when nothing happens. */
   private static String comparable(ClusterView view) {
     ObjectNode json = ApiJson.MAPPER.valueToTree(view);
     json.remove("checked_at");

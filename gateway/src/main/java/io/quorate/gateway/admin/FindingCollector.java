@@ -10,7 +10,7 @@ final class FindingCollector {
   static final String ERROR = "error";
   static final String WARNING = "warning";
 
-  /** Errors before warnings, then by what they are about. */
+  /** Errors before warnings, then by subject and code. */
   private static final Comparator<Finding> WORST_FIRST =
       Comparator.comparing(Finding::severity)
           .thenComparing(Finding::subject)
@@ -34,7 +34,7 @@ final class FindingCollector {
     return all.stream().sorted(WORST_FIRST).toList();
   }
 
-  /** What a node found about itself or one of its replicas. */
+  /** Converts a finding that a node reported about itself or one of its replicas. */
   static Finding of(io.quorate.internal.v1.Finding finding, String subject) {
     return new Finding(
         finding.getSeverity().equals(WARNING) ? WARNING : ERROR,

@@ -46,14 +46,14 @@ import org.jspecify.annotations.Nullable;
  * Actions on Raft groups: finds the node that must act and calls it. The node decides under Raft
  * whether the action is possible; only what can't work is rejected here. One per event loop.
  *
- * @param views the cluster as of a moment ago
+ * @param views supplies a recent view of the cluster
  */
 record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
   private static final long TRANSFER_TIMEOUT_MS = 10_000;
   private static final long COMPACT_TIMEOUT_MS = 10_000;
   private static final long SNAPSHOT_TIMEOUT_MS = 120_000;
 
-  /** More than a node ever has. */
+  /** More snapshots than a node ever has, so that all are kept. */
   private static final int MAX_KEPT = 100;
 
   private static final Comparator<SnapshotInfo> NEWEST_FIRST =
@@ -193,7 +193,7 @@ record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
                                 group, node -> Math.max(keep, youngerThan(oldest, node, found)))));
   }
 
-  /** How many of a node's snapshots are younger; all, if the node did not list them. */
+  /** Counts a node's snapshots newer than {@code oldest}; keeps all if the node did not reply. */
   private static int youngerThan(Instant oldest, String node, SnapshotList snapshots) {
     if (snapshots.unanswered().contains(node)) {
       return MAX_KEPT;
@@ -206,7 +206,7 @@ record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
   }
 
   /**
-   * Deletes the oldest ones.
+   * Deletes the oldest snapshots on each member.
    *
    * @param keep how many a node keeps
    */
@@ -235,7 +235,7 @@ record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
             done -> new Compaction(request.group(), done.getCompactRevision(), done.getRevision()));
   }
 
-  /** Of all members that answer in time; the others are named. */
+  /** Lists the snapshots of all members that reply in time, and names the other members. */
   private Future<SnapshotList> snapshots(GroupInfo group) {
     return atMembers(
         group,
@@ -272,7 +272,7 @@ record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
         Timestamps.of(snapshot.getCreatedAtMs()));
   }
 
-  /** To be compared: texts of equal times differ in their length. */
+  /** Parses the time for comparison: timestamp strings vary in length, so they don't sort. */
   private static Instant createdAt(SnapshotInfo snapshot) {
     return Instant.parse(snapshot.createdAt());
   }

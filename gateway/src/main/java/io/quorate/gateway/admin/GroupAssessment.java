@@ -26,10 +26,10 @@ import java.util.stream.Collectors;
 final class GroupAssessment {
   static final String PEER_UNREACHABLE = "peer_unreachable";
 
-  /** With fewer a group can lose none. */
+  /** With fewer voters a group tolerates no failure. */
   static final int LEAST_VOTERS = 3;
 
-  /** Behind by more entries than a busy group appends in a second or so. */
+  /** Lag that raises a warning: about the entries that a busy group appends in a second. */
   static final long LAG_WARNING_ENTRIES = 10_000;
 
   static final String RECOVER_META =
@@ -177,7 +177,7 @@ final class GroupAssessment {
 
   private void leader() {
     if (votersUp < quorum) {
-      return; // no_quorum says it all
+      return; // already reported as no_quorum
     }
     if (merged.leader().isEmpty()) {
       findings.error(
@@ -206,7 +206,7 @@ final class GroupAssessment {
         .formatted(nodeId, groupId);
   }
 
-  /** What to do about a node that the others reject: it can take no replicas. */
+  /** The remedy for a node that peers reject because its data directory was replaced. */
   private Optional<String> replacedDirectory(String nodeId) {
     return observation.statusOf(nodeId).stream()
         .flatMap(status -> status.getFindingsList().stream())
@@ -273,14 +273,14 @@ final class GroupAssessment {
     }
   }
 
-  /** The only replica that differs from several others; NODE: which one is wrong is not known. */
+  /** The only replica that differs from the others, or the placeholder NODE if that is unclear. */
   private static String outvoted(Collection<? extends Set<String>> byChecksum) {
     List<String> alone =
         byChecksum.stream().filter(nodes -> nodes.size() == 1).flatMap(Set::stream).toList();
     return alone.size() == 1 ? alone.get(0) : "NODE";
   }
 
-  /** The loss of a zone stops the group, and a node in another one could take a replica. */
+  /** Warns if one zone has a majority of voters and a node in another zone could take a replica. */
   private void zones() {
     Map<String, String> zones = new TreeMap<>();
     observation.catalog().getNodesList().stream()
@@ -320,8 +320,8 @@ final class GroupAssessment {
   }
 
   /**
-   * A recovery or a cancelled change can leave a group with fewer voters than others have. The
-   * catalog has three wherever that is possible.
+   * Warns if a group has fewer voters than other groups, as after a recovery or a cancelled change.
+   * The catalog should have three wherever possible.
    */
   private void missingVoters() {
     int usual =

@@ -70,7 +70,7 @@ final class GroupMembers {
     return Optional.ofNullable(leader);
   }
 
-  /** Whether there is a leader that had no response of this member for an election timeout. */
+  /** Whether there is a leader and this member has not replied to it for an election timeout. */
   boolean isUnheard(String nodeId) {
     return leader != null
         && best != null
@@ -79,7 +79,7 @@ final class GroupMembers {
             .anyMatch(member -> member.getNodeId().equals(nodeId) && !member.getAlive());
   }
 
-  /** The replica whose word counts; empty when no replica is in sight. */
+  /** The leader's status, else the most advanced replica's; empty when no replica replied. */
   Optional<ReplicaStatus> best() {
     return Optional.ofNullable(best);
   }
@@ -121,7 +121,7 @@ final class GroupMembers {
           member.getNextIndex(),
           0,
           0,
-          member.getLagEntries(), // as the leader knows it; without a leader nobody does
+          member.getLagEntries(), // from the leader; unknown without one
           NO_CHECKSUM,
           0,
           0,
@@ -156,7 +156,7 @@ final class GroupMembers {
         copiedBytes(replica));
   }
 
-  /** A replica copies the state while the log no longer has what it needs next. */
+  /** Snapshot bytes received, while the log no longer has the replica's next entry; else null. */
   private @Nullable Long copiedBytes(ReplicaStatus replica) {
     boolean isCopying =
         best != null
@@ -166,7 +166,8 @@ final class GroupMembers {
   }
 
   /**
-   * By the mean size of the log's entries; the state is copied to who lacks more than the log has.
+   * Estimates lag in bytes from the mean entry size. A replica that is behind the start of the log
+   * needs the whole state.
    */
   private long lagBytes(long lagEntries, long matchIndex) {
     if (best == null || lagEntries == 0) {
@@ -190,15 +191,16 @@ final class GroupMembers {
   }
 
   /**
-   * The leader knows; without one, what the most advanced log in sight has more. Of a log that ends
-   * in an earlier term, only what is committed counts: the rest may never have been acknowledged.
+   * Lag in entries as the leader reports it, or without a leader against the most advanced known
+   * log. If the replica's log ends in an earlier term, only its committed entries count: the rest
+   * may never have been acknowledged.
    */
   private long lag(MemberStatus member, ReplicaStatus replica) {
     if (leader != null) {
       if (member.getNodeId().equals(leader)) {
         return 0;
       }
-      // It replies, and has no entry that the leader has.
+      // The member replies, but none of its entries match the leader's log.
       return best != null && member.hasSilentMs() && member.getMatchIndex() == 0
           ? best.getLogLastIndex()
           : member.getLagEntries();

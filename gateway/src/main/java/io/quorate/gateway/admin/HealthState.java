@@ -6,14 +6,14 @@ import java.util.Locale;
 /** Health of a group or of the cluster, from best to worst. */
 enum HealthState {
   HEALTHY,
-  /** It serves, or will after an election, but something needs a person's attention. */
+  /** Available, or will be after an election, but something needs an operator's attention. */
   DEGRADED,
   /** Too few voters are up to elect a leader or to commit anything. */
   NO_QUORUM,
-  /** Nothing answered at all: the fault may be between here and there. */
+  /** No node or replica replied: the fault may be in the network between them and the gateway. */
   UNREACHABLE;
 
-  /** Nothing can be committed, as far as is known. */
+  /** Whether the group can't commit, as far as the gateway knows. */
   static boolean isWithoutQuorum(GroupInfo group) {
     return NO_QUORUM.is(group.state()) || UNREACHABLE.is(group.state());
   }

@@ -14,7 +14,7 @@ import io.quorate.internal.v1.IssuerRecord;
 import io.vertx.core.Future;
 import java.util.Objects;
 
-/** Actions on other issuers, whose tokens are exchanged for access tokens. */
+/** Actions on external issuers, whose tokens are exchanged for access tokens. */
 record IssuerActions(CatalogSource catalogs, CatalogClient client) {
 
   void mount(ActionRoutes routes) {

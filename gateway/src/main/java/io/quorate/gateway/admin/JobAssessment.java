@@ -38,7 +38,7 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
     return List.copyOf(jobs);
   }
 
-  /** What a dry run says of a rolling restart. */
+  /** Describes the dry run of a rolling restart. */
   static JobInfo planned(JobRecord job) {
     return info(
         job.toBuilder().clearJobId().build(),
@@ -65,7 +65,7 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
         job.hasOverwrite() ? job.getBackup().getBackupId() : null);
   }
 
-  /** A backup that was made may have an error of its trial. */
+  /** Whether the job failed. A successful backup may still carry an error from its test restore. */
   private static boolean hasFailed(JobRecord job) {
     return !job.getError().isEmpty() && !job.getResult().equals("ok");
   }
@@ -98,7 +98,7 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
     return info(job, String.join("; ", parts), null);
   }
 
-  /** Such as {@code saving the present keys: g1 (12000 keys), g2}. */
+  /** Progress of a backup or restore, such as {@code copying the keys of g1 (12000 keys), g2}. */
   private String copying(JobRecord job) {
     BackupWork work = BackupWorks.current(job);
     Map<String, Long> copied = new HashMap<>();
@@ -177,7 +177,7 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
         restart);
   }
 
-  /** Whether another node has failed since, so that a group would lose its quorum. */
+  /** Whether restarting the node would cost a group its quorum, because another voter is down. */
   private boolean isNeeded(String nodeId) {
     return groups.stream()
         .filter(group -> group.failuresTolerated() == 0)
@@ -188,7 +188,10 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
                     && voters.stream().anyMatch(voter -> !GroupMembers.isUp(voter)));
   }
 
-  /** A group that nobody else can lead is led until the node stops. */
+  /**
+   * Whether the node still has a leadership to transfer. If no other voter can take over a group,
+   * the node leads it until it stops.
+   */
   private boolean leads(String nodeId) {
     return groups.stream()
         .filter(group -> nodeId.equals(group.leader()) && group.failuresTolerated() > 0)

@@ -59,9 +59,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Actions on members of groups and on nodes, and the jobs that do them. One per event loop.
  *
- * @param views the cluster as of a moment ago
- * @param newestViews the same, begun after the call: for plans, which may name a node that joined
- *     just now
+ * @param views supplies a recent view of the cluster
+ * @param newestViews supplies a view probed after the call, for plans, which may name a node that
+ *     has just joined
  */
 record MemberActions(
     CatalogSource catalogs,
@@ -171,7 +171,7 @@ record MemberActions(
             });
   }
 
-  /** Equal for the same steps from the same members. */
+  /** The plan id: a hash of the steps and of the members that they start from. */
   private static String idOf(ChangeMembersRequest.Builder request) {
     ChangeMembersRequest.Builder named = request.clone().clearPlannedFor();
     request
@@ -185,13 +185,13 @@ record MemberActions(
     return HexFormat.of().formatHex(Sha256.of(named.build().toByteArray()), 0, PLAN_ID_BYTES);
   }
 
-  /** The job that was begun; none for a dry run. */
+  /** Submits the change and returns the job that it started; empty for a dry run. */
   private Future<Optional<JobInfo>> decided(Call<?> call, CatalogChange.Builder change) {
     return call.request().dryRun()
         ? client
             .dryRun(call.actor(), change)
             .<Optional<JobInfo>>map(Optional.empty())
-            // Nodes of an older version know no dry run: the gateway's own checks have passed.
+            // Older nodes don't support dry runs; the gateway's own checks have passed.
             .recover(
                 Problems.on(ErrorCode.INVALID_ARGUMENT, Future.succeededFuture(Optional.empty())))
         : client
@@ -293,7 +293,7 @@ record MemberActions(
                                 view.jobs(), ended.stream().map(JobAssessment::info).toList())));
   }
 
-  /** A job moves from the running to the ended ones, never back. */
+  /** Looks up a job among the running, then the ended ones: jobs move only in that direction. */
   Future<JobInfo> job(Principal caller, String name) {
     long jobId = number(name);
     return client

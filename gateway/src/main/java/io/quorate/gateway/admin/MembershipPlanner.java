@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Plans changes of one group's members, and rejects those that would leave it without a quorum.
  *
- * @param replicas how many each node has, with those that were planned
+ * @param replicas replica count by node, including planned replicas
  */
 record MembershipPlanner(
     ClusterView cluster, GroupRecord group, GroupInfo state, Map<String, Integer> replicas) {
@@ -31,11 +31,11 @@ record MembershipPlanner(
   /**
    * A change of one group.
    *
-   * @param steps one after the other
+   * @param steps applied in order
    */
   record Change(GroupPlan plan, List<WantedMembers> steps) {}
 
-  /** Of a group that has no members yet. */
+  /** Returns a planner for a group that has no members yet. */
   static MembershipPlanner ofNewGroup(
       ClusterView cluster, String groupId, Map<String, Integer> replicas) {
     GroupInfo none =
@@ -47,7 +47,7 @@ record MembershipPlanner(
   /**
    * The first voters of a new group.
    *
-   * @param chosen empty: the best three
+   * @param chosen the requested nodes; empty picks the best three candidates
    */
   List<String> first(List<String> chosen) {
     chosen.forEach(this::requireNew);
@@ -105,7 +105,7 @@ record MembershipPlanner(
   }
 
   /**
-   * @param chosen null: the best one
+   * @param chosen the replacement node; null picks the best candidate
    */
   Change replace(String node, @Nullable String chosen) {
     requireMember(node);
@@ -119,7 +119,9 @@ record MembershipPlanner(
     return change(voters, learners);
   }
 
-  /** Replaces a node; where no other is left, it just leaves a group of more than three voters. */
+  /**
+   * Replaces a member, or removes it if there is no candidate and the group has over three voters.
+   */
   Change drain(String node, @Nullable String chosen) {
     requireMember(node);
     boolean leaves =
@@ -127,7 +129,7 @@ record MembershipPlanner(
     return leaves ? remove(node) : replace(node, chosen);
   }
 
-  /** A replica is deleted and copied again; meanwhile the others must have a quorum. */
+  /** Deletes a replica and copies it again; meanwhile the others must keep a quorum. */
   Change repair(String node) {
     WantedMembers without = remove(node).steps().get(0);
     if (!isUp(node)) {
@@ -140,8 +142,8 @@ record MembershipPlanner(
   }
 
   /**
-   * The group has lost its quorum permanently: it goes on with the replica that has most, and
-   * copies its state to as many nodes as it had before, if there are so many.
+   * Recovers a group that has permanently lost its quorum: it continues from the most advanced
+   * reachable replica, then returns to its former voter count if enough nodes are up.
    */
   Change recover() {
     String groupId = group.getGroupId();
@@ -208,7 +210,7 @@ record MembershipPlanner(
         .toList();
   }
 
-  /** In a zone that the others are not in, if possible, and with few replicas. */
+  /** Picks a candidate, preferring a zone that the others are not in, then the fewest replicas. */
   private String best(Stream<String> candidates, List<String> others) {
     Set<String> taken =
         others.stream().map(this::zone).filter(zone -> !zone.isEmpty()).collect(Collectors.toSet());
@@ -287,7 +289,7 @@ record MembershipPlanner(
         .isPresent();
   }
 
-  /** Whether it votes now, or could once it has copied the state. */
+  /** Whether the node can vote now, or could after copying the state. */
   private boolean canVote(String node) {
     return member(node)
         .map(
@@ -298,7 +300,9 @@ record MembershipPlanner(
         .orElseGet(() -> isUp(node));
   }
 
-  /** Whether the leader does not hear from it. A new leader has heard from nobody yet. */
+  /**
+   * Whether the leader can't reach the node; false for a new leader, which has reached none yet.
+   */
   private boolean isUnheard(String node) {
     List<String> unheard =
         state.findings().stream()
@@ -341,7 +345,7 @@ record MembershipPlanner(
   }
 
   /**
-   * @param losses warnings that come first
+   * @param losses data loss warnings, which are listed first
    */
   private GroupPlan plan(
       List<String> voters, List<String> learners, long copies, List<String> losses) {
@@ -358,7 +362,7 @@ record MembershipPlanner(
         voters());
   }
 
-  /** Further losses until there is no majority; negative: there is none. */
+  /** How many more voters may fail before quorum is lost; negative if there is no quorum. */
   private int tolerated(List<String> voters) {
     return voters.size() - down(voters).size() - (voters.size() / 2 + 1);
   }

@@ -24,17 +24,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * Merges the in-memory metrics history of the nodes and this gateway onto one time axis.
  *
- * @param own of this gateway
+ * @param own this gateway's history
  */
 record MetricsActions(CatalogSource catalogs, NodeClient nodes, MetricsHistory own, Clock clock) {
   private static final String DEFAULT_RANGE = "15m";
 
-  /** About as many as a chart has room for. */
+  /** About as many points as a chart can show. */
   private static final long POINTS = 360;
 
   private static final String GATEWAY = "gateway";
 
-  /** Charts show no more. */
+  /** Charts show no more significant digits than this. */
   private static final MathContext DIGITS = new MathContext(4);
 
   void mount(ActionRoutes routes) {
@@ -72,7 +72,7 @@ record MetricsActions(CatalogSource catalogs, NodeClient nodes, MetricsHistory o
 
   private static void add(
       String source, MetricsReply reply, long fromMs, List<MetricsInfo.Series> series) {
-    // A process that is younger than the range begins later; one with another clock is left out.
+    // A recently started process's series begins later; one with a skewed clock is left out.
     long late = Math.max(0, (reply.getFirstMs() - fromMs) / Math.max(1, reply.getStepMs()));
     if (late > 2 * POINTS) {
       return;

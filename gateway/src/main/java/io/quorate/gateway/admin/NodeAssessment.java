@@ -25,7 +25,7 @@ final class NodeAssessment {
 
   private NodeAssessment() {}
 
-  /** Whether the others reject the node, so that it can take no replicas. */
+  /** Whether the finding means that peers reject the node, so that it can't host replicas. */
   static boolean isRejected(Finding finding) {
     return REJECTED.contains(finding.code());
   }

@@ -27,7 +27,7 @@ public final class OperatorHealth implements RouteModule {
     this.probe = probe;
   }
 
-  /** Uses the connections of the present event loop from now on. */
+  /** Probes through the current event loop's connections from now on. */
   public void connect(CatalogSource catalogs, NodeClient nodes) {
     Context loop = vertx.getOrCreateContext();
     views =

@@ -37,14 +37,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Actions that plan, start and cancel restores of backups.
  *
- * @param views the cluster as of a moment ago
+ * @param views supplies a recent view of the cluster
  */
 record RestoreActions(
     BackupActions backups, CatalogClient client, Supplier<Future<ClusterView>> views) {
-  /** What the benchmark of a restore has measured, while a client writes. */
+  /** Restore throughput that the benchmark measured under concurrent writes. */
   private static final long KEYS_PER_SECOND = 10_000;
 
-  /** Tenants in an error. */
+  /** The most tenants that an error message lists. */
   private static final int MAX_NAMED = 10;
 
   void mount(ActionRoutes routes) {
@@ -88,7 +88,10 @@ record RestoreActions(
             });
   }
 
-  /** Fails when a backup has no such tenant. */
+  /**
+   * Returns the source tenant's shard count. Fails for a group backup, or a cluster backup without
+   * that tenant.
+   */
   private static int shardsOf(String source, BackupInfo backup) {
     int shards =
         backup.tenants().stream()
@@ -173,7 +176,7 @@ record RestoreActions(
     return backup.group() == null ? ": restore it into a new tenant" : "";
   }
 
-  /** Whether a backup is of the tenant that has this name at present. */
+  /** Whether the backup contains the tenant that currently has this name. */
   private boolean hasPresent(String tenant, BackupInfo backup) {
     return backups
         .named(tenant)
@@ -186,7 +189,7 @@ record RestoreActions(
                                 && before.shards() == present.getShards()));
   }
 
-  /** All that the cluster's own bootstrap has made may be replaced, but no keys. */
+  /** Restores a whole cluster. It may replace the records created at bootstrap, but never keys. */
   private Future<JobInfo> restoreCluster(Call<RestoreCluster> call) {
     RestoreBackupRequest.Builder restore =
         RestoreBackupRequest.newBuilder().setUntilMs(moment(call.request().at()));
@@ -221,7 +224,7 @@ record RestoreActions(
     }
   }
 
-  /** Of a restore, in Unix milliseconds; 0: that of the backup. */
+  /** The point in time to restore to, in Unix milliseconds; 0 means the time of the backup. */
   private static long moment(@Nullable String at) {
     if (at == null || at.equals("latest")) {
       return at == null ? 0 : Long.MAX_VALUE;
@@ -301,7 +304,7 @@ record RestoreActions(
         .map(usage -> usage.getTenantsList().stream().mapToLong(TenantUsage::getKeys).sum());
   }
 
-  /** Running and ended ones; to owners, those of their own tenant. */
+  /** Lists running and finished restores; owners see only those of their own tenant. */
   private Future<List<JobInfo>> restores(Principal caller) {
     // Running jobs first, since one may end between the two reads.
     return restores(caller, CatalogKeys.RUNNING_JOBS)

@@ -54,7 +54,7 @@ record SigningKeyActions(CatalogSource catalogs, CatalogClient client, Clock clo
         MasterKeys.keyIdOf(key.getSealedPrivateKey().toByteArray()).orElse(null));
   }
 
-  /** Published, then signing, then verifying until the last of its tokens has expired. */
+  /** A key is published, then signing, then verifying until the last of its tokens has expired. */
   private String state(SigningKeyRecord key) {
     long nowMs = clock.millis();
     if (SigningPeriods.beginMs(key) > nowMs) {

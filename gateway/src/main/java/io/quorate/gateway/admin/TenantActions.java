@@ -55,7 +55,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Actions on tenants.
  *
- * @param passwordHash the hash to store of a password
+ * @param passwordHash hashes a password for storage
  */
 record TenantActions(
     CatalogSource catalogs, CatalogClient client, Function<String, Future<String>> passwordHash) {
@@ -102,7 +102,7 @@ record TenantActions(
         || caller.tenantId() == tenant.getRestoredBy();
   }
 
-  /** As it is now: the view that all have may lack what was changed a moment ago. */
+  /** Reads the tenant from the catalog leader: the cached view may lack a recent change. */
   private Future<TenantRecord> tenant(String name) {
     return client
         .tenant(name)
@@ -179,7 +179,7 @@ record TenantActions(
         call, CatalogChange.newBuilder().setUpdateTenant(update.setName(request.tenant())));
   }
 
-  /** What is null stays as it is. */
+  /** Builds an update in which null settings stay unchanged. */
   private static UpdateTenantRequest.Builder settings(
       @Nullable String historyWindow, @Nullable StorageQuota quota, @Nullable TenantRates rates) {
     UpdateTenantRequest.Builder settings = UpdateTenantRequest.newBuilder();

@@ -1,2 +1,2 @@
-/** What staff see and do: the cluster's state, its groups, leaders and snapshots. */
+/** The admin API: cluster health, groups, members, snapshots, backups, tenants and audit logs. */
 package io.quorate.gateway.admin;

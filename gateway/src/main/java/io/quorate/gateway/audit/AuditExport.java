@@ -9,7 +9,8 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 
 /**
- * A whole audit log as lines, oldest first, as they are stored. For one request, on its event loop.
+ * Streams a range of an audit log as NDJSON, oldest first, with the lines as stored. For one
+ * request, on its event loop.
  */
 public final class AuditExport {
   private final Exchange exchange;
@@ -19,9 +20,9 @@ public final class AuditExport {
   private long linesLeft;
 
   /**
-   * An export that has not begun.
+   * Creates an export without starting it.
    *
-   * @param limit lines at most
+   * @param limit the maximum number of lines
    */
   public AuditExport(
       Exchange exchange, AuditReader reader, AuditFilter filter, Range range, long limit) {

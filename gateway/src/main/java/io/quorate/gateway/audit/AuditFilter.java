@@ -7,7 +7,7 @@ import java.util.Set;
 /**
  * Filters audit log lines by their members. Pure.
  *
- * @param wanted values by the name of a member; one that ends with an asterisk is a beginning
+ * @param wanted values by member name; a trailing asterisk makes a value match as a prefix
  */
 public record AuditFilter(Map<String, String> wanted) {
   public static final Set<String> MEMBERS =

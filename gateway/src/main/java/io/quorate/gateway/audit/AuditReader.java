@@ -20,17 +20,17 @@ import java.util.List;
 public record AuditReader(CatalogClient catalog) {
   static final int PIECE = 256;
 
-  /** Lines that are looked at for one page; a rare thing in a long log takes several pages. */
+  /** The most lines scanned for one page, so a selective filter may need several pages. */
   private static final int MAX_LOOKED_AT = 64 * PIECE;
 
-  /** Lines of one tenant's log, from {@code first} up to and without {@code end}. */
+  /** Lines of one tenant's log, from {@code first} inclusive to {@code end} exclusive. */
   public record Range(int tenantId, long first, long end) {
     boolean isEmpty() {
       return first >= end;
     }
   }
 
-  /** Lines, and where the next page goes on: 0 when there is none. */
+  /** A page of lines, and the sequence number below which the next page starts; 0 if none. */
   public record Page(List<byte[]> lines, long next) {}
 
   public Future<AuditHead> head(int tenantId) {
@@ -39,7 +39,7 @@ public record AuditReader(CatalogClient catalog) {
         .map(head -> head.orElse(AuditHead.getDefaultInstance()));
   }
 
-  /** How long logs are kept. */
+  /** Reads the retention settings of audit logs. */
   public Future<AuditSettings> settings() {
     return catalog
         .get(CatalogKeys.AUDIT_SETTINGS, AuditSettings.parser())
@@ -47,9 +47,9 @@ public record AuditReader(CatalogClient catalog) {
   }
 
   /**
-   * The lines from one time to another.
+   * Finds the range of lines between two times.
    *
-   * @param after only those behind this line
+   * @param after only lines with a higher sequence number are included
    */
   public Future<Range> range(int tenantId, long after, long sinceMs, long untilMs) {
     return head(tenantId)
@@ -65,7 +65,7 @@ public record AuditReader(CatalogClient catalog) {
             });
   }
 
-  /** The first line of that time or a later one; the range's end when there is none. */
+  /** The first line at or after the time; the range's end if there is none. */
   private Future<Long> firstAt(Range range, long timeMs) {
     if (range.isEmpty() || timeMs == Long.MIN_VALUE) {
       return Future.succeededFuture(range.first());
@@ -87,7 +87,7 @@ public record AuditReader(CatalogClient catalog) {
             });
   }
 
-  /** What is wanted of a range, newest first. */
+  /** Reads a page of the lines in a range that match the filter, newest first. */
   public Future<Page> newestFirst(Range range, AuditFilter filter, int limit) {
     return newestFirst(range, filter, limit, new ArrayList<>(), MAX_LOOKED_AT);
   }
@@ -116,7 +116,7 @@ public record AuditReader(CatalogClient catalog) {
             });
   }
 
-  /** Some lines, oldest first; those that were pruned meanwhile are missing. */
+  /** Reads one chunk of lines, oldest first; those that were pruned meanwhile are missing. */
   Future<List<byte[]>> lines(Range range) {
     int wanted = (int) Math.min(PIECE, range.end() - range.first());
     String before = CatalogKeys.auditLine(range.tenantId(), range.first() - 1);

@@ -24,16 +24,16 @@ public record AuditTrail(Vertx vertx, CatalogClient catalog) {
 
   private static final String BEGUN = "begun";
 
-  /** As long as the catalog may be without a leader; the caller waits. */
+  /** Enough attempts to outlast a catalog leader election; the caller waits meanwhile. */
   private static final int ATTEMPTS = 12;
 
   private static final long PAUSE_MS = 250;
 
   /**
-   * Does something between its two lines.
+   * Runs an action between its start line and its result line.
    *
-   * @param what without its result
-   * @return what comes of it; fails with AUDIT_UNAVAILABLE when it was not even tried
+   * @param what the audit event, without a result
+   * @return the action's result; fails with AUDIT_UNAVAILABLE if the action was not started
    */
   public <T> Future<T> recorded(AuditEvent what, Supplier<Future<T>> action) {
     return catalog

@@ -9,7 +9,7 @@ import java.util.Map;
 
 /**
  * Aggregates failed sign-ins until they are written to the audit log: one line for each of the most
- * frequent kinds, and one for all others. For one thread.
+ * frequent kinds, and one for all others. Not thread-safe.
  */
 final class FailedSignIns {
   static final int MAX_KINDS = 1_000;
@@ -19,14 +19,14 @@ final class FailedSignIns {
   private long others;
 
   /**
-   * What attempts have in common.
+   * The fields by which attempts are grouped.
    *
-   * @param tenant as it was claimed; there may be none of that name, nor such a user
+   * @param tenant as the caller claimed it; neither the tenant nor the user need exist
    * @param result the error's code
    */
   record Attempt(String tenant, String username, String address, String result) {}
 
-  /** Attempts of a kind. */
+  /** The number of attempts of one kind. */
   record Summary(Attempt attempt, long attempts) {}
 
   void add(Attempt attempt) {

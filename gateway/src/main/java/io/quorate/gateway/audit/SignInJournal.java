@@ -43,7 +43,7 @@ public final class SignInJournal {
       Caffeine.newBuilder()
           .maximumSize(MAX_REMEMBERED)
           .expireAfterWrite(Duration.ofMinutes(10))
-          .executor(Runnable::run) // its upkeep belongs on this loop too
+          .executor(Runnable::run) // run cache maintenance on this event loop
           .build();
   private long pauseMs = FIRST_PAUSE_MS;
   private boolean isWaiting;
@@ -55,9 +55,9 @@ public final class SignInJournal {
   }
 
   /**
-   * Writes down that somebody gets in; again only after ten minutes, for who asks all the time.
+   * Audits a successful sign-in; repeats by the same actor within ten minutes are skipped.
    *
-   * @return fails with AUDIT_UNAVAILABLE when that can't be: then he does not
+   * @return fails with AUDIT_UNAVAILABLE if the line can't be written, which denies the sign-in
    */
   public Future<Void> accepted(Actor actor) {
     Actor known = actor.toBuilder().clearRequestId().build();
@@ -72,9 +72,9 @@ public final class SignInJournal {
   }
 
   /**
-   * Counts that somebody did not get in, if it was for him that he didn't.
+   * Counts a failed sign-in, if its credentials were rejected or it was throttled.
    *
-   * @param claimed who he says that he is
+   * @param claimed the caller's unverified identity
    */
   public void refused(Actor claimed, Throwable failure) {
     ErrorCode code = Problems.codeOf(failure);
@@ -130,7 +130,7 @@ public final class SignInJournal {
   }
 
   /**
-   * The line of some attempts.
+   * Builds the audit event for a summary of failed attempts.
    *
    * @param username empty when there is no such user
    */

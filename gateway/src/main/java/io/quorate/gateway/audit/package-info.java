@@ -1,2 +1,2 @@
-/** What goes into the audit log without being a change of the catalog, and reading the log. */
+/** Reads the audit log, and writes the events that are not catalog changes. */
 package io.quorate.gateway.audit;

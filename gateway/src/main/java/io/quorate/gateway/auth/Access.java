@@ -40,7 +40,7 @@ public record Access(Authenticator authenticator) {
   }
 
   /**
-   * Lets a caller through who may.
+   * Checks that the caller has the permission.
    *
    * @throws QuorateException PERMISSION_DENIED when none of the caller's roles grants it
    */

@@ -11,12 +11,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An API key as its owner has it: {@code qk_<tenant>k<id>_<secret>}, in one word to double-click,
- * and easy to find for scanners of leaked secrets. The catalog has a plain SHA-256 of the secret:
- * what makes passwords want a slow hash is that they can be guessed, and nobody guesses 256 random
- * bits.
+ * An API key in plaintext: {@code qk_<tenant>k<id>_<secret>}, one word that a double click selects
+ * and secret scanners can find. The catalog stores a plain SHA-256 of the secret: passwords need a
+ * slow hash because they can be guessed, and 256 random bits can't.
  *
- * @param id with the tenant's number; session ids, which are hexadecimal, never look like that
+ * @param id starts with the tenant id and "k", so it never looks like a hexadecimal session id
  */
 public record ApiKey(int tenantId, String id, String secret) {
   static final int MAX_LENGTH = 128;
@@ -24,12 +23,12 @@ public record ApiKey(int tenantId, String id, String secret) {
   private static final Pattern ID = Pattern.compile("([1-9][0-9]{0,8})k[0-9a-f]{16}");
   private static final Pattern FORM = Pattern.compile("qk_(" + ID + ")_([0-9a-f]{64})");
 
-  /** A new one. */
+  /** Generates a random key. */
   public static ApiKey generate(int tenantId, SecureRandom random) {
     return new ApiKey(tenantId, tenantId + "k" + hex(random, 8), hex(random, 32));
   }
 
-  /** Empty when it has not the form of one. */
+  /** Parses a key; empty if the text is malformed. */
   static Optional<ApiKey> parse(String text) {
     Matcher matcher = FORM.matcher(text);
     return matcher.matches()
@@ -38,12 +37,12 @@ public record ApiKey(int tenantId, String id, String secret) {
         : Optional.empty();
   }
 
-  /** Whether a token was issued to an API key, by its session's id. */
+  /** Whether a token's session id is the id of an API key. */
   static boolean isId(String sessionId) {
     return ID.matcher(sessionId).matches();
   }
 
-  /** What its owner is shown, once. */
+  /** The full key, which is shown to its owner once. */
   public String text() {
     return "qk_" + id + "_" + secret;
   }

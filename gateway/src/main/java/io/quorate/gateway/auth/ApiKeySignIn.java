@@ -36,7 +36,7 @@ record ApiKeySignIn(
   private static final long NOTED_EVERY_MS = 600_000;
 
   /**
-   * What access tokens may be issued to.
+   * Verifies an API key and returns the identity to issue access tokens for.
    *
    * @return fails with UNAUTHENTICATED, whatever is wrong with the key or its user
    */
@@ -90,7 +90,7 @@ record ApiKeySignIn(
     return record.getExpiresAtMs() != 0 && record.getExpiresAtMs() <= clock.millis();
   }
 
-  /** The key's roles as far as its user has them at present. */
+  /** Builds a session with those of the key's roles that its user still has. */
   private Session session(String tenant, ApiKeyRecord key, UserRecord user) {
     List<String> held = user.getRolesList();
     List<String> roles =
@@ -111,7 +111,7 @@ record ApiKeySignIn(
         endsAtSeconds);
   }
 
-  /** Nobody waits for that; what was not noted is at the next use. */
+  /** Records the key's last use in the background; after a failure, the next use retries. */
   private void note(String tenant, ApiKeyRecord key, RequestOrigin origin) {
     if (clock.millis() - key.getLastUsedAtMs() < NOTED_EVERY_MS) {
       return;

@@ -8,11 +8,10 @@ import io.quorate.proto.secret.MasterKeySource;
  * are part of what the API promises, and gateways of one cluster must agree on them.
  *
  * @param loginWorkers threads that verify passwords, Argon2id being slow on purpose
- * @param loginQueue logins that may wait for a worker; more are a 429
- * @param wrongPasswords that one address can give for one user before it has to wait; see {@link
- *     SignInThrottle}
- * @param issuers where keys of other issuers may be asked for
- * @param masterKeys what the keys that sign tokens are encrypted under in the catalog
+ * @param loginQueue logins that may wait for a worker; more are rejected with 429
+ * @param wrongPasswords allowed per user and address before throttling; see {@link SignInThrottle}
+ * @param issuers the hosts from which external issuers' keys may be fetched
+ * @param masterKeys the keys that encrypt the token signing keys in the catalog
  */
 public record AuthConfig(
     int loginWorkers,

@@ -90,8 +90,8 @@ public final class AuthRoutes implements RouteModule {
   }
 
   /**
-   * For a member of the staff, who can read all keys of a tenant with it, and do nothing else. It
-   * ends with the session that asked for it.
+   * Issues a token that lets a staff member read all keys of a tenant, and nothing else. It is
+   * revoked with the session that requested it.
    */
   public AccessToken readToken(TenantRecord tenant, Principal staff) {
     Issued issued =
@@ -107,7 +107,7 @@ public final class AuthRoutes implements RouteModule {
     return new AccessToken(issued.token(), issued.expiresInSeconds());
   }
 
-  /** A password that is changed by the old one, or by a one-time one. */
+  /** A request to change a password, authenticated by the old or a one-time password. */
   private record PasswordChange(
       @Schema(maxLength = Credentials.MAX_TENANT_LENGTH) String tenant,
       String username,

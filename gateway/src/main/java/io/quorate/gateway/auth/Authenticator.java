@@ -13,8 +13,8 @@ public interface Authenticator {
    * Verifies a bearer token.
    *
    * @param authorization the header's value, {@code Bearer …}, or null when there was none
-   * @throws io.quorate.proto.error.QuorateException UNAUTHENTICATED, with a detail that helps the
-   *     honest caller (missing, malformed, expired) and tells nothing about keys or users
+   * @throws io.quorate.proto.error.QuorateException UNAUTHENTICATED, with a detail that helps a
+   *     legitimate caller (missing, malformed, expired) and reveals nothing about keys or users
    */
   Principal authenticate(@Nullable String authorization);
 }

@@ -21,9 +21,9 @@ record ExternalSignIn(TokenExchange exchange, SignInJournal journal, Clock clock
   private static final SecureRandom RANDOM = new SecureRandom();
 
   /**
-   * What an access token may be issued to.
+   * Verifies an external token and returns the identity to issue an access token for.
    *
-   * @param tenant empty: the only one that the token gives
+   * @param tenant the tenant to sign in to; if empty, the token must grant exactly one
    */
   Future<Session> byToken(String token, Optional<String> tenant, RequestOrigin origin) {
     return exchange

@@ -13,7 +13,7 @@ public final class NewPassword {
   private static final int MIN_LENGTH = 10;
   private static final int MIN_DISTINCT = 5;
 
-  /** Without characters that are taken for others. */
+  /** Omits characters that are easily confused. */
   private static final String ALPHABET =
       "ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz23456789";
 
@@ -22,7 +22,7 @@ public final class NewPassword {
   private NewPassword() {}
 
   /**
-   * Refuses what is guessed first.
+   * Rejects passwords that are easy to guess.
    *
    * @throws QuorateException WEAK_PASSWORD
    */
@@ -39,7 +39,7 @@ public final class NewPassword {
     }
   }
 
-  /** One that is good until another one is chosen: some 117 bits. */
+  /** Generates a one-time password, to be replaced by its user: about 117 bits of entropy. */
   public static String oneTime(SecureRandom random) {
     StringBuilder password = new StringBuilder(ONE_TIME_LENGTH);
     for (int i = 0; i < ONE_TIME_LENGTH; i++) {

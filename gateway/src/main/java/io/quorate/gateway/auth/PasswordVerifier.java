@@ -41,14 +41,14 @@ public final class PasswordVerifier implements AutoCloseable {
   private final GatewayMetrics metrics;
   private final AtomicInteger underWay = new AtomicInteger();
 
-  /** That of nobody's password, until a real hash has shown its own parameters. */
+  /** Parameters of the dummy hash for unknown users: the default, then the last real hash's. */
   private volatile Argon2Function dummy = ARGON2ID;
 
   /**
    * Starts the threads.
    *
    * @param threads how many hashes are computed at once, each with its memory
-   * @param queueLimit how many more sign-ins may be under way
+   * @param queueLimit how many more sign-ins may be pending
    */
   public PasswordVerifier(Vertx vertx, int threads, int queueLimit, GatewayMetrics metrics) {
     this.workers = vertx.createSharedWorkerExecutor(POOL, threads);
@@ -57,9 +57,9 @@ public final class PasswordVerifier implements AutoCloseable {
   }
 
   /**
-   * Runs a sign-in, of which {@link #matches} is a part, if there is room for one more.
+   * Admission control: runs a sign-in, which includes {@link #matches}, unless the queue is full.
    *
-   * @return fails with TOO_MANY_REQUESTS when there is none
+   * @return fails with TOO_MANY_REQUESTS when the queue is full
    */
   <T> Future<T> admit(Supplier<Future<T>> signIn) {
     if (underWay.incrementAndGet() > limit) {
@@ -81,21 +81,21 @@ public final class PasswordVerifier implements AutoCloseable {
   /**
    * Whether the password has this hash.
    *
-   * @param hash Argon2id in PHC form; empty: there is no such user, the answer is no, and it takes
-   *     as long
+   * @param hash Argon2id in PHC form; empty for an unknown user, which takes as long and returns
+   *     false
    */
   Future<Boolean> matches(String password, Optional<String> hash) {
     return workers.executeBlocking(
         () -> hash.map(known -> check(password, known)).orElseGet(() -> waste(password)), false);
   }
 
-  /** A new password's hash, in PHC form; slow as well, so a part of what is admitted. */
+  /** Hashes a new password, in PHC form. Also slow, so it must run inside {@code admit}. */
   Future<String> hash(String password) {
     return workers.executeBlocking(
         () -> Password.hash(password).addRandomSalt(SALT_BYTES).with(ARGON2ID).getResult(), false);
   }
 
-  /** The same for somebody else's password, which takes a place among the sign-ins. */
+  /** Hashes a password that is set for another user, under the admission limit of sign-ins. */
   public Future<String> admittedHash(String password) {
     return admit(() -> hash(password));
   }

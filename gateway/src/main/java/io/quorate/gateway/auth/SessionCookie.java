@@ -15,16 +15,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The UI's session cookie and the proof that a request with it was made by the UI.
+ * The UI's session cookie, and its CSRF protection.
  *
- * <p>The cookie holds the access token where no script can read it. Browsers send cookies with
- * whatever makes them, so a request that is authenticated by one must carry {@code Quorate-UI: 1}
- * (which a foreign page can't add without a preflight that we never grant), and must not say by
- * {@code Sec-Fetch-Site} or {@code Origin} that it came from elsewhere; a changing request must say
- * where it came from.
+ * <p>The cookie holds the access token where no script can read it. Browsers attach cookies
+ * whichever page causes a request, so a request that is authenticated by one must carry {@code
+ * Quorate-UI: 1} (which another site can't add without a CORS preflight that is never granted). Its
+ * {@code Sec-Fetch-Site} and {@code Origin} must not name another origin, and a mutating request
+ * must have at least one of the two.
  *
- * <p>Browsers keep {@code __Host-} cookies for HTTPS alone. On plain HTTP from and to this very
- * machine, {@code dev}'s way, the cookie is {@value #DEV_NAME} without Secure.
+ * <p>Browsers accept {@code __Host-} cookies only over HTTPS. On plain HTTP over loopback, as in
+ * {@code quorate dev}, the cookie is {@value #DEV_NAME} without Secure.
  */
 public final class SessionCookie {
   public static final String NAME = "__Host-quorate";
@@ -91,7 +91,7 @@ public final class SessionCookie {
 
   /**
    * Both must hold: the connection ends on the loopback interface without TLS, and the browser
-   * thinks that it speaks to this machine. The first alone is true behind a TLS proxy too.
+   * addressed a loopback host. The first alone is true behind a TLS proxy too.
    */
   private static boolean isPlainLoopback(HttpServerRequest request) {
     HostAndPort authority = request.authority();
@@ -112,7 +112,7 @@ public final class SessionCookie {
     return plain.startsWith("127.") || plain.equals("::1") || plain.equals("0:0:0:0:0:0:0:1");
   }
 
-  /** Same host and port; the scheme is a TLS proxy's to change. */
+  /** Whether the origin has this host and port. The scheme may differ behind a TLS proxy. */
   static boolean isOwn(String origin, @Nullable HostAndPort authority) {
     if (authority == null) {
       return false;
@@ -124,7 +124,7 @@ public final class SessionCookie {
       int ownPort = authority.port() <= 0 ? defaultPort : authority.port();
       return authority.host().equalsIgnoreCase(uri.getHost()) && originPort == ownPort;
     } catch (URISyntaxException opaque) {
-      return false; // "null" and worse: not ours, whatever it is
+      return false; // a malformed origin is never ours
     }
   }
 }

@@ -21,14 +21,14 @@ import java.util.List;
 record SessionTokens(TokenVerifier verifier, TokenSigner signer, Clock clock) {
   private static final String REFRESH_AUDIENCE = "quorate-refresh";
 
-  /** Only the UI's access tokens have it: they renew their session, being in no script's reach. */
+  /** Claim of UI access tokens only. They may renew their session, as no script can read them. */
   private static final String SESSION_END = "session_exp";
 
   /**
-   * What tokens are issued to.
+   * The identity and session that tokens are issued for.
    *
-   * @param id of a session or an API key
-   * @param endsAtSeconds no token outlives that
+   * @param id the session id or API key id
+   * @param endsAtSeconds the latest expiry of any token
    */
   record Session(
       String tenant,
@@ -51,7 +51,7 @@ record SessionTokens(TokenVerifier verifier, TokenSigner signer, Clock clock) {
     }
   }
 
-  /** What a token that renews a session says. */
+  /** The claims of a token that renews a session. */
   record Renewal(String tenant, String username, String sessionId, int generation) {}
 
   /** A token with the seconds that it has left. */
@@ -61,7 +61,7 @@ record SessionTokens(TokenVerifier verifier, TokenSigner signer, Clock clock) {
     return issue(session, TokenClaims.AUDIENCE, TokenClaims.ACCESS_SECONDS, rolesOf(session));
   }
 
-  /** An access token that can also prolong the UI's session. */
+  /** An access token that can also renew the UI's session. */
   Issued uiAccess(Session session) {
     return issue(
         session,
@@ -122,7 +122,9 @@ record SessionTokens(TokenVerifier verifier, TokenSigner signer, Clock clock) {
     return new Issued(signer.sign(claims, clock.millis()), exp - now);
   }
 
-  /** Roles of the wrong kind of tenant would void the token. */
+  /**
+   * The roles claim, without roles of the wrong kind of tenant: they would invalidate the token.
+   */
   private static JsonObject rolesOf(Session session) {
     boolean system = session.tenantId() == Principal.SYSTEM_TENANT_ID;
     JsonArray roles = new JsonArray();

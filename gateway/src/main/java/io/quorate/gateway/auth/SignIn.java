@@ -44,7 +44,7 @@ record SignIn(
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  /** What a caller claims to be. */
+  /** A caller's unverified credentials. */
   record Credentials(
       @Schema(maxLength = MAX_TENANT_LENGTH) String tenant,
       String username,
@@ -66,7 +66,7 @@ record SignIn(
     return byPassword(claimed, origin, user -> start(claimed, user.getPasswordHash(), origin));
   }
 
-  /** Signs in with a password that is changed by that, also when it is a one-time one. */
+  /** Changes the password, which may be a one-time password, and signs in. */
   Future<Session> byNewPassword(Credentials claimed, String chosen, RequestOrigin origin) {
     NewPassword.require(chosen, claimed.username());
     if (chosen.equals(claimed.password())) {
@@ -85,12 +85,12 @@ record SignIn(
     return counted(LoginOutcome.RENEWED, () -> renew(tokens.readRefresh(token), origin));
   }
 
-  /** By the cookie's own access token, while it has not expired. */
+  /** Renews a UI session by the unexpired access token in its cookie. */
   Future<Session> byUiToken(String token, RequestOrigin origin) {
     return counted(LoginOutcome.RENEWED, () -> renew(tokens.readUiAccess(token), origin));
   }
 
-  /** Goes on with the user whose password it is. */
+  /** Verifies the password, subject to throttling, and passes the user to {@code next}. */
   private Future<Session> verified(
       Credentials claimed, RequestOrigin origin, Function<UserRecord, Future<Session>> next) {
     SignInThrottle.Attempt attempt =
@@ -156,7 +156,7 @@ record SignIn(
     return IdentityChange.newBuilder().setTenant(tenant);
   }
 
-  /** Of no code that has clients retry with the old password. */
+  /** Fails with a code that is not retryable, so that clients don't resend the old password. */
   private static Future<Session> passwordChangedOnly(Throwable failure) {
     return Future.failedFuture(
         ErrorCode.OUTCOME_UNKNOWN.error(
@@ -185,8 +185,8 @@ record SignIn(
   }
 
   /**
-   * Ends the caller's own session, or all of them: completes when it can't be renewed any more; its
-   * access tokens are refused everywhere within moments.
+   * Revokes the caller's session, or all of the user's sessions. Completes when renewal is no
+   * longer possible; access tokens are rejected everywhere shortly afterwards.
    *
    * @throws QuorateException INVALID_ARGUMENT for an API key, which has no session
    */
@@ -212,7 +212,10 @@ record SignIn(
     return ErrorCode.UNAUTHENTICATED.error("tenant, user name or password is wrong");
   }
 
-  /** What is gone in the meantime is no other answer than what never was. */
+  /**
+   * Records an attempt's outcome in the metrics. A user or session that was deleted meanwhile gets
+   * the same error as an unknown user.
+   */
   private Future<Session> counted(LoginOutcome success, Supplier<Future<Session>> attempt) {
     return Future.succeededFuture()
         .compose(now -> attempt.get())

@@ -27,10 +27,10 @@ public final class SignInThrottle {
   private final Clock clock;
 
   /**
-   * With nothing counted yet.
+   * Creates a throttle with no failures counted.
    *
-   * @param tries wrong passwords for one user from one address, then one each half a minute; all
-   *     else follows from that
+   * @param tries burst of wrong passwords for one user from one address, then one every 30 seconds;
+   *     the other limits are derived from it
    */
   public SignInThrottle(int tries, Clock clock) {
     this.ofAccountAtAddress = new KeyedRateLimiter(tries, PAUSE_MS);
@@ -52,7 +52,7 @@ public final class SignInThrottle {
     return attempt;
   }
 
-  /** One try to sign in. For one event loop. */
+  /** One sign-in attempt. Confined to one event loop. */
   final class Attempt {
     private final String account;
     private final String network;
@@ -64,7 +64,7 @@ public final class SignInThrottle {
     }
 
     /**
-     * Goes on when it is known from where the user signs in.
+     * Applies the per-user limit, unless the user has signed in from this network before.
      *
      * @throws ThrottledException TOO_MANY_REQUESTS
      */
@@ -74,7 +74,7 @@ public final class SignInThrottle {
       }
     }
 
-    /** Forgives what was no wrong password. */
+    /** Refunds the attempt, unless it failed because of wrong credentials. */
     void ended(AsyncResult<?> signIn) {
       if (signIn.succeeded() || Problems.codeOf(signIn.cause()) != ErrorCode.UNAUTHENTICATED) {
         forgiven();
@@ -95,7 +95,7 @@ public final class SignInThrottle {
     }
   }
 
-  /** Who has one address of IPv6 has 2^64 of them. */
+  /** Reduces an IPv6 address to its /64 prefix, since one client controls all its addresses. */
   static String network(String address) {
     int end = -1;
     for (int group = 0; group < 4; group++) {

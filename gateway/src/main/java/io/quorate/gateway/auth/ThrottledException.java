@@ -3,7 +3,7 @@ package io.quorate.gateway.auth;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 
-/** Too many wrong passwords, and how long to wait for the next try. */
+/** Rejects a sign-in after too many wrong passwords, with the delay before a retry. */
 final class ThrottledException extends QuorateException {
   private final long seconds;
 

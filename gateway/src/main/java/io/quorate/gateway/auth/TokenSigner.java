@@ -84,7 +84,7 @@ final class TokenSigner {
     throw ErrorCode.UNAVAILABLE.error("no signing key is available yet; retry in a few seconds");
   }
 
-  /** DER, as the catalog keeps keys, in the PEM that Vert.x reads. */
+  /** Converts a key from the catalog's DER to the PEM that Vert.x reads. */
   private static JWTAuthOptions options(byte[] der) {
     String pem =
         "-----BEGIN PRIVATE KEY-----\n%s\n-----END PRIVATE KEY-----\n"
@@ -95,7 +95,8 @@ final class TokenSigner {
   }
 
   /**
-   * The newest whose time has come, then those before it; those still to come are the last resort.
+   * Orders the keys by preference: the newest active key, then older ones, then those that are not
+   * active yet.
    */
   private static List<SigningKeyRecord> byTurn(CatalogView catalog, long nowMs) {
     return catalog.getSigningKeysList().stream()

@@ -19,7 +19,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The admin UI's session: the same as a program's, in a cookie. One per event loop. */
+/**
+ * Routes for the admin UI's session: an ordinary session whose access token is in a cookie. One per
+ * event loop.
+ */
 record UiSessionRoutes(SignIn signIn, SessionTokens tokens, Access access) {
   private static final Logger log = LoggerFactory.getLogger(UiSessionRoutes.class);
 
@@ -60,7 +63,9 @@ record UiSessionRoutes(SignIn signIn, SessionTokens tokens, Access access) {
         .put("session_expires_at", Instant.ofEpochSecond(session.endsAtSeconds()).toString());
   }
 
-  /** Asked on each load of the page, by people who are signed in or not: no error either way. */
+  /**
+   * Reports whether the caller is signed in. Called on each page load, so neither case is an error.
+   */
   private void show(RoutingContext context) {
     SessionCookie.requireUi(context.request());
     JsonObject answer =
@@ -71,8 +76,8 @@ record UiSessionRoutes(SignIn signIn, SessionTokens tokens, Access access) {
   }
 
   /**
-   * The cookie goes in any case, and that is all that the UI can do about it; the session too,
-   * unless the cluster can't be reached.
+   * Logs out. The cookie is always cleared, which is all that the UI can do; the session is revoked
+   * too, unless the cluster is unreachable.
    */
   private void end(RoutingContext context) {
     SessionCookie.requireUi(context.request());

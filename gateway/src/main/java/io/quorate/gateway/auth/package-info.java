@@ -1,2 +1,2 @@
-/** Who calls: sign-in, tokens and their verification. */
+/** Authentication: sign-in, tokens and their verification. */
 package io.quorate.gateway.auth;

@@ -8,8 +8,8 @@ import io.quorate.internal.v1.CatalogView;
 record AppliedChange(CatalogChange request, CatalogChanged changed) {
 
   /**
-   * Whether a view is as new as the change. One that changed nothing makes no new view; nor does
-   * one of records that views don't have.
+   * Whether a view already reflects the change. Revisions alone can't decide: a no-op publishes no
+   * new view, nor does a change of records that views omit.
    */
   boolean isIn(CatalogView view) {
     if (view.getRevision() >= changed.getRevision()) {

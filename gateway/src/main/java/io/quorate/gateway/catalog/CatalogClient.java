@@ -67,14 +67,14 @@ public final class CatalogClient {
   private final CatalogSource catalogs;
   private final long patienceMs;
 
-  /** The replica that answered last is asked first: mostly the leader. */
+  /** The replica that replied last, usually the leader; it is tried first. */
   private int preferred;
 
   /**
-   * Uses the nodes.
+   * Creates a client that calls the catalog's replicas.
    *
-   * @param patienceMs how long a request waits while the catalog elects a leader; as long as
-   *     requests for keys do
+   * @param patienceMs how long a user lookup, change or backup request is retried while the catalog
+   *     elects a leader; at least the timeout of key requests
    */
   public CatalogClient(NodeClient nodes, CatalogSource catalogs, long patienceMs) {
     this.nodes = nodes;
@@ -83,9 +83,9 @@ public final class CatalogClient {
   }
 
   /**
-   * One user with the password's hash.
+   * Looks up a user, including the password hash.
    *
-   * @return empty when there is no such user or tenant; fails with UNAVAILABLE when no node told
+   * @return empty when there is no such user or tenant; fails with UNAVAILABLE when no node replies
    */
   public Future<Optional<UserRecord>> user(String tenant, String username) {
     LookupUserRequest request =
@@ -95,7 +95,7 @@ public final class CatalogClient {
         .recover(Problems.on(ErrorCode.NOT_FOUND, Future.succeededFuture(Optional.empty())));
   }
 
-  /** Records by the beginning of their names, see {@link CatalogKeys}. */
+  /** Lists records by name prefix; see {@link CatalogKeys}. */
   public Future<ListCatalogResponse> list(String prefix, String after, int limit) {
     return read(
         Methods.CATALOG_LIST,
@@ -119,7 +119,7 @@ public final class CatalogClient {
                     .map(row -> parse(row, parser)));
   }
 
-  /** A record as a listing has it. */
+  /** Parses the record in a row of a listing. */
   public static <T> T parse(ListCatalogResponse.Row row, Parser<T> parser) {
     try {
       return parser.parseFrom(row.getRecord());
@@ -129,16 +129,16 @@ public final class CatalogClient {
   }
 
   /**
-   * Changes users, sessions or API keys. What all are told of that, revocations, comes to everybody
-   * by itself: nobody's catalog is stale by a sign-in.
+   * Changes users, sessions or API keys. Does not wait for this gateway's catalog view: views carry
+   * only the revocations, which are pushed to all gateways and nodes.
    *
-   * @return fails with OUTCOME_UNKNOWN when it may have been made
+   * @return fails with OUTCOME_UNKNOWN when the change may have been applied
    */
   public Future<CatalogChanged> change(Actor actor, IdentityChange change) {
     return once(of(actor, change));
   }
 
-  /** Starts or renews a session, which may be done twice and so is tried at the next node too. */
+  /** Starts or renews a session. This is safe to repeat, so it is retried at the next node. */
   public Future<CatalogChanged> signIn(Actor actor, IdentityChange change) {
     return ask(new Asked<>(Methods.CATALOG_CHANGE, of(actor, change), SIGN_IN_TIMEOUT_MS, true));
   }
@@ -148,25 +148,25 @@ public final class CatalogClient {
   }
 
   /**
-   * A tenant as it is at this moment, where the view that all have may be older.
+   * Reads a tenant from the catalog leader, since the cached view may be stale.
    *
-   * @return empty when there is no such tenant; fails with UNAVAILABLE when no node told
+   * @return empty when there is no such tenant; fails with UNAVAILABLE when no node replies
    */
   public Future<Optional<TenantRecord>> tenant(String name) {
     return get(CatalogKeys.tenant(name), TenantRecord.parser());
   }
 
-  /** Tells what this gateway's tenants want, and hears how much they get. */
+  /** Reports the demand of this gateway's tenants, and returns their rate limit shares. */
   public Future<ShareReply> share(ShareRequest request) {
     return read(Methods.RATES_SHARE, request);
   }
 
-  /** What a tenant does at all gateways. */
+  /** Returns a tenant's traffic over all gateways. */
   public Future<TrafficReply> traffic(int tenantId) {
     return read(Methods.RATES_TRAFFIC, TrafficRequest.newBuilder().setTenantId(tenantId).build());
   }
 
-  /** What a tenant stores in all groups. */
+  /** Returns a tenant's storage usage over all groups. */
   public Future<UsageTotals> usage(int tenantId) {
     return read(Methods.USAGE_GET, TenantUsageRequest.newBuilder().setTenantId(tenantId).build());
   }
@@ -175,7 +175,7 @@ public final class CatalogClient {
    * Lists, verifies or deletes backups, at a node that hosts the catalog: all share one store.
    *
    * @param method one of {@link Methods}
-   * @param backupId empty: all
+   * @param backupId empty for all backups
    */
   public Future<List<BackupInfo>> backups(
       Method<BackupRequest, BackupList> method, String backupId) {
@@ -183,15 +183,15 @@ public final class CatalogClient {
   }
 
   /**
-   * The same of one tenant.
+   * Lists, verifies or deletes the backups of one tenant.
    *
-   * @param tenant empty: of all
+   * @param tenant empty for all tenants
    */
   public Future<List<BackupInfo>> backups(
       Method<BackupRequest, BackupList> method, String backupId, String tenant) {
     BackupRequest request =
         BackupRequest.newBuilder().setBackupId(backupId).setTenant(tenant).build();
-    // A node that verifies a large one goes on after the deadline: no other must begin too.
+    // Verifying a large backup continues past the deadline, so it must not be retried elsewhere.
     boolean repeatable = !method.equals(Methods.NODE_VERIFY_BACKUP);
     return ask(new Asked<>(method, request, BACKUP_TIMEOUT_MS, repeatable))
         .map(CatalogClient::parse);
@@ -210,11 +210,11 @@ public final class CatalogClient {
   }
 
   /**
-   * Makes a change, and its line in the audit log. Completes when this gateway's catalog has it, so
-   * that the next request sees it; at the latest after a while.
+   * Applies a change and writes its audit line. Completes when this gateway's catalog view has the
+   * change, so that the next request sees it, or after two seconds without it.
    *
-   * @param actor who asked for it
-   * @return fails with OUTCOME_UNKNOWN when it may have been made
+   * @param actor the requester
+   * @return fails with OUTCOME_UNKNOWN when the change may have been applied
    */
   public Future<CatalogChanged> change(Actor actor, CatalogChange.Builder change) {
     CatalogChange request = change.setActor(actor).build();
@@ -233,9 +233,9 @@ public final class CatalogClient {
   }
 
   /**
-   * Completes when this gateway's catalog has all that is known of nodes and groups at this moment,
-   * whoever wrote it; at the latest after a while. Without a leader of the catalog there is nothing
-   * newer to know.
+   * Waits up to two seconds until this gateway's catalog view has the current node and group
+   * records, whichever process wrote them. Succeeds without a catalog leader, since nothing newer
+   * can be read then.
    */
   public Future<Void> catchUp() {
     return Future.all(newest(CatalogKeys.NODES), newest(CatalogKeys.GROUPS))
@@ -248,7 +248,7 @@ public final class CatalogClient {
         .recover(Problems.on(ErrorCode.UNAVAILABLE, Future.succeededFuture()));
   }
 
-  /** The revision of the newest record whose name begins so. */
+  /** The highest revision among the records with this name prefix. */
   private Future<Long> newest(String prefix) {
     return list(prefix, "", MAX_LISTED)
         .map(
@@ -260,8 +260,8 @@ public final class CatalogClient {
   }
 
   /**
-   * Completes when this gateway's catalog has a job no longer among the running ones, so that what
-   * is shown next has its result; at the latest after a while.
+   * Waits up to two seconds until this gateway's catalog view no longer lists the job as running,
+   * so that later responses reflect its result.
    */
   public Future<?> hasEnded(long jobId) {
     return untilShown(
@@ -287,7 +287,7 @@ public final class CatalogClient {
         .compose(over -> untilShown(shown, untilNanos));
   }
 
-  /** Writes lines of the audit log that tell of no change of the catalog. */
+  /** Writes audit lines for events that are not catalog changes. */
   public Future<CatalogChanged> record(List<AuditEvent> events) {
     return once(
         CatalogChange.newBuilder()
@@ -296,9 +296,9 @@ public final class CatalogClient {
   }
 
   /**
-   * A question.
+   * A request with its timeout and retry policy.
    *
-   * @param repeatable whether it may be asked again when it may have been done
+   * @param repeatable whether it may be retried after an unknown outcome
    */
   private record Asked<Q, R>(Method<Q, R> method, Q request, long timeoutMs, boolean repeatable) {}
 
@@ -310,7 +310,7 @@ public final class CatalogClient {
     return ask(new Asked<>(Methods.CATALOG_CHANGE, change, CHANGE_TIMEOUT_MS, false));
   }
 
-  /** Waits for a leader of the catalog, so that an election is no error of a caller's. */
+  /** Retries while the catalog has no leader, so that callers see no error from an election. */
   private <Q, R> Future<R> ask(Asked<Q, R> asked) {
     return ask(asked, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMs));
   }

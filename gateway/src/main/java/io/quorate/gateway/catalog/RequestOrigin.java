@@ -19,12 +19,12 @@ public record RequestOrigin(String address, String requestId) {
     return new RequestOrigin(address == null ? "" : address, CorrelationId.of(context));
   }
 
-  /** Who asks for a change, for the audit log. */
+  /** The audit log's actor for an authenticated caller. */
   public Actor actor(Principal caller) {
     return actor(caller.tenant(), caller.subject());
   }
 
-  /** Who claims to be that. */
+  /** The audit log's actor for a claimed identity, which may be unverified. */
   public Actor actor(String tenant, String subject) {
     return Actor.newBuilder()
         .setTenant(tenant)

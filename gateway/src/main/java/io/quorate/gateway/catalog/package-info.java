@@ -1,2 +1,2 @@
-/** The catalog as it is asked and changed, one record or change at a time. */
+/** The client that reads and changes catalog records at the catalog leader. */
 package io.quorate.gateway.catalog;

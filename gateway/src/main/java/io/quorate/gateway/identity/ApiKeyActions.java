@@ -75,7 +75,7 @@ record ApiKeyActions(TenantRecords records) {
         .map(changed -> info(changed.getApiKey(), key.text()));
   }
 
-  /** 0 stands for one that never expires. */
+  /** Parses a key's lifetime; 0 means that it never expires. */
   private static long lifetimeMs(String text) {
     if (text.equals(FOR_EVER)) {
       return 0;

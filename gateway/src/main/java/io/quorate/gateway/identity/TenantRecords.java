@@ -30,9 +30,9 @@ record TenantRecords(CatalogSource catalogs, CatalogClient client) {
   }
 
   /**
-   * A page of records, as the API has them.
+   * Reads a page of records and converts them for the API.
    *
-   * @param prefix of the records' names; a page token is the rest of the last one's
+   * @param prefix of the record names; a page token is the last record's name without it
    */
   <T, R> Future<Page<R>> page(
       String prefix,

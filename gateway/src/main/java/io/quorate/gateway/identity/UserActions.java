@@ -125,7 +125,9 @@ record UserActions(TenantRecords records, PasswordVerifier passwords) {
         .map(changed -> info(tenant, changed.getUser(), password));
   }
 
-  /** Without hashes; a one-time password is in the response that creates it only. */
+  /**
+   * Converts a user without its hash. Only the response that creates a one-time password has it.
+   */
   private static UserInfo info(TenantRecord tenant, UserRecord user, @Nullable String oneTime) {
     return new UserInfo(
         user.getUsername(),

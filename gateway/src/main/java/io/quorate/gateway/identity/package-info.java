@@ -1,2 +1,2 @@
-/** Users, their sessions and API keys, as those see and change them who manage a tenant's users. */
+/** Admin API routes that manage a tenant's users, roles, sessions and API keys. */
 package io.quorate.gateway.identity;

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A user authenticated by an external issuer, with the tenant and roles granted here.
  *
- * @param username the issuer's name and the one that it has for him, so that it is nobody of ours
- * @param expiresAtSeconds of the token that says so: what is issued for it must not live longer
+ * @param username {@code issuer:name}, so that it can't collide with a local user
+ * @param expiresAtSeconds expiry of the external token, which tokens issued for it must not outlive
  */
 public record ExternalIdentity(
     TenantRecord tenant, String username, List<String> roles, long expiresAtSeconds) {
@@ -26,10 +26,10 @@ public record ExternalIdentity(
   private static final long CLOCK_SKEW_SECONDS = 30;
 
   /**
-   * Reads the claims of a token whose signature is good. Pure.
+   * Reads the claims of a token whose signature is verified. Pure.
    *
-   * @param wanted the tenant to sign in to; empty: the only one that the claims give
-   * @return empty when the token is not for us, not for now, or gives nothing here
+   * @param wanted the tenant to sign in to; if empty, the claims must grant exactly one
+   * @return empty when the token is for another audience, is not currently valid, or grants no role
    * @throws QuorateException INVALID_ARGUMENT when a tenant must be named
    */
   static Optional<ExternalIdentity> of(
@@ -76,7 +76,7 @@ public record ExternalIdentity(
     return byTenant.values().stream().findFirst();
   }
 
-  /** Of one value, or of several. */
+  /** Whether a claim, which is one value or a list, contains the value. */
   private static boolean has(@Nullable Object claim, String value) {
     return claim instanceof Collection<?> several ? several.contains(value) : value.equals(claim);
   }
@@ -85,7 +85,7 @@ public record ExternalIdentity(
     return claim instanceof Number time && time.longValue() <= nowSeconds + CLOCK_SKEW_SECONDS;
   }
 
-  /** Anybody can claim an address that the issuer has not looked at. */
+  /** Whether the user name is an unverified email address, which anybody could claim. */
   private static boolean isUnverifiedMail(IssuerRecord issuer, Map<String, Object> claims) {
     return issuer.getUsernameClaim().equals("email")
         && !Boolean.TRUE.equals(claims.get("email_verified"));

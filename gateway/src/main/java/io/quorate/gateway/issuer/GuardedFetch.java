@@ -49,7 +49,9 @@ final class GuardedFetch {
     this.client = vertx.createHttpClient(options);
   }
 
-  /** Fails with an IOException that says, to the operator, what is wrong. */
+  /**
+   * Fetches a JSON object. A rejected URL or response fails with an IOException for the operator.
+   */
   Future<JsonObject> get(String text) {
     URI url;
     try {

@@ -8,9 +8,9 @@ import java.util.Set;
  * Allowlist of hosts from which this gateway fetches issuers' keys. It comes from the gateway's
  * configuration, not the catalog, so that managing issuers does not allow calling arbitrary hosts.
  *
- * @param hosts such as {@code login.example.com}, or with a port; empty: nowhere
- * @param privateAddresses whether they may be in networks that only we can reach
- * @param authority PEM file of who signs their certificates; empty: those that Java trusts
+ * @param hosts such as {@code login.example.com}, or with a port; empty allows none
+ * @param privateAddresses whether the hosts may resolve to private addresses
+ * @param authority PEM file of the CA of their certificates; empty uses Java's trust store
  */
 public record IssuerAccess(Set<String> hosts, boolean privateAddresses, Optional<Path> authority) {
   public static final IssuerAccess NONE = new IssuerAccess(Set.of(), false, Optional.empty());

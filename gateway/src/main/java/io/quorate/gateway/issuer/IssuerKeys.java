@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The signing keys of one issuer, found by OpenID Connect discovery. They are fetched again when
  * they are an hour old or none of them signed a token, but at most twice a minute, whatever tokens
- * say and whether it works or not. One per event loop.
+ * arrive and even if fetching fails. One per event loop.
  */
 final class IssuerKeys {
   private static final Logger log = LoggerFactory.getLogger(IssuerKeys.class);
@@ -75,7 +75,7 @@ final class IssuerKeys {
     return running.map(refreshed -> isSigned(token));
   }
 
-  /** Without a key id, the token must leave no choice (OpenID Connect Core, 10.1). */
+  /** Without a key id, exactly one key must fit the token (OpenID Connect Core, 10.1). */
   private boolean isSigned(SignedToken token) {
     Object keyId = token.header().get("kid");
     List<Key> candidates =
@@ -119,7 +119,7 @@ final class IssuerKeys {
         "the public keys of the token's issuer can't be fetched; retry later");
   }
 
-  /** A malformed key is skipped: the others are as good as without it. */
+  /** Parses a JSON Web Key Set. A malformed key is skipped; the others remain usable. */
   private List<Key> keysOf(JsonObject set) {
     List<Key> found = new ArrayList<>();
     JsonArray all = set.getJsonArray("keys", new JsonArray());

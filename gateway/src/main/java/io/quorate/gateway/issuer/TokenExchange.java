@@ -33,10 +33,10 @@ public final class TokenExchange {
   }
 
   /**
-   * Who it is.
+   * Verifies an external token and returns its user.
    *
-   * @param tenant to sign in to; empty: the only one that the token gives
-   * @return fails with UNAUTHENTICATED for any token that gives nothing here, whatever the reason
+   * @param tenant the tenant to sign in to; if empty, the token must grant exactly one
+   * @return fails with UNAUTHENTICATED for any token that grants no access, whatever the reason
    */
   public Future<ExternalIdentity> identify(String text, Optional<String> tenant) {
     CatalogView catalog = catalogs.current();

@@ -1,2 +1,2 @@
-/** Other issuers' tokens: whether they are good, and what they give here. */
+/** Verifies tokens of external issuers, and maps their claims to tenants and roles. */
 package io.quorate.gateway.issuer;

@@ -15,14 +15,14 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/** Writes JSON straight into a Vert.x buffer. Not for several threads. */
+/** Writes JSON straight into a Vert.x buffer. Not thread-safe. */
 public final class JsonWriter {
   private static final JsonFactory FACTORY = new JsonFactory();
 
   private final ByteBuf bytes;
   private final JsonGenerator json;
 
-  /** What a piece of the answer writes; nothing here does I/O, so nothing can fail. */
+  /** Writes part of a response. The output is in memory, so no I/O error can occur. */
   @FunctionalInterface
   public interface Piece {
     void write(JsonWriter out, JsonGenerator json) throws IOException;
@@ -64,7 +64,7 @@ public final class JsonWriter {
     }
   }
 
-  /** The members of a record, into an object that is open. */
+  /** Writes the members of a record into the open object. */
   public void record(Entry entry, boolean withValue) throws IOException {
     bytes("key", entry.key());
     if (withValue) {
@@ -80,7 +80,7 @@ public final class JsonWriter {
     }
   }
 
-  /** Which version of a key was read or written. */
+  /** Writes the revisions and version of a key. */
   public static void version(
       JsonGenerator json, long modRevision, long createRevision, long version) throws IOException {
     json.writeNumberField("mod_revision", modRevision);

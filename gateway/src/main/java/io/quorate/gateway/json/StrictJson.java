@@ -18,9 +18,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a request's body as JSON, strictly: repeated members, wrong types and trailing bytes are
- * refused, and so is each member that the reader of an object does not know. A member that is
- * ignored is one that a caller wrongly relies on.
+ * Parses a request body as strict JSON: duplicate members, unknown members, wrong types and
+ * trailing bytes are rejected. A caller could wrongly rely on a member that is silently ignored.
  *
  * <p>While a value is read, it is the parser's current token.
  */
@@ -28,13 +27,13 @@ public record StrictJson(JsonParser json) {
   private static final JsonFactory FACTORY =
       JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
 
-  /** What reads a value and ends at its last token. */
+  /** Reads a value, and leaves the parser at its last token. */
   @FunctionalInterface
   public interface Value<T> {
     T read(StrictJson json) throws IOException;
   }
 
-  /** What reads the value of a member, or throws {@link #unknown}. */
+  /** Reads the value of a member, or throws {@link #unknown}. */
   @FunctionalInterface
   public interface Member {
     void read(String name) throws IOException;
@@ -43,9 +42,8 @@ public record StrictJson(JsonParser json) {
   /**
    * Reads a whole body.
    *
-   * @param what it should be the JSON of, such as "a batch"
-   * @throws QuorateException INVALID_ARGUMENT for what is no such JSON, and whatever the reader
-   *     throws
+   * @param what describes the expected content in errors, such as "a batch"
+   * @throws QuorateException INVALID_ARGUMENT for malformed JSON, and whatever the reader throws
    */
   public static <T> T read(byte[] body, String what, Value<T> value) {
     try (JsonParser parser = FACTORY.createParser(body)) {
@@ -76,7 +74,7 @@ public record StrictJson(JsonParser json) {
     }
   }
 
-  /** What reads a value by the name of its member. */
+  /** Reads a value whose type depends on the name of its member. */
   @FunctionalInterface
   public interface Choice<T> {
     T read(String name) throws IOException;
@@ -99,7 +97,7 @@ public record StrictJson(JsonParser json) {
   }
 
   /**
-   * Reads a list; what is wrong with an element says which one it is.
+   * Reads a list; an error in an element includes that element's index.
    *
    * @param name of an element, such as "operation"
    * @param tooMany thrown instead of reading more than {@code max}
@@ -170,7 +168,7 @@ public record StrictJson(JsonParser json) {
     return json.getText();
   }
 
-  /** A whole number of 64 bits; whether it may be negative is for the caller to say. */
+  /** Reads a 64-bit integer; the caller checks whether it may be negative. */
   public long number(String what) throws IOException {
     expect(JsonToken.VALUE_NUMBER_INT, what);
     return json.getLongValue();

@@ -30,7 +30,7 @@ import java.util.stream.DoubleStream;
  * fill the memory. Thread-safe; one per process.
  */
 public final class GatewayMetrics {
-  /** Few, since each costs a series per route; dense where an edge should be. */
+  /** Few buckets, since each costs a series per route; densest in the low milliseconds. */
   private static final Duration[] LATENCY_BUCKETS =
       DoubleStream.of(0.25, 0.5, 1, 2, 3, 5, 8, 13, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000)
           .mapToObj(ms -> Duration.ofNanos((long) (ms * 1_000_000)))
@@ -111,7 +111,7 @@ public final class GatewayMetrics {
     tokens = forEach(TokenVerifier.Check.class, this::tokenCounter);
   }
 
-  /** What is remembered of them; the UI's own requests are left out. */
+  /** Creates the in-memory history of these meters; admin, event and UI requests are left out. */
   MetricsHistory history() {
     return new MetricsHistory(System::currentTimeMillis)
         .rate("requests", () -> answered(status -> true))
@@ -139,17 +139,17 @@ public final class GatewayMetrics {
     return Buckets.of(of(routes, route).duration());
   }
 
-  /** A request that was answered; status 0 when the caller went away before that. */
+  /** Records a finished request; status 0 when the client disconnected before the response. */
   public void request(RouteClass route, int status, long nanos) {
     RouteMeters meters = of(routes, route);
-    // Who writes beyond a quota gets 507, which is no failure of the cluster.
+    // A write over quota gets 507, which is not a failure of the cluster: count it as 4xx.
     int statusClass = status == INSUFFICIENT_STORAGE ? 4 : status / 100;
     boolean known = statusClass > 0 && statusClass < meters.byStatusClass().length;
     meters.byStatusClass()[known ? statusClass : 0].increment();
     meters.duration().record(nanos, TimeUnit.NANOSECONDS);
   }
 
-  /** A batch that left for a leader. */
+  /** Records a batch that was sent to a leader. */
   public void batch(BatchKind kind, int operations, int bytes) {
     of(batchOperations, kind).record(operations);
     of(batchBytes, kind).increment(bytes);
@@ -160,7 +160,7 @@ public final class GatewayMetrics {
     of(queued, kind).add(change);
   }
 
-  /** A request that a full queue turned away. */
+  /** Counts a request that was rejected because a queue was full. */
   public void queueRefused(QueueKind kind) {
     of(queueRefused, kind).increment();
   }
@@ -169,12 +169,12 @@ public final class GatewayMetrics {
     of(logins, outcome).increment();
   }
 
-  /** A request whose tenant had reached a limit. */
+  /** Counts a request that was shed because its tenant had reached a limit. */
   public void shed(ShedReason reason) {
     of(shed, reason).increment();
   }
 
-  /** Watches that came to (positive) or left (negative) a state. */
+  /** Counts watches that entered (positive) or left (negative) a state. */
   public void watches(WatchState state, int change) {
     of(watches, state).add(change);
   }
@@ -227,7 +227,7 @@ public final class GatewayMetrics {
         });
   }
 
-  /** As metrics, logs and traces have it. */
+  /** Returns an enum value's label in metrics, logs and traces. */
   public static String label(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT);
   }
@@ -259,9 +259,9 @@ public final class GatewayMetrics {
   }
 
   /**
-   * How long a certificate is good, and whether its files hold something that can't be used.
+   * Registers gauges for a certificate's expiry, and for whether its files are unusable.
    *
-   * @param use what it is for: one of a few names
+   * @param use the certificate's purpose: one of a few fixed labels
    */
   public void certificate(String use, LiveCredentials credentials) {
     Gauge.builder(

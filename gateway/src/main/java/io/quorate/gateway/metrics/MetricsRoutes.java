@@ -57,7 +57,7 @@ public final class MetricsRoutes implements RouteModule, AutoCloseable {
         .onFailure(error -> LOG.warn("the metrics could not be sampled", error));
   }
 
-  /** What this process remembers. */
+  /** The in-memory metrics history of this process. */
   public MetricsHistory history() {
     return history;
   }

@@ -1,10 +1,10 @@
 package io.quorate.gateway.metrics;
 
-/** Where requests wait. */
+/** The queues in which requests wait. */
 public enum QueueKind {
   WRITE_BATCH,
   READ_BATCH,
   LOGIN,
-  /** For their turn at a lock or in an election. */
+  /** Requests that wait to acquire a lock or to win an election. */
   TURN
 }

@@ -1,9 +1,9 @@
 package io.quorate.gateway.metrics;
 
-/** How a watch is doing. */
+/** The state of a watch. */
 public enum WatchState {
-  /** It is told what changes as it comes. */
+  /** The watch is caught up, and receives changes as they happen. */
   LIVE,
-  /** It goes through the history: its client is slow, or has come back. */
+  /** The watch is catching up from history: its client is slow, or has resumed. */
   BEHIND
 }

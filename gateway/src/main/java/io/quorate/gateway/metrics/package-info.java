@@ -1,2 +1,2 @@
-/** What the gateway measures about itself. */
+/** The gateway's Prometheus metrics. */
 package io.quorate.gateway.metrics;

@@ -39,7 +39,7 @@ final class AdminDescription {
 
   private AdminDescription() {}
 
-  /** Paths and components. */
+  /** Returns the OpenAPI paths and components of the actions. */
   static JsonObject of(List<AdminAction<?>> actions) {
     AdminDescription all = new AdminDescription();
     actions.forEach(all::add);
@@ -174,7 +174,7 @@ final class AdminDescription {
         + type.getSimpleName().replaceAll("Info$", "");
   }
 
-  /** An object of a request: with these members and no others. */
+  /** The schema of a request object that allows only these members. */
   private JsonObject strict(List<Member> members) {
     JsonArray required = new JsonArray();
     JsonObject properties = new JsonObject();
@@ -194,7 +194,7 @@ final class AdminDescription {
         .put("properties", properties);
   }
 
-  /** What a request may have there. */
+  /** The schema of a member of a request. */
   private JsonObject requested(Member member) {
     if (member.rawType() == String.class) {
       return value(member).put("minLength", 1).put("maxLength", member.schema().maxLength());
@@ -223,7 +223,7 @@ final class AdminDescription {
       return typed(member, "integer").put("format", "int64").put("minimum", schema.minimum());
     }
     if (member.rawType() == Double.class) {
-      // A measurement, or none.
+      // A metric sample, or null for a gap.
       return new JsonObject().put("type", new JsonArray().add("number").add("null"));
     }
     JsonObject value = typed(member, member.isBoolean() ? "boolean" : "string");

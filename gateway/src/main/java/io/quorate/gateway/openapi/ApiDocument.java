@@ -12,15 +12,15 @@ import java.util.List;
 /**
  * The OpenAPI document of everything that a gateway serves, put together from one file per
  * capability and from what the requests of the admin API declare. Files share {@code components};
- * no two may describe the same path or name the same component. The tests hold it to what is really
- * served. Immutable.
+ * no two may describe the same path or name the same component. Tests check it against the served
+ * routes. Immutable.
  *
  * @param json the whole document; not to be changed
- * @param body as it is sent
+ * @param body the encoded document
  * @param etag quoted; changes with the document
  */
 public record ApiDocument(JsonObject json, Buffer body, String etag) {
-  /** The first one has what belongs to no path. Others only have {@code paths}, components. */
+  /** The file with the top-level fields. The other files have only paths and components. */
   private static final String FRAME = "openapi";
 
   private static final List<String> CAPABILITIES =
@@ -41,9 +41,9 @@ public record ApiDocument(JsonObject json, Buffer body, String etag) {
           "audit");
 
   /**
-   * Reads it from the class path. It takes some milliseconds: not for an event loop.
+   * Loads the document from the class path. Blocks for milliseconds: not for an event loop.
    *
-   * @throws IllegalStateException when the files don't go together
+   * @throws IllegalStateException when a file is missing or two files conflict
    */
   public static ApiDocument load() {
     JsonObject whole = read(FRAME);

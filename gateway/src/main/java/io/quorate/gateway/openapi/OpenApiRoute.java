@@ -9,9 +9,9 @@ import io.vertx.ext.web.RoutingContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code GET /openapi.json}: to everybody, since it holds no secret and tools fetch it before they
- * sign in. The document is read when it is asked for first, and beside the event loop: few
- * processes ever need it, and none should start later for it. One per event loop.
+ * Serves {@code GET /openapi.json} without authentication, since it holds no secret and tools fetch
+ * it before they sign in. The document is loaded lazily, off the event loop: few processes need it,
+ * and it should not slow their startup. One per event loop.
  */
 public final class OpenApiRoute implements RouteModule {
   private final Vertx vertx;

@@ -1,2 +1,2 @@
-/** The API's description of itself, as OpenAPI 3.1. */
+/** The gateway's OpenAPI 3.1 document. */
 package io.quorate.gateway.openapi;

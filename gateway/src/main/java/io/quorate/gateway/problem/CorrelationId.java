@@ -26,7 +26,7 @@ public final class CorrelationId {
     return PROCESS.concat(HexFormat.of().toHexDigits(COUNTER.getAndIncrement()));
   }
 
-  /** The id in an answer's header: put there, when it is missing, by the first who asks. */
+  /** Returns the id in a response's header, generating and setting one if it is missing. */
   public static String of(HttpServerResponse response) {
     String known = response.headers().get(HEADER);
     if (known != null) {

@@ -14,7 +14,7 @@ public record Problem(ErrorCode code, String detail, JsonObject extra) {
 
   private static final String TYPE_PREFIX = "https://quorate.dev/problems/";
 
-  /** Ends the response; does nothing when it has ended or its connection is gone. */
+  /** Sends the problem, unless the response has already started or its connection is closed. */
   public void send(HttpServerResponse response, String requestId) {
     if (response.ended() || response.closed() || response.headWritten()) {
       return;

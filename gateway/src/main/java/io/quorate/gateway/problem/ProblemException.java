@@ -4,21 +4,21 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.core.json.JsonObject;
 
-/** An error that tells clients over HTTP more than its code and detail. */
+/** An error that adds extension members to its problem+json response. */
 public class ProblemException extends QuorateException {
   private final transient JsonObject members;
 
   /**
-   * An error.
+   * Creates an error with extension members.
    *
-   * @param members further ones of the problem, such as {@code holder}; not to be changed
+   * @param members extension members, such as {@code holder}; must not be modified
    */
   public ProblemException(ErrorCode code, String detail, JsonObject members) {
     super(code, detail);
     this.members = members;
   }
 
-  /** What a failure tells besides its code and detail: mostly nothing. */
+  /** Returns a failure's extension members; empty for most failures. */
   public static JsonObject membersOf(Throwable failure) {
     return failure instanceof ProblemException problem ? problem.members : new JsonObject();
   }

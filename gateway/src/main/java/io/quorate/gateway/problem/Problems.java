@@ -9,7 +9,7 @@ import java.util.function.Function;
 public final class Problems {
   private Problems() {}
 
-  /** An operating error as it is; whatever else fails is a bug, and INTERNAL. */
+  /** Returns an expected error unchanged; any other failure is a bug, and becomes INTERNAL. */
   public static QuorateException errorOf(Throwable failure) {
     return failure instanceof QuorateException error
         ? error

@@ -1,2 +1,2 @@
-/** Errors as problem+json, and the small JSON of routes that a router has. */
+/** Error responses as problem+json (RFC 9457), and request ids. */
 package io.quorate.gateway.problem;

@@ -10,15 +10,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Which methods the router's routes take at a path: Vert.x knows it, and tells it only in an answer
- * of its own that is no problem+json. Immutable.
+ * The methods allowed at each path of a router, for 405 responses. Vert.x exposes them only in its
+ * own response, which is not problem+json. Immutable.
  */
 record AllowedMethods(List<Known> routes) {
   private static final Pattern PARAMETER = Pattern.compile(":\\w+");
 
   private record Known(Pattern path, Set<HttpMethod> methods) {}
 
-  /** Of the routes that are mounted so far. */
+  /** Collects the routes that are mounted so far. */
   static AllowedMethods of(Router router) {
     return new AllowedMethods(
         router.getRoutes().stream()
@@ -27,7 +27,7 @@ record AllowedMethods(List<Known> routes) {
             .toList());
   }
 
-  /** Empty when there is no such path. */
+  /** The value of the Allow header; empty when there is no such path. */
   String at(String path) {
     TreeSet<String> names = new TreeSet<>();
     for (Known route : routes) {
@@ -41,7 +41,7 @@ record AllowedMethods(List<Known> routes) {
   private static Pattern pattern(Route route) {
     String path = route.getPath();
     if (path == null) {
-      return Pattern.compile(route.getName()); // which is the expression of those that have one
+      return Pattern.compile(route.getName()); // a regex route's name is its pattern
     }
     StringBuilder regex = new StringBuilder();
     Matcher parameters = PARAMETER.matcher(path);

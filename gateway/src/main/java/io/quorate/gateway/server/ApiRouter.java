@@ -17,8 +17,8 @@ import io.vertx.ext.web.handler.BodyHandler;
 import java.util.List;
 
 /**
- * The router for all but data routes: sign-in, administration, the UI, metrics. It answers other
- * methods and unknown paths, and turns what a route throws into a problem.
+ * The router for all but data routes: sign-in, administration, the UI, metrics. It rejects
+ * unsupported methods and unknown paths, and converts exceptions to problem+json.
  */
 public final class ApiRouter {
   private static final long MAX_BODY_BYTES = 64 << 10;
@@ -57,7 +57,7 @@ public final class ApiRouter {
     }
   }
 
-  /** What no module answered: the router's own verdicts, and whatever was thrown. */
+  /** Sends the error response for the router's own rejections and for exceptions from routes. */
   private static void failed(RoutingContext context) {
     Exchange exchange = new Exchange(context.request(), CorrelationId.of(context.response()));
     Throwable failure = context.failure();

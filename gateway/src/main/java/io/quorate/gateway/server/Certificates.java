@@ -37,7 +37,7 @@ record Certificates(Optional<LiveCredentials> edge, Optional<LiveCredentials> up
     }
   }
 
-  /** By what they are for. */
+  /** All certificates, by purpose. */
   Map<String, LiveCredentials> all() {
     Map<String, LiveCredentials> all = new LinkedHashMap<>();
     edge.ifPresent(credentials -> all.put("edge", credentials));
@@ -45,13 +45,15 @@ record Certificates(Optional<LiveCredentials> edge, Optional<LiveCredentials> up
     return all;
   }
 
-  /** Has a server that does not listen yet speak TLS, if there is a certificate for it. */
+  /** Enables TLS in a server's options before it listens, if a certificate is configured. */
   HttpServerOptions secure(HttpServerOptions options) {
     edge.ifPresent(credentials -> credentials.server(options).setClientAuth(ClientAuth.NONE));
     return options;
   }
 
-  /** To be called when it listens. */
+  /**
+   * Invalidates the server's TLS sessions when the certificate is reloaded. Call once it listens.
+   */
   void follow(HttpServer server, HttpServerOptions options) {
     edge.ifPresent(credentials -> credentials.follow(server, options));
   }

@@ -11,10 +11,10 @@ import java.util.stream.Collectors;
 /**
  * A route that {@link RequestRouter} matches by its raw path, with a handler for each method.
  *
- * @param path exact, or with a slash at the end: all paths below it
- * @param reads what GET and HEAD are counted as
- * @param writes what all other methods are counted as
- * @param handlers in the order of the Allow header; what one throws is the response
+ * @param path an exact path, or a prefix if it ends with a slash
+ * @param reads the route class of GET and HEAD
+ * @param writes the route class of all other methods
+ * @param handlers in the order of the Allow header; an exception becomes the error response
  */
 record DataRoute(
     String path,

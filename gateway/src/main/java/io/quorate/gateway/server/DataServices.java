@@ -52,7 +52,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** All HTTP routes and gRPC services for data on one event loop, and what they are made from. */
+/** All HTTP routes and gRPC services for data on one event loop, with their dependencies. */
 final class DataServices {
   private final Vertx vertx;
   private final GatewayConfig.Limits limits;
@@ -94,7 +94,7 @@ final class DataServices {
         new Queues(plane, leases, watches, random::nextLong, metrics, limits.idleTimeoutMs());
   }
 
-  /** The hot ones first. */
+  /** The data routes in matching order, most frequently used first. */
   List<DataRoute> routes(HealthProbes health) {
     KvRoutes keys = new KvRoutes(plane);
     LeaseRoutes lease = new LeaseRoutes(leases, plane);
@@ -151,7 +151,7 @@ final class DataServices {
     return methods;
   }
 
-  /** Ends calls that wait, which would keep a gateway from shutting down. */
+  /** Ends watches and pending lock and election calls, which would block shutdown. */
   void close() {
     queues.close();
     watches.close();

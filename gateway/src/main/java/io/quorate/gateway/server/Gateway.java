@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * The composition root: one catalog watcher, one {@link GatewayVerticle} per event loop, and the
  * operators' port with metrics and health.
  *
- * <p>Shutting down goes in an order that loses no request: readiness fails, load balancers get a
- * moment to notice, then the door closes for new connections while open requests are answered.
+ * <p>Graceful shutdown loses no request: readiness fails, load balancers get a moment to notice,
+ * then the listener closes while requests in flight are drained.
  */
 public final class Gateway {
   private static final Logger log = LoggerFactory.getLogger(Gateway.class);
@@ -137,7 +137,9 @@ public final class Gateway {
     return health.ready();
   }
 
-  /** Ends what was begun, within bounds; closing Vert.x is left to whoever made it. */
+  /**
+   * Shuts down gracefully within a bounded time. The owner of the Vert.x instance must close it.
+   */
   public Future<Void> shutdown() {
     health.leave();
     log.info("shutting down: no longer ready");

@@ -13,14 +13,14 @@ import java.util.Optional;
 /**
  * A gateway's configuration.
  *
- * @param clusterName shown to people; the catalog's cluster id is what is checked
+ * @param clusterName for display only; the catalog's cluster id is what is checked
  * @param listen where clients are served; port 0 picks one
  * @param metricsListen where metrics and health are served to the operators' network
- * @param seeds storage nodes to ask for the catalog first; the catalog knows the others
+ * @param seeds storage nodes from which the catalog is first loaded; it lists the others
  * @param tls which ports and connections speak TLS
- * @param directAccess whether clients are told where their data is, to go there themselves
- * @param settings all that is in force, by key, for people
- * @param telemetry where the time of requests goes
+ * @param directAccess whether clients may fetch their routes and call storage nodes directly
+ * @param settings the effective settings by key, for display
+ * @param telemetry slow request logging and tracing
  */
 public record GatewayConfig(
     String clusterName,
@@ -36,10 +36,10 @@ public record GatewayConfig(
     Telemetry telemetry) {
 
   /**
-   * Where the time of requests goes.
+   * Settings of the slow request log and of tracing.
    *
-   * @param slowMs from which on batches of requests are logged; 0: none
-   * @param traceEndpoint takes OTLP over HTTP
+   * @param slowMs batches that take at least this long are logged; 0 disables the log
+   * @param traceEndpoint URL of a collector that accepts OTLP over HTTP
    * @param tracePercent of requests that are traced
    */
   public record Telemetry(int slowMs, Optional<String> traceEndpoint, int tracePercent) {
@@ -49,26 +49,26 @@ public record GatewayConfig(
   /**
    * Certificates, and where they are used.
    *
-   * @param edge shown to clients; without it the edge speaks plain HTTP
-   * @param metrics whether the metrics port shows it too
-   * @param upstream shown to storage nodes, with the authority of theirs
+   * @param edge presented to clients; without it they are served over plain HTTP
+   * @param metrics whether the metrics port presents that certificate too
+   * @param upstream presented to storage nodes, with the CA that verifies theirs
    */
   public record Tls(Optional<TlsFiles> edge, boolean metrics, Optional<TlsFiles> upstream) {
     public static final Tls NONE = new Tls(Optional.empty(), false, Optional.empty());
   }
 
   /**
-   * Bounds towards clients.
+   * Timeouts and limits for client requests.
    *
-   * @param requestTimeoutMs after which a request to storage nodes is given up
-   * @param prefixDeleteTimeoutMs the same for a deletion by prefix as a whole
+   * @param requestTimeoutMs timeout of a request to storage nodes
+   * @param prefixDeleteTimeoutMs timeout of a whole deletion by prefix
    * @param bodyTimeoutMs within which a request's body must have arrived
    * @param idleTimeoutMs after which a connection without traffic is closed
    * @param maxConnections of clients, over all event loops
-   * @param bufferedBytes of bodies, and as much of answers, held per event loop
-   * @param eventLoops threads that serve; the number of cores unless told otherwise
-   * @param shutdownWaitMs between failing readiness and closing the door
-   * @param tenantRates of tenants that have none of their own, over all gateways
+   * @param bufferedBytes buffer budget per event loop for request bodies, and as much for responses
+   * @param eventLoops threads that serve requests; by default the number of cores
+   * @param shutdownWaitMs delay between failing readiness and closing the listener
+   * @param tenantRates default rate limits of a tenant, over all gateways
    */
   public record Limits(
       int requestTimeoutMs,
@@ -81,7 +81,7 @@ public record GatewayConfig(
       int shutdownWaitMs,
       BatchLimits batch,
       RateLimits tenantRates) {
-    /** Connections that one tenant may have at this gateway: others must find some. */
+    /** Connection limit per tenant at this gateway, which leaves a quarter for other tenants. */
     int tenantConnections() {
       return Math.max(1, maxConnections / 4 * 3);
     }

@@ -18,7 +18,9 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
-/** A gateway's file, key by key; what they mean is in {@link GatewayConfig}. */
+/**
+ * Declares and parses the gateway's configuration file; {@link GatewayConfig} explains the values.
+ */
 public final class GatewayConfigFile {
   private static final int MINUTE_MS = 60_000;
   private static final long MAX_RATE = 1L << 50;
@@ -151,7 +153,7 @@ public final class GatewayConfigFile {
     return endpoint;
   }
 
-  /** TLS comes when its files are opened. */
+  /** Upstream options without TLS, which is added when the certificate files are opened. */
   private static UpstreamOptions upstream(Settings settings) {
     return new UpstreamOptions(
         settings.clusterSecret().reveal(),

@@ -25,18 +25,18 @@ public final class GatewayMain {
   private GatewayMain() {}
 
   public static void main(String[] arguments) {
-    // Libraries format names, numbers and dates for machines by it too.
+    // Libraries also use the default locale for machine-readable names, numbers and dates.
     Locale.setDefault(Locale.ROOT);
-    // OpenTelemetry logs by the JDK's logging.
+    // OpenTelemetry logs through java.util.logging.
     SLF4JBridgeHandler.removeHandlersForRootLogger();
     SLF4JBridgeHandler.install();
     serve(arguments, UnaryOperator.identity());
   }
 
   /**
-   * The same program with other parts: for who measures what one of them costs.
+   * Runs the gateway with replaced modules, for benchmarks that measure the cost of one.
    *
-   * @param replacement gets the real parts
+   * @param replacement maps the production modules to those to use
    */
   public static void serve(String[] arguments, UnaryOperator<GatewayModules> replacement) {
     if (arguments.length != 2 || !arguments[0].equals("--config")) {
@@ -65,7 +65,7 @@ public final class GatewayMain {
         Vertx.vertx(
             new VertxOptions()
                 .setPreferNativeTransport(true)
-                // On a busy machine a start blocks a loop for seconds, and a stack trace alarms.
+                // Startup can block a loop for seconds on a busy machine: log no stack trace.
                 .setWarningExceptionTime(1)
                 .setWarningExceptionTimeUnit(TimeUnit.MINUTES)
                 // One more for the catalog, which is idle nearly always.
@@ -84,7 +84,7 @@ public final class GatewayMain {
               } else {
                 log.error("the gateway can't start", failure);
               }
-              // Not from an event loop: the hook waits for them.
+              // Exit on another thread: the shutdown hook waits for the event loops.
               new Thread(() -> System.exit(FAILED), "exit").start();
             });
   }

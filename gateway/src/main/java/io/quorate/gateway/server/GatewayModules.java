@@ -16,10 +16,10 @@ import java.util.List;
 public interface GatewayModules {
 
   /**
-   * What they are made from.
+   * The dependencies of the modules.
    *
-   * @param catalog as it was told last
-   * @param client asks and changes it
+   * @param catalog the last catalog view received
+   * @param client reads and changes the catalog at its leader
    */
   record Parts(
       Vertx vertx,
@@ -33,6 +33,6 @@ public interface GatewayModules {
   /** The meters of the process. */
   GatewayMetrics metrics();
 
-  /** In the order in which they are mounted. */
+  /** Creates the route modules, in the order in which they are mounted. */
   List<RouteModule> routes(Parts parts, Access access);
 }

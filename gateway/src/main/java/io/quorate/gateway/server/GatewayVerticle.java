@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * nothing on the hot path is locked.
  */
 final class GatewayVerticle extends VerticleBase {
-  /** However short requests for keys are kept: sign-ins outlast an election of usual length. */
+  /** Minimum retry time for the catalog, so that sign-ins outlast a typical leader election. */
   private static final int ELECTION_MS = 3_000;
 
   private static final Logger log = LoggerFactory.getLogger(GatewayVerticle.class);
@@ -61,9 +61,10 @@ final class GatewayVerticle extends VerticleBase {
   private Supplier<Future<?>> shutdown = Future::succeededFuture;
 
   /**
-   * Nothing listens yet.
+   * Creates the verticle without listening yet.
    *
-   * @param dividesRates whether this one tells of the tenants' meters and hears of other gateways
+   * @param dividesRates whether this event loop reports the tenants' demand and receives the
+   *     gateway's rate limit shares
    */
   GatewayVerticle(Shared shared, boolean dividesRates) {
     this.shared = shared;
@@ -155,7 +156,7 @@ final class GatewayVerticle extends VerticleBase {
   /**
    * Checks whether the catalog's leader replies, which signing in needs.
    *
-   * @param wasReached whether it ever has
+   * @param wasReached whether the leader has replied before
    */
   private void checkCatalog(CatalogClient client, boolean wasReached) {
     Future<?> reply =

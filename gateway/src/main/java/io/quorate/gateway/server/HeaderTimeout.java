@@ -21,21 +21,23 @@ import org.slf4j.LoggerFactory;
  * <p>Where HTTP/2 is possible without TLS, Vert.x has no connection before its first request: only
  * the idle timeout bounds the head of that one.
  *
- * <p>Two handlers around the decoder: one sees that bytes come, the other what they were. They cost
- * a request some stores and no clock. On the connection's event loop.
+ * <p>Two handlers surround the decoder: one notes incoming bytes, the other decoded messages. They
+ * cost a request a few field writes and no clock read. Runs on the connection's event loop.
  */
 final class HeaderTimeout extends ChannelInboundHandlerAdapter {
   private static final Logger log = LoggerFactory.getLogger(HeaderTimeout.class);
 
-  /** Between two looks in a gateway: a head has 10 to 20 seconds. */
+  /** Interval between checks, which gives a request head 10 to 20 seconds. */
   static final int LOOK_MS = 10_000;
 
-  /** In the pipeline while a connection without TLS may still become one of HTTP/2. */
+  /**
+   * The handler that is in the pipeline while a plaintext connection may still upgrade to HTTP/2.
+   */
   private static final String UPGRADE = "h2c";
 
   private final int lookMs;
 
-  /** Bytes of a head have come, or the connection is new; and its end has not. */
+  /** Whether a request head is incomplete: part of it has arrived, or the connection is new. */
   private boolean isUnderWay;
 
   private boolean wasUnderWay;
@@ -48,7 +50,7 @@ final class HeaderTimeout extends ChannelInboundHandlerAdapter {
     this.isInBody = isAfterHead;
   }
 
-  /** For the server's connection handler. */
+  /** Installs the timeout; called from the server's connection handler. */
   static void watch(HttpConnection connection, int lookMs) {
     if (connection instanceof ConnectionBase base) {
       ChannelHandlerContext decoder =
@@ -69,7 +71,7 @@ final class HeaderTimeout extends ChannelInboundHandlerAdapter {
             .scheduleWithFixedDelay(() -> look(context), lookMs, lookMs, TimeUnit.MILLISECONDS);
   }
 
-  /** Also when the channel is closed. */
+  /** Stops the checks. Netty also calls this when the channel closes. */
   @Override
   public void handlerRemoved(ChannelHandlerContext context) {
     if (looks != null) {
@@ -85,7 +87,7 @@ final class HeaderTimeout extends ChannelInboundHandlerAdapter {
 
   private void look(ChannelHandlerContext context) {
     if (context.pipeline().get(HttpRequestDecoder.class) == null) {
-      // Upgraded to HTTP/2, whose frames are no heads.
+      // Upgraded to HTTP/2, where this timeout does not apply.
       context.pipeline().remove(Decoded.class);
       context.pipeline().remove(this);
     } else if (isUnderWay && wasUnderWay) {

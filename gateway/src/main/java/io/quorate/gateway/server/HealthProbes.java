@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * {@code /livez} and {@code /readyz}: the process runs; it has a catalog to route by, has reached
- * the catalog's leader, so that people can sign in, and does not shut down. Thread-safe.
+ * Liveness and readiness probes. {@code /livez}: the process runs. {@code /readyz}: it has a
+ * catalog to route by, has reached the catalog leader, which sign-in needs, and is not shutting
+ * down. Thread-safe.
  *
  * <p>Storage nodes that go down later don't make a gateway unready: all gateways would be at once,
  * and a load balancer would then hide the responses that say what is wrong. {@code ?verbose} shows
@@ -32,7 +33,7 @@ final class HealthProbes {
     this.catalog = catalog;
   }
 
-  /** From now on load balancers should send nobody here. */
+  /** Fails readiness from now on, so that load balancers stop sending traffic. */
   void leave() {
     leaving = true;
   }
@@ -42,7 +43,7 @@ final class HealthProbes {
     loopsWithoutSignIn.decrementAndGet();
   }
 
-  /** Whether the catalog's leader replied to the last look. */
+  /** Records whether the catalog leader replied to the last check. */
   void catalogReplies(boolean replies) {
     catalogReplies = replies;
   }
@@ -55,7 +56,7 @@ final class HealthProbes {
     return path.equals("/livez") || path.equals("/readyz");
   }
 
-  /** Answers a GET or HEAD of one of the two paths. */
+  /** Serves a GET or HEAD of one of the two paths. */
   void handle(HttpServerRequest request) {
     String path = request.path();
     RawQuery query = RawQuery.parse(request.uri(), Set.of("verbose"));
@@ -66,7 +67,7 @@ final class HealthProbes {
       line(text, "catalog_stream", catalog.streaming());
       line(text, "sign_in", loopsWithoutSignIn.get() == 0 && catalogReplies);
       line(text, "serving", !leaving);
-      // The certificates in use are good; this is about those that are to follow.
+      // Reports rejected replacement files; the certificates in use are unaffected.
       certificates
           .all()
           .forEach(

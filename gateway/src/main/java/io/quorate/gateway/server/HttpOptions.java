@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Options of the HTTP servers, with the limits that Vert.x enforces before any route runs. */
 final class HttpOptions {
-  /** Two bounds of a scan, each byte of them three characters, and a page token. */
+  /** Fits both bounds of a scan, percent-encoded at three characters a byte, and a page token. */
   static final int MAX_REQUEST_LINE_BYTES = 40 << 10;
 
   static final int MAX_HEADER_BYTES = 16 << 10;
@@ -24,7 +24,7 @@ final class HttpOptions {
         .setTcpNoDelay(true)
         .setTcpKeepAlive(true)
         .setHandle100ContinueAutomatically(false)
-        // There are no web sockets here; their handler would look at every message.
+        // WebSockets are not used, and their compression handler would inspect every message.
         .setPerFrameWebSocketCompressionSupported(false)
         .setPerMessageWebSocketCompressionSupported(false)
         .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES)

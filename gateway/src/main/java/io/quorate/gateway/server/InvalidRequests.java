@@ -18,7 +18,7 @@ final class InvalidRequests {
    * Rejects a request with a transfer coding other than {@code chunked}: where its body ends is
    * unknown, so the rest of the connection can't be read (RFC 9112 §6.3).
    *
-   * @return whether the request is over
+   * @return whether the request was rejected
    */
   static boolean rejectsFraming(HttpServerRequest request) {
     String coding = request.headers().get(HttpHeaders.TRANSFER_ENCODING);

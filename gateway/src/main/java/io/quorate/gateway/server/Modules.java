@@ -20,7 +20,7 @@ import io.vertx.core.Vertx;
 import java.time.Clock;
 import java.util.List;
 
-/** The real modules, and what the event loops share of them. */
+/** The production modules, and the state that they share across event loops. */
 final class Modules implements GatewayModules {
   private final Clock clock = Clock.systemUTC();
   private final MetricsRoutes scrapes;

@@ -53,7 +53,7 @@ final class PendingResponses extends ChannelDuplexHandler {
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    // Below 0: a response came before the end of its request.
+    // Negative: a response was sent before its request was fully read.
     if (pending <= 0 || !(event instanceof IdleStateEvent)) {
       context.fireUserEventTriggered(event);
     }

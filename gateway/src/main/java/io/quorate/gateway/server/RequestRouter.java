@@ -41,7 +41,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
 
   private static final String ONE_YEAR = "max-age=31536000";
 
-  /** UNKNOWN, DEADLINE_EXCEEDED, INTERNAL, UNAVAILABLE, DATA_LOSS: not the caller's. */
+  /** UNKNOWN, DEADLINE_EXCEEDED, INTERNAL, UNAVAILABLE, DATA_LOSS: server-side errors. */
   private static final Set<String> GRPC_FAULTS = Set.of("2", "4", "13", "14", "15");
 
   private final DataRoute[] data;
@@ -54,7 +54,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
   /**
    * For one event loop.
    *
-   * @param data looked through in this order for each request
+   * @param data the data routes, matched in this order
    */
   RequestRouter(
       List<DataRoute> data,
@@ -119,10 +119,10 @@ final class RequestRouter implements Handler<HttpServerRequest> {
     } else if (path.equals("*") && HttpMethod.OPTIONS.equals(request.method())) {
       exchange.options("GET, HEAD, PUT, POST, DELETE, OPTIONS");
     } else {
-      // For browsers, which may show or keep what the router answers.
+      // Security headers for browsers, which may display or cache the router's responses.
       response.putHeader("X-Frame-Options", "DENY").putHeader("Referrer-Policy", "no-referrer");
       if (request.isSSL()) {
-        // For this host alone: what else runs under its name is not ours to decide.
+        // No includeSubDomains: other services may run on subdomains of this host.
         response.putHeader("Strict-Transport-Security", ONE_YEAR);
       }
       router.handle(request);
@@ -138,7 +138,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
     return null;
   }
 
-  /** What is counted when an answer has ended, or its client has gone. */
+  /** Records metrics, span and usage when a response ends or its client disconnects. */
   private final class Ending implements Handler<Void> {
     private final HttpServerRequest request;
     private final RouteClass route;
@@ -166,7 +166,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
       }
     }
 
-    /** gRPC answers failures with 200, too. */
+    /** Maps the gRPC status to an HTTP status, since gRPC sends failures with 200 too. */
     private int statusOfCall() {
       HttpServerResponse response = request.response();
       String trailer = response.trailers().get(GrpcRequests.STATUS);
@@ -178,7 +178,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
     }
   }
 
-  /** Of the router's routes. */
+  /** Classifies a path that is not a data route. */
   private static RouteClass classOf(String path) {
     if (path.startsWith("/v1/auth/")) {
       return RouteClass.AUTH;

@@ -15,8 +15,8 @@ final class SendBufferLimit {
   private SendBufferLimit() {}
 
   /**
-   * For the server's connection handler, which also hears of connections that closed before their
-   * first head was whole. Only Linux' own transport knows such a bound.
+   * Sets the limit, from the server's connection handler, which is also called for connections that
+   * closed before their first request head was complete. Only Linux's epoll transport supports it.
    */
   static void bound(HttpConnection connection) {
     if (connection instanceof ConnectionBase base

@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Timing of a batch's round trip to a storage node, by the monotonic clock.
  *
- * @param sinceNanos when its first operation came
- * @param queuedNanos when its first operation began to wait for this batch, and no other
- * @param error null when the node did what was asked
- * @param node what the node says; null when it failed, or is an older one
+ * @param sinceNanos when its first operation arrived
+ * @param queuedNanos when its first operation was queued for this batch, after any earlier attempts
+ * @param error null when the call succeeded
+ * @param node the timings that the node reported; null after a failure, or from an older version
  */
 public record BatchTiming(
     BatchKind kind,

@@ -22,7 +22,7 @@ public final class SlowLog {
   private final AtomicLong skipped = new AtomicLong();
 
   /**
-   * @param slowMs from which on batches are logged; 0: none
+   * @param slowMs batches that take at least this long are logged; 0 disables the log
    */
   public SlowLog(int slowMs) {
     this.slowNanos = slowMs == 0 ? Long.MAX_VALUE : slowMs * 1_000_000L;

@@ -6,6 +6,6 @@ import io.vertx.core.internal.ContextInternal;
 /**
  * A request that is traced.
  *
- * @param context all callbacks of the request run on it, by which its later operations are found
+ * @param context runs all callbacks of the request, which links its later operations to the span
  */
 public record TracedRequest(Span span, ContextInternal context) {}

@@ -27,12 +27,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spans of requests, and of the steps of their operations: waiting in the gateway, the storage
- * node, and there the log. Nodes tell their times in replies, so only gateways export spans. Spans
- * have no keys, values, tenants or users, since readers of traces may lack the right to see them.
+ * OpenTelemetry spans of requests and of their steps: queueing in the gateway, the call to the
+ * storage node, and its log. Nodes report their timings in replies, so only gateways export spans.
+ * Spans have no keys, values, tenants or users, since readers of traces may lack the right to see
+ * them.
  *
- * <p>A request's span is with its Vert.x context, which all callbacks of the request run on. When
- * traces are off, nothing is looked up. Thread-safe.
+ * <p>A request's span is stored in its Vert.x context, which all callbacks of the request run on.
+ * When traces are off, nothing is looked up. Thread-safe.
  */
 public final class Traces implements AutoCloseable {
   public static final Traces OFF = new Traces(null, 0);
@@ -71,8 +72,8 @@ public final class Traces implements AutoCloseable {
   /**
    * Sends spans to a collector.
    *
-   * @param endpoint a URL that takes OTLP over HTTP
-   * @param percent of requests, whatever callers say that trace them too
+   * @param endpoint a URL that accepts OTLP over HTTP
+   * @param percent sampling rate, which callers can't raise with their own trace headers
    */
   public static Traces to(String endpoint, int percent) {
     return to(
@@ -96,7 +97,7 @@ public final class Traces implements AutoCloseable {
     return tracer != null;
   }
 
-  /** Sends what there is; blocks. */
+  /** Flushes pending spans and stops exporting; blocks. */
   @Override
   public void close() {
     if (provider != null) {
@@ -105,8 +106,8 @@ public final class Traces implements AutoCloseable {
   }
 
   /**
-   * Begins the span of the request that is handled now; null when it is not traced. Chance decides,
-   * not the trace's id, which callers choose.
+   * Starts the span of the current request; null when it is not sampled. Sampling is random, not by
+   * trace id, which callers choose.
    */
   public @Nullable Span begin(HttpServerRequest request, RouteClass route) {
     if (tracer == null || ThreadLocalRandom.current().nextInt(100) >= percent) {
@@ -140,7 +141,7 @@ public final class Traces implements AutoCloseable {
     span.end();
   }
 
-  /** The request that is handled now, if it is traced. */
+  /** The current request, if it is traced. */
   public @Nullable TracedRequest current() {
     ContextInternal context = tracer == null ? null : ContextInternal.current();
     // Most requests are not traced, and have no map.
@@ -149,9 +150,9 @@ public final class Traces implements AutoCloseable {
     return locals == null ? null : (TracedRequest) locals.get(Traces.class);
   }
 
-  /** Adds the steps of a batch that had operations of a request. */
+  /** Adds spans for the steps of a batch that carried operations of the request. */
   public void answered(TracedRequest request, BatchTiming batch) {
-    // Spans have the time of the wall clock.
+    // Spans use wall-clock time.
     long offset = System.currentTimeMillis() * 1_000_000 - System.nanoTime();
     long sent = batch.sentNanos() + offset;
     long answered = batch.answeredNanos() + offset;
@@ -166,7 +167,7 @@ public final class Traces implements AutoCloseable {
     }
     NodeTimes node = batch.node();
     if (node != null && node.loggedMicros() > 0) {
-      // The way there and the way back count as equally long.
+      // Assumes equal network latency in both directions.
       long from = sent + (answered - sent - 1_000 * node.totalMicros()) / 2;
       long proposed = from + 1_000 * node.queuedMicros();
       long committed = proposed + 1_000 * node.loggedMicros();

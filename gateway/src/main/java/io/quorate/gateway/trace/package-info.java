@@ -1,2 +1,2 @@
-/** Where the time of requests goes: a log of slow ones, and traces by OpenTelemetry. */
+/** Request latency diagnostics: the slow request log and OpenTelemetry traces. */
 package io.quorate.gateway.trace;

@@ -25,9 +25,9 @@ import java.util.zip.GZIPOutputStream;
 
 /**
  * The UI's few files, read once from the class path and kept in memory, plain and compressed. A
- * request's path is looked up among these names and never touches a file system, so there is
- * nothing to traverse. Their version is a digest of all names and contents: it stands in the path,
- * so that browsers may keep the files for ever and still never mix two releases. Immutable.
+ * request's path is looked up among these names and never touches a file system, so path traversal
+ * is impossible. Their version is a digest of all names and contents: it is part of the URL, so
+ * that browsers can cache the files indefinitely and still never mix two releases. Immutable.
  */
 final class UiFiles {
   private static final String ROOT = "ui";
@@ -60,7 +60,7 @@ final class UiFiles {
     this.index = file("text/html; charset=utf-8", page);
   }
 
-  /** Reads the files of the module admin-ui. Blocks: for the start of the process. */
+  /** Reads the files of the module admin-ui. Blocks, so call it only at startup. */
   static UiFiles load() {
     URL root = UiFiles.class.getClassLoader().getResource(ROOT + "/" + INDEX);
     if (root == null) {
@@ -68,7 +68,7 @@ final class UiFiles {
     }
     try {
       if (root.openConnection() instanceof JarURLConnection inJar) {
-        // By path: a file system by URI is one per process, and somebody else's to close.
+        // Open by path: a file system opened by URI is process-wide, and others may close it.
         Path jar = Path.of(inJar.getJarFileURL().toURI());
         try (FileSystem files = FileSystems.newFileSystem(jar)) {
           return new UiFiles(read(files.getPath(ROOT)));
@@ -82,7 +82,7 @@ final class UiFiles {
     }
   }
 
-  /** The page; for every path that is not a file's. */
+  /** The index page, served for every path that is not an asset. */
   UiFile index() {
     return index;
   }

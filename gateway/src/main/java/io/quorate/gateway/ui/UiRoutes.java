@@ -10,15 +10,16 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.Optional;
 
 /**
- * The admin UI under {@code /ui/}: files under a path that names their version, for ever; the one
- * page, never kept, for every other path, since the page routes within itself. Mount it after the
- * routes of {@code /ui/session}. Immutable; one may serve all event loops.
+ * Serves the admin UI, a single-page application, under {@code /ui/}. Assets have versioned paths
+ * and are cached indefinitely. Every other path gets the index page with {@code no-cache}, since
+ * the page does its own routing. Mount it after the routes of {@code /ui/session}. Immutable; one
+ * may serve all event loops.
  */
 public final class UiRoutes implements RouteModule {
   private static final String PAGE = "/ui/";
   private static final String ASSETS = "/ui/a/";
 
-  /** No inline script or style, nothing from elsewhere, and text stays text (Trusted Types). */
+  /** No inline script or style, no other origins, and no strings parsed as HTML (Trusted Types). */
   private static final String CONTENT_SECURITY_POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self';"
           + " base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
@@ -37,7 +38,7 @@ public final class UiRoutes implements RouteModule {
 
   private void redirect(RoutingContext context) {
     if (PAGE.equals(context.request().path())) {
-      context.next(); // the router takes "/ui/" for "/ui" too
+      context.next(); // the route "/ui" also matches "/ui/"
       return;
     }
     context.response().setStatusCode(302).putHeader(HttpHeaders.LOCATION, PAGE).end();
@@ -51,7 +52,7 @@ public final class UiRoutes implements RouteModule {
             : Optional.empty();
     HttpServerResponse response = context.response();
     if (file.isEmpty()) {
-      // Of another release, perhaps: not to be remembered.
+      // The asset may belong to another release, so the 404 must not be cached.
       response.setStatusCode(404).putHeader(HttpHeaders.CACHE_CONTROL, "no-store").end();
       return;
     }
