@@ -18,21 +18,21 @@ import java.util.Optional;
  * audit line. The gateway has authorized the caller. Pure, except for the keys that it generates.
  *
  * @param historyMs how long the cluster keeps history
- * @param masterKeys what secrets in the catalog are encrypted under
- * @param ownerRestores how many tenants the owners of one may have restored at a time
+ * @param masterKeys the keys that encrypt secrets in the catalog
+ * @param ownerRestores how many restored tenants a tenant's owners may have at a time
  */
 public record Administration(long historyMs, MasterKeySource masterKeys, int ownerRestores) {
 
   /**
-   * What is to be written, and answered when it was.
+   * The transaction to write, and the response to send once it is committed.
    *
-   * @param refusal why the change itself is not done; then only the audit log is written
+   * @param refusal why the change is rejected; then only the audit log is written
    */
   public record Decision(
       Transact transaction, CatalogChanged answer, Optional<QuorateException> refusal) {}
 
   /**
-   * Decides on a state of the catalog.
+   * Plans a change against the given state of the catalog.
    *
    * @param nowMs the leader's wall clock
    */
@@ -59,7 +59,7 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
     }
   }
 
-  /** What was done elsewhere, or is about to be: lines and nothing else. */
+  /** Writes only audit lines, for actions that were or will be performed elsewhere. */
   private static Decision recorded(CatalogReader reader, RecordEventsRequest events, long nowMs) {
     CatalogTransaction catalog = new CatalogTransaction(reader, nowMs);
     for (AuditEvent event : events.getEventsList()) {
@@ -77,7 +77,7 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
     return new Decision(catalog.toCommand(), CatalogChanged.getDefaultInstance(), Optional.empty());
   }
 
-  /** Each change says first what it is, in the audit record, then does it or throws. */
+  /** Each change first describes itself in the audit record, then is applied or throws. */
   private CatalogChanged apply(CatalogChange change, CatalogTransaction catalog) {
     CatalogChanged.Builder answer = CatalogChanged.newBuilder();
     switch (change.getChangeCase()) {

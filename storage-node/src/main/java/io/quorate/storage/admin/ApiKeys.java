@@ -69,7 +69,7 @@ final class ApiKeys {
     return key;
   }
 
-  /** Notes when it was used, and from where. */
+  /** Records the time and client address of a key's last use. */
   static ApiKeyRecord use(Identity identity, UseApiKeyRequest request) {
     identity.does(AuditLog.NO_LINE, "api-key/" + request.getKeyId());
     ApiKeyRecord key =
@@ -85,7 +85,7 @@ final class ApiKeys {
     ofUser(identity, username).forEach(key -> delete(identity, key));
   }
 
-  /** Makes those who use the user's keys ask for new tokens, with the present roles or in vain. */
+  /** Revokes the access tokens of the user's keys; new ones, if issued, have the current roles. */
   static void voidTokens(Identity identity, String username) {
     for (ApiKeyRecord key : ofUser(identity, username)) {
       int next = key.getGeneration() + 1;
@@ -99,7 +99,7 @@ final class ApiKeys {
     revoke(identity, key, RevocationList.ALL_GENERATIONS);
   }
 
-  /** Its last use is known to ten minutes only, so a token may have been issued right now. */
+  /** Assumes a token was just issued: the last use is only accurate to ten minutes. */
   private static void revoke(Identity identity, ApiKeyRecord key, int below) {
     RevocationList.add(identity.catalog(), key.getKeyId(), below, identity.nowMs());
   }

@@ -21,14 +21,14 @@ import java.util.Optional;
  * tenant's own users. A log counts the lines that it drops.
  */
 final class AuditLog {
-  /** The action of what nobody does on purpose, such as renewing a token: it leaves no line. */
+  /** The action of routine changes, such as a token renewal, which are not audited. */
   static final String NO_LINE = "-";
 
   static final int TENANT_SHARE = 100;
   static final int STRANGERS_SHARE = 60;
   static final long SHARE_MS = 3_600_000;
 
-  /** More than one, so that a log that is too long gets shorter; few, since somebody waits. */
+  /** More than one, so that an oversized log shrinks; few, since pruning delays the request. */
   static final int PRUNED_AT_ONCE = 4;
 
   private final CatalogTransaction catalog;
@@ -45,7 +45,7 @@ final class AuditLog {
             .toBuilder();
   }
 
-  /** Adds a record, all but its place in the chain given. */
+  /** Appends a record, assigning its sequence number and its link in the hash chain. */
   static void append(CatalogTransaction catalog, AuditRecord.Builder entry) {
     if (entry.getAction().equals(NO_LINE)) {
       return;
@@ -64,18 +64,18 @@ final class AuditLog {
       own.end(settings.getMaxAgeMs(), settings.getMaxTenantLines());
     }
     cluster.add(entry, copied);
-    // In any case: two changes that were decided on the same state must not both succeed.
+    // Always write the head: of two changes planned on the same state, only one may commit.
     cluster.end(settings.getMaxAgeMs(), settings.getMaxLines());
   }
 
-  /** Adds a line of another log, with a new place in the chain. */
+  /** Appends a line copied from another log, with a new sequence number and hash chain link. */
   static void append(CatalogTransaction catalog, int tenantId, AuditRecord line) {
     AuditLog log = new AuditLog(catalog, tenantId);
     log.add(line.toBuilder(), true);
     catalog.put(CatalogKeys.auditHead(tenantId), log.head.build());
   }
 
-  /** Empty for what concerns the cluster, or a tenant that there isn't. */
+  /** Returns the id of the entry's tenant; empty for cluster events and unknown tenants. */
   private static Optional<Integer> tenantOf(CatalogTransaction catalog, AuditRecord.Builder entry) {
     String name = entry.getTenant();
     return name.isEmpty() || name.equals(Principal.SYSTEM_TENANT)
@@ -115,9 +115,9 @@ final class AuditLog {
     }
     String by = entry.getActor().getTenant();
     if (tenantId != Principal.SYSTEM_TENANT_ID && !by.isEmpty() && !by.equals(entry.getTenant())) {
-      line.getActorBuilder().clearAddress(); // from where staff works is not for a tenant to know
+      line.getActorBuilder().clearAddress(); // hide staff addresses from tenants
     }
-    // Leaders' clocks differ; who looks for a time relies on the order.
+    // Leaders' clocks differ, but searches by time need monotonic timestamps.
     long timeMs = Math.max(entry.getTimeMs(), head.getLastTimeMs());
     long sequence = head.getLast().getSequence() + 1;
     line.setSequence(sequence).setPrevious(head.getLast().getDigest()).setTimeMs(timeMs);
@@ -126,7 +126,7 @@ final class AuditLog {
     head.setLast(AuditLine.position(sequence, AuditLine.digest(text))).setLastTimeMs(timeMs);
   }
 
-  /** Takes away what is too old or too much, a few lines at a time, and writes where it ends. */
+  /** Prunes a few lines that exceed the age or count limit, then writes the log's head. */
   private void end(long maxAgeMs, long maxLines) {
     int left = PRUNED_AT_ONCE;
     while (left > 0 && pruneOne(maxAgeMs, maxLines)) {
@@ -138,7 +138,7 @@ final class AuditLog {
   private boolean pruneOne(long maxAgeMs, long maxLines) {
     long oldest = head.getPruned().getSequence() + 1;
     if (oldest >= head.getLast().getSequence()) {
-      return false; // the last line stays in any case
+      return false; // always keep the last line
     }
     String name = CatalogKeys.auditLine(tenantId, oldest);
     byte[] line =

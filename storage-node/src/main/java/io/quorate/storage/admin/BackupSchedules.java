@@ -22,12 +22,12 @@ import java.time.ZonedDateTime;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** When tenants are backed up, and what follows a scheduled backup. Pure. */
+/** Backup schedules of tenants, and the follow-up of scheduled backups. Pure. */
 final class BackupSchedules {
   private static final CronParser CRON =
       new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX));
 
-  /** Such a schedule has runs in both hours when one is repeated. */
+  /** Matches hourly schedules, which also run in an hour that daylight saving repeats. */
   private static final Pattern EVERY_HOUR = Pattern.compile("\\s*\\S+\\s+\\*\\s.*");
 
   private BackupSchedules() {}
@@ -51,7 +51,7 @@ final class BackupSchedules {
     return tenant.build();
   }
 
-  /** Notes how a scheduled backup ended, for alerts. */
+  /** Records the outcome of a scheduled backup, for alerts. */
   static void ended(JobRecord job, CatalogTransaction catalog) {
     BackupWork work = job.getBackup();
     if (work.getKeep() > 0) {
@@ -74,7 +74,7 @@ final class BackupSchedules {
             });
   }
 
-  /** The schedule with its next run after now, so that several missed runs are made up for once. */
+  /** Sets the next run to the first one after now, so that missed runs coalesce into one. */
   static BackupSchedule next(BackupSchedule schedule, CatalogTransaction catalog) {
     try {
       ZonedDateTime now =
@@ -110,8 +110,8 @@ final class BackupSchedules {
   }
 
   /**
-   * Begins a trial restore of a backup that has just been made, if its schedule wants that. A trial
-   * that can't begin does not keep the backup from ending: its job says why.
+   * Starts a trial restore of a completed backup, if its schedule requests one. If the trial can't
+   * start, the backup still completes, and its job records the reason.
    */
   static JobRecord tryScheduled(JobRecord ended, CatalogTransaction catalog, Administration rules) {
     BackupWork work = ended.getBackup();

@@ -59,7 +59,7 @@ final class Backups {
     return begin(job.setBackup(work), catalog);
   }
 
-  /** The tenant that a job is for, {@code system} for a group. No other job may be copying it. */
+  /** Returns the job's tenant ({@code system} for a group); fails if another job is copying it. */
   private static TenantRecord idleTenant(
       String action, String name, String group, CatalogTransaction catalog) {
     catalog.describe(action, group.isEmpty() ? "tenant/" + name : "group/" + group);
@@ -77,8 +77,8 @@ final class Backups {
   }
 
   /**
-   * Saves the present keys of a tenant, or of a group, and then makes them those of a backup. No
-   * tenant is suspended, and none is deleted if that fails.
+   * Backs up the current keys of a tenant or group, then overwrites them from the given backup. No
+   * tenant is suspended, and none is deleted on failure.
    */
   static JobRecord restoreInPlace(RestoreInPlaceRequest request, CatalogTransaction catalog) {
     String group = request.getGroup();
@@ -99,7 +99,7 @@ final class Backups {
     return begin(job, catalog);
   }
 
-  /** What is done for a tenant stands in its own audit log too, and counts against its share. */
+  /** Also logs the action in the tenant's own audit log, subject to its audit rate limit. */
   static void ofTenant(TenantRecord tenant, CatalogTransaction catalog) {
     if (tenant.getShards() > 0) {
       catalog.audit().setTenant(tenant.getName());
@@ -115,7 +115,7 @@ final class Backups {
       if (request.getTrial()) {
         create.setName("trial-" + job.getJobId());
       } else if (request.getByOwner()) {
-        // A name that they chose could tell them which others exist.
+        // Generate the name: choosing one would let owners probe which tenants exist.
         create.setName(request.getSource() + "-r" + job.getJobId());
       }
       TenantRecord.Builder made =
@@ -152,7 +152,7 @@ final class Backups {
     return begin(job.setBackup(work), catalog);
   }
 
-  /** A tenant that an owner restores has the same limits, and an end. */
+  /** Gives a tenant restored by an owner the source tenant's limits, and an expiry time. */
   private static void ownedBy(
       TenantRecord source, TenantRecord.Builder made, CatalogTransaction catalog, int most) {
     if (!catalog.actor().getTenant().equals(source.getName()) || source.getRestoredBy() != 0) {
@@ -179,7 +179,7 @@ final class Backups {
         .setRates(source.getRates());
   }
 
-  /** Who restores a tenant can sign in to it. */
+  /** Copies the restoring owner's user record, so that they can sign in to the new tenant. */
   private static void copyOwner(
       TenantRecord source, TenantRecord.Builder made, CatalogTransaction catalog, String owner) {
     UserRecord user =
@@ -196,7 +196,7 @@ final class Backups {
         user.toBuilder().setTenantId(made.getTenantId()).build());
   }
 
-  /** A cluster is restored into one that has what its bootstrap made, and nothing else. */
+  /** Fails unless the cluster has only its bootstrap tenants and no running jobs. */
   private static void requireNew(CatalogTransaction catalog) {
     if (catalog.names(CatalogKeys.TENANTS, 3).size() > 2 || !Jobs.running(catalog).isEmpty()) {
       throw conflict(
@@ -212,9 +212,9 @@ final class Backups {
   }
 
   /**
-   * The keys of a tenant, or with {@code system} of all.
+   * Builds the work item for a tenant's keys, or for all keys if the tenant is {@code system}.
    *
-   * @param group only what is in that one; empty: all
+   * @param group restricts the work to this group; empty: all groups
    */
   private static BackupWork.Builder work(
       TenantRecord tenant, String group, CatalogTransaction catalog) {
@@ -233,7 +233,9 @@ final class Backups {
     return BackupWork.newBuilder().setTenant(tenant).setGroup(group).addAllGroups(wanted);
   }
 
-  /** Such as {@code acme-20261231-3f9a1c-12}: no other cluster that uses the store has that one. */
+  /**
+   * Returns an id such as {@code acme-20261231-3f9a1c-12}, unique among clusters sharing a store.
+   */
   private static String backupId(String name, long jobId, CatalogTransaction catalog) {
     String cluster =
         catalog
@@ -246,10 +248,10 @@ final class Backups {
   }
 
   /**
-   * Fails while a job copies the tenant's keys; for {@code system}, while any tenant has only a
-   * part of those that are restored.
+   * Fails while a job copies the tenant's keys; for {@code system}, also while any tenant is being
+   * restored.
    *
-   * @param restore only while one restores them
+   * @param restore whether only restore jobs count
    */
   static void requireNoJob(TenantRecord tenant, boolean restore, CatalogTransaction catalog) {
     for (JobRecord job : Jobs.running(catalog)) {
@@ -267,7 +269,7 @@ final class Backups {
     }
   }
 
-  /** A group has done its part, or can't. */
+  /** Records that a group has completed its step, or has failed. */
   static void advance(BackupStep step, JobRecord.Builder job, CatalogTransaction catalog) {
     BackupWork.Builder work =
         BackupWorks.groups(job.getBackup()).isEmpty()
@@ -310,7 +312,7 @@ final class Backups {
     }
   }
 
-  /** Whether it is the copy of a tenant that was suspended meanwhile. */
+  /** Whether the restored copy's source tenant was suspended in the meantime. */
   private static boolean isOfSuspended(
       TenantRecord copy, BackupWork.Builder work, CatalogTransaction catalog) {
     return work.getTenant().getShards() > 0
@@ -319,7 +321,7 @@ final class Backups {
             .anyMatch(tenant -> tenant.getTenantId() == copy.getRestoredBy());
   }
 
-  /** The tenants that a restore makes. */
+  /** The tenants that a restore creates. */
   private static Stream<TenantRecord> restored(
       BackupWork.Builder work, CatalogTransaction catalog) {
     return work.getTenant().getShards() > 0
@@ -328,8 +330,8 @@ final class Backups {
   }
 
   /**
-   * Has no group go on, and deletes a tenant that lacks keys. The tenants of a whole cluster stay
-   * suspended: their numbers could never be used here again.
+   * Cancels all remaining steps, and deletes a partially restored tenant. After a cluster restore
+   * the tenants stay suspended instead: once deleted, their ids could never be used here again.
    */
   static void abandon(JobRecord.Builder job, CatalogTransaction catalog) {
     if (job.hasBackup()) {

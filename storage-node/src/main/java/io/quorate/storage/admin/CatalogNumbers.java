@@ -9,7 +9,7 @@ import io.quorate.proto.catalog.CatalogKeys;
  * Counters in the catalog (tenant ids, job ids, the routing epoch): eight bytes, big endian. Pure.
  */
 final class CatalogNumbers {
-  /** More than a replica can be behind that is worth a recovery. */
+  /** Ids skipped after a recovery: more than any replica worth recovering can have missed. */
   private static final int LOST_TENANTS = 1_000;
 
   private static final int LOST_JOBS = 1_000;
@@ -42,12 +42,12 @@ final class CatalogNumbers {
     return new ByteWriter(Long.BYTES).i64(number).toByteArray();
   }
 
-  /** The highest number that a tenant had who was made or removed by a change; 0: none yet. */
+  /** The highest tenant id that a change has created or removed; 0: none yet. */
   static int lastTenantId(CatalogTransaction catalog) {
     return Math.toIntExact(counter(CatalogKeys.LAST_TENANT_ID, catalog));
   }
 
-  /** Sees to it that no other tenant gets that number. */
+  /** Ensures that this tenant id is never reused. */
   static void noteTenantId(int tenantId, CatalogTransaction catalog) {
     if (tenantId > lastTenantId(catalog)) {
       catalog.putBytes(CatalogKeys.LAST_TENANT_ID, write(tenantId));
@@ -55,9 +55,9 @@ final class CatalogNumbers {
   }
 
   /**
-   * After a recovery from a replica that may have been behind: tenants and jobs that it did not
-   * know of keep their numbers. Epochs go on where they are: by a later one, nodes would delete
-   * replicas that this catalog does not know.
+   * Skips ids after a recovery from a possibly stale replica, so that those of lost tenants and
+   * jobs are not reused. The epoch is not advanced: with a later one, nodes would delete replicas
+   * that this catalog does not know.
    */
   static void skipLost(CatalogTransaction catalog) {
     int tenantId =

@@ -9,10 +9,10 @@ public interface CatalogReader {
   Optional<CatalogRecord> get(String name);
 
   /**
-   * Records in the order of their names.
+   * Lists records in name order.
    *
-   * @param prefix of their names
-   * @param after a name that is not wanted any more, nor any before it; empty: from the first
+   * @param prefix the prefix of their names
+   * @param after exclusive lower bound of the names; empty: from the first
    */
   List<CatalogRecord> list(String prefix, String after, int limit);
 }

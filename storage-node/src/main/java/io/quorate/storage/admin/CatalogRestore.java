@@ -12,10 +12,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Restores tenants, users, roles and API keys of another cluster's catalog, while a job restores
- * that cluster here. Tenants keep their numbers, since other records and keys have them; their
- * shards are placed as for new tenants, and they are suspended until they have all keys.
- * Repeatable. Pure.
+ * Restores tenants, users, roles and API keys of another cluster's catalog, as part of a cluster
+ * restore job. Tenants keep their ids, since other records and keys refer to them; their shards are
+ * placed as for new tenants, and they are suspended until all keys are restored. Idempotent. Pure.
  */
 final class CatalogRestore {
   private static final long GRACE_MS = TimeUnit.DAYS.toMillis(7);
@@ -53,7 +52,7 @@ final class CatalogRestore {
       job.getBackupBuilder().addSuspended(tenant.getName());
     }
     TenantRecord.Builder next = tenant.toBuilder().setSuspended(true).clearAllowedGroups();
-    // Nothing may be purged while it is restored.
+    // A tenant must not be purged while it is being restored.
     if (tenant.getRemoveAtMs() > 0) {
       next.setRemoveAtMs(catalog.nowMs() + GRACE_MS);
     }
@@ -68,7 +67,7 @@ final class CatalogRestore {
     int placed =
         routes.stream().mapToInt(one -> one.getLastShard() - one.getFirstShard() + 1).sum();
     if (placed != restored.getShards()) {
-      // Of the bootstrap's tenant, which may have had another number of shards.
+      // Drop the routes of the bootstrap tenant, whose shard count may differ.
       for (ShardRangeRecord one : routes) {
         catalog.delete(CatalogKeys.route(one.getTenantId(), one.getFirstShard()));
       }

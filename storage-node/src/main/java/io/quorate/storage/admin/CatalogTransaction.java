@@ -23,14 +23,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What one change reads and writes of the catalog. It sees its own writes, and whatever record it
- * has looked at by name is a guard: if that changes before the transaction is applied, nothing
- * happens and the change is decided anew.
+ * An optimistic transaction on the catalog. It reads its own writes, and each record read by name
+ * becomes a guard: if that record changes before the transaction is applied, nothing is written and
+ * the change is planned again.
  *
- * <p>Listings guard nothing by themselves. They need not: every change that leaves a line writes
- * the end of the audit log, which it has read, so of two that were decided on the same state one
- * fails. Those without a line, such as renewing a session, decide by records that they read by
- * name. For one thread.
+ * <p>Listings add no guards. They need none: every audited change reads and writes the audit log's
+ * head, so of two changes planned on the same state one fails. Unaudited changes, such as session
+ * renewals, depend only on records read by name. Not thread-safe.
  */
 final class CatalogTransaction {
   private final CatalogReader reader;
@@ -40,9 +39,9 @@ final class CatalogTransaction {
   private final Map<String, Optional<byte[]>> writes = new TreeMap<>();
 
   /**
-   * A transaction on what the reader has.
+   * Begins a transaction on the reader's state of the catalog.
    *
-   * @param nowMs the leader's wall clock, for records that say when something happened
+   * @param nowMs the leader's wall clock, for timestamps in records
    */
   CatalogTransaction(CatalogReader reader, long nowMs) {
     this.reader = reader;
@@ -54,7 +53,7 @@ final class CatalogTransaction {
     return nowMs;
   }
 
-  /** The change's line in the audit log: what is set in it stands there even if it is refused. */
+  /** The change's audit record, which is logged even if the change is rejected. */
   AuditRecord.Builder audit() {
     return audit;
   }
@@ -78,9 +77,9 @@ final class CatalogTransaction {
   }
 
   /**
-   * A record that there must be.
+   * Reads a record that must exist.
    *
-   * @param what it is, for people
+   * @param what the kind of record, for the error message
    * @throws QuorateException NOT_FOUND
    */
   <T> T require(String name, Parser<T> parser, String what) {
@@ -132,7 +131,7 @@ final class CatalogTransaction {
     return list(CatalogKeys.NODES, NodeChanges.MAX_NODES, NodeRecord.parser());
   }
 
-  /** The bytes of a record, for those that are no messages. */
+  /** Reads a record's raw bytes, for records that are not protobuf messages. */
   Optional<byte[]> getBytes(String name) {
     Optional<byte[]> written = writes.get(name);
     if (written != null) {
@@ -172,7 +171,7 @@ final class CatalogTransaction {
     return reader.list(prefix, "", limit).stream().map(CatalogRecord::key).toList();
   }
 
-  /** Writes a record that is no message. */
+  /** Writes a record that is not a protobuf message. */
   void putBytes(String name, byte[] record) {
     guard(name);
     writes.put(name, Optional.of(record));
@@ -184,8 +183,8 @@ final class CatalogTransaction {
   }
 
   /**
-   * Does a part that may be rejected, whole or not at all, and that leaves no line in the audit
-   * log. Returns why it was not done.
+   * Runs a nested step atomically and without an audit line. If it is rejected, rolls back its
+   * writes and returns the error.
    */
   Optional<QuorateException> attempt(Actor actor, Runnable part) {
     Map<String, Optional<byte[]>> before = new TreeMap<>(writes);
@@ -220,7 +219,7 @@ final class CatalogTransaction {
     return new Transact(expected, changes);
   }
 
-  /** A record that can't be read is a broken invariant: this version or an older one wrote it. */
+  /** A parse failure is a broken invariant: this version or an older one wrote the record. */
   private static <T> T parse(String name, byte[] value, Parser<T> parser) {
     try {
       return parser.parseFrom(value);

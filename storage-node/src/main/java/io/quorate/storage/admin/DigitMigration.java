@@ -12,8 +12,8 @@ import java.util.Optional;
  * numbers in the digits of the process's locale, so that a record of one session was not found in
  * the next.
  *
- * <p>Where both names exist, the later record wins; lines of an audit log that was begun a second
- * time are appended to the first. Each step is decided on what is there. Pure.
+ * <p>Where both names exist, the later record wins; lines of a duplicate audit log are appended to
+ * the original. Each step is planned from the current state. Pure.
  */
 public final class DigitMigration {
   static final int STEP = 500;
@@ -27,7 +27,7 @@ public final class DigitMigration {
     this.catalog = new CatalogTransaction(reader, nowMs);
   }
 
-  /** The next step; empty when all names are right. */
+  /** Plans the next step; empty when all names are migrated. */
   public static Optional<Transact> plan(CatalogReader reader, long nowMs) {
     DigitMigration migration = new DigitMigration(reader, nowMs);
     for (String prefix : CatalogKeys.NUMBERED) {
@@ -41,7 +41,7 @@ public final class DigitMigration {
 
   private void migrate(CatalogRecord record, String prefix) {
     if (left == 0 || catalog.getBytes(record.key()).isEmpty()) {
-      return; // it has to wait for the next step, or went with its audit log
+      return; // left for the next step, or already moved with its audit log
     }
     String tenant = record.key().substring(prefix.length()).split("/", 2)[0];
     boolean isHead = prefix.equals(CatalogKeys.AUDIT_HEADS);
@@ -63,7 +63,7 @@ public final class DigitMigration {
     left--;
   }
 
-  /** Appends the lines of a log to the one whose name is right. */
+  /** Appends the lines of a duplicate audit log to the one with the ASCII name. */
   private void append(CatalogRecord head, String tenant) {
     String prefix = CatalogKeys.AUDIT_LINES + tenant + "/";
     List<CatalogRecord> lines = reader.list(prefix, "", left);

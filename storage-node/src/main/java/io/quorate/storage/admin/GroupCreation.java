@@ -9,8 +9,8 @@ import io.quorate.proto.catalog.CatalogKeys;
 import java.util.List;
 
 /**
- * Creates a data group in a running cluster. Its voters begin its log by themselves, as those of a
- * new cluster do. Tenants that exist stay where they are. Pure.
+ * Creates a data group in a running cluster. Its voters bootstrap its Raft log themselves, as in a
+ * new cluster. Existing tenants are not rebalanced. Pure.
  */
 final class GroupCreation {
   static final int MAX_GROUPS = 1_000;
@@ -23,7 +23,7 @@ final class GroupCreation {
     if (groups.size() >= MAX_GROUPS) {
       throw conflict("the cluster has reached its limit of " + MAX_GROUPS + " groups");
     }
-    int number = groups.size(); // group meta counts, and has no number
+    int number = groups.size(); // the count includes meta, which has no number
     while (catalog.getBytes(CatalogKeys.group("g" + number)).isPresent()) {
       number++;
     }

@@ -9,13 +9,13 @@ import io.quorate.proto.error.QuorateException;
 import java.util.Optional;
 
 /**
- * The users of one tenant within one transaction.
+ * Access to one tenant's users within a transaction.
  *
- * @param expectedId the tenant's number; 0: of whichever has the name now
+ * @param expectedId the tenant's id; 0: any tenant with this name
  */
 record Identity(String tenant, int expectedId, CatalogTransaction catalog) {
 
-  /** What is about to be done, for the audit log: before anything can refuse it. */
+  /** Names the change in its audit line. Call before anything can reject the change. */
   void does(String action, String target) {
     catalog.describe(action, target).setTenant(tenant);
   }
@@ -46,7 +46,7 @@ record Identity(String tenant, int expectedId, CatalogTransaction catalog) {
     return catalog.nowMs();
   }
 
-  /** The one answer to whoever can't sign in, as the gateway gives it. */
+  /** The uniform error for all authentication failures, as the gateway returns it. */
   static QuorateException unauthenticated() {
     return ErrorCode.UNAUTHENTICATED.error("the session has ended; sign in again");
   }

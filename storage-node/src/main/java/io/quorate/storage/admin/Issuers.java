@@ -24,7 +24,7 @@ final class Issuers {
 
   private Issuers() {}
 
-  /** Makes an issuer what it is told to be, whether it was there or not. */
+  /** Creates or replaces an issuer. */
   static IssuerRecord put(IssuerRecord wanted, CatalogTransaction catalog) {
     catalog.describe("issuer.put", "issuer/" + wanted.getName());
     checkArgument(

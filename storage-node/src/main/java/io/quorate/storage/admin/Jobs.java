@@ -18,15 +18,15 @@ import java.util.List;
 final class Jobs {
   private static final long KEPT_JOBS = 1_000;
 
-  /** A client that repeats its request after a lost reply is done by then. */
+  /** By then, a client has stopped retrying a cancellation whose response was lost. */
   private static final long LONG_CANCELLATION_MS = 10_000;
 
-  /** Each running job has groups or nodes of its own, so there are never so many. */
+  /** Never reached: each running job has groups or nodes of its own. */
   private static final int MAX_RUNNING = 10_000;
 
   private Jobs() {}
 
-  /** A job of which nothing is stored yet; it has the kind and target of its audit line. */
+  /** Builds a job, not yet stored, with the kind and target of the audit line. */
   static JobRecord.Builder create(CatalogTransaction catalog) {
     long jobId = CatalogNumbers.increment(CatalogKeys.LAST_JOB_ID, 1, catalog);
     if (jobId > KEPT_JOBS) {
@@ -50,7 +50,7 @@ final class Jobs {
         .orElseThrow(() -> conflict("the job has ended"));
   }
 
-  /** Stores a job; one with nothing left to do has ended. */
+  /** Stores a job, and ends it if no work remains. */
   static JobRecord save(JobRecord.Builder job, CatalogTransaction catalog) {
     String running = CatalogKeys.runningJob(job.getJobId());
     int left = job.getChangingCount() + job.getStepsCount() + job.getRestartsCount();
@@ -86,8 +86,8 @@ final class Jobs {
   }
 
   /**
-   * A job that has ended stays as it is, and so does one that is being cancelled, unless that takes
-   * long: then its groups can't get the members that the cancellation wants.
+   * Cancels a job. Does nothing if it has ended or is already being cancelled, unless that
+   * cancellation is stuck because its groups can't reach the membership that it targets.
    */
   static JobRecord cancel(long jobId, CatalogTransaction catalog) {
     catalog.describe("job.cancel", "job/" + jobId);

@@ -24,9 +24,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Membership changes of groups, as jobs. The catalog says which members a group is to have; its
- * leader makes them so by Raft. A group is changed by one job at a time, and a job changes a few
- * groups at a time, since each copies its state. Pure.
+ * Membership changes of groups, as jobs. The catalog records a group's desired members; its leader
+ * applies them through Raft. A group is changed by one job at a time, and a job changes a few
+ * groups at a time, since each change copies the group's state. Pure.
  */
 final class MemberChanges {
   private static final int GROUPS_AT_A_TIME = 3;
@@ -57,7 +57,7 @@ final class MemberChanges {
     return Jobs.save(job, catalog);
   }
 
-  /** A job can't get further with a group that has lost its quorum. */
+  /** Removes groups that have lost their quorum from a job, which can't make progress on them. */
   private static void takeOver(Set<String> lost, JobRecord job, CatalogTransaction catalog) {
     List<String> changing =
         job.getChangingList().stream().filter(groupId -> !lost.contains(groupId)).toList();
@@ -66,7 +66,7 @@ final class MemberChanges {
     if (changing.size() + steps.size() < job.getChangingCount() + job.getStepsCount()) {
       JobRecord.Builder rest = job.toBuilder().clearChanging().clearSteps();
       if (changing.isEmpty() && steps.isEmpty()) {
-        // Else it goes on with other groups, and can be cancelled.
+        // Otherwise the job continues with its other groups, and can still be cancelled.
         rest.setResult("cancelled");
       }
       rest.addAllChanging(changing).addAllSteps(steps);
@@ -104,7 +104,7 @@ final class MemberChanges {
     }
   }
 
-  /** Begins what can begin: the next change of each group, as long as there are few. */
+  /** Starts the next change of each idle group, up to the concurrency limit. */
   private static void beginSteps(JobRecord.Builder job, CatalogTransaction catalog) {
     List<WantedMembers> later = new ArrayList<>();
     Set<String> taken = new HashSet<>(job.getChangingList());
@@ -138,7 +138,7 @@ final class MemberChanges {
             .setBefore(members(group));
     if (job.getKind().equals("member.repair")
         && wanted.getVotersCount() + wanted.getLearnersCount() > group.getReplicasCount()) {
-      // The old replica is deleted: without the new one, the group would have a member less.
+      // The old replica is deleted, so a rollback would leave the group one member short.
       change.setOther(wanted);
     }
     GroupRecord.Builder next = group.toBuilder().setChange(change);
@@ -165,8 +165,8 @@ final class MemberChanges {
   }
 
   /**
-   * Has the groups that a cancelled job is changing get their former members again, unless those
-   * are lost. The next cancellation decides the other way: one of the former members may be down.
+   * Rolls the groups of a cancelled job back to their former members, unless those are lost. The
+   * next cancellation reverses the direction, since a former member may be down.
    */
   static void turnBack(JobRecord.Builder job, CatalogTransaction catalog) {
     for (String groupId : job.getChangingList()) {
@@ -185,7 +185,7 @@ final class MemberChanges {
     }
   }
 
-  /** A group has the members that it is to have. */
+  /** Records that a group has reached its desired membership. */
   static void changed(
       AdvanceJobRequest.GroupChanged event, JobRecord.Builder job, CatalogTransaction catalog) {
     GroupRecord group = group(event.getGroupId(), catalog);
@@ -194,7 +194,7 @@ final class MemberChanges {
       throw conflict("the change was cancelled meanwhile");
     }
     catalog.put(CatalogKeys.group(group.getGroupId()), changed(group));
-    // Nodes delete replicas that have left their group by a catalog that is newer than these.
+    // Nodes only delete a removed replica if the catalog's epoch is newer than the replica's.
     var unused = CatalogNumbers.nextEpoch(catalog);
     List<String> others =
         job.getChangingList().stream().filter(id -> !id.equals(event.getGroupId())).toList();

@@ -70,7 +70,7 @@ final class NodeChanges {
     return token.filter(known -> known.getExpiresAtMs() > nowMs).isPresent();
   }
 
-  /** By its digest: looking a token up tells nothing about others. */
+  /** Tokens are stored by digest, so a lookup reveals nothing about other tokens. */
   private static String name(byte[] digest) {
     return CatalogKeys.JOIN_TOKENS + HexFormat.of().formatHex(digest);
   }
@@ -79,7 +79,7 @@ final class NodeChanges {
     return Sha256.of(token.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** A node may ask again when it does not know the outcome. */
+  /** Adds a node. Idempotent, since a node retries after an unknown outcome. */
   static NodeRecord join(JoinRequest request, CatalogTransaction catalog) {
     NodeRecord node = request.getNode();
     catalog.describe("node.join", "node/" + node.getNodeId());
@@ -108,14 +108,14 @@ final class NodeChanges {
     if (present.isEmpty()) {
       catalog.put(tokenName, used(token.orElseThrow(), node));
     }
-    // Views are not published for a record that stays as it is.
+    // Skip the write of an unchanged record, so that no new view is published.
     if (!present.equals(Optional.of(node))) {
       catalog.put(name, node);
     }
     return node;
   }
 
-  /** A request that was delayed must not bring back a node that was removed meanwhile. */
+  /** Marks the token as used by the node, so that a delayed request can't re-add a removed node. */
   private static JoinToken used(JoinToken token, NodeRecord node) {
     if (token.getIncarnationsList().contains(node.getIncarnation())) {
       throw ErrorCode.JOIN_TOKEN_INVALID.error(
@@ -125,7 +125,7 @@ final class NodeChanges {
     return token.toBuilder().addIncarnations(node.getIncarnation()).build();
   }
 
-  /** All other nodes read its record, and could not do without one that they understand. */
+  /** Validates a node's record, which all other nodes must be able to parse. */
   private static void requireValid(NodeRecord node) {
     if (!NODE_ID.matcher(node.getNodeId()).matches() || node.getIncarnation().isEmpty()) {
       throw invalid("invalid node id or incarnation");
@@ -188,7 +188,7 @@ final class NodeChanges {
     return node;
   }
 
-  /** Whether it is to restart the node, or to give it a replica. */
+  /** Whether the job has yet to restart the node, or to add a replica to it. */
   private static boolean needs(String nodeId, JobRecord job) {
     return job.getRestartsList().contains(nodeId)
         || job.getStepsList().stream()

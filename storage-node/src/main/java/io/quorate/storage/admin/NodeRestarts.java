@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Rolling restarts, as jobs: one node at a time leads no groups until it has restarted. The cluster
- * does not restart the process itself. Pure.
+ * Rolling restarts, as jobs: one node at a time is drained of leaders until it has restarted. The
+ * cluster does not restart the process itself. Pure.
  */
 final class NodeRestarts {
 
@@ -38,7 +38,7 @@ final class NodeRestarts {
     return Jobs.save(Jobs.create(catalog).addAllRestarts(wanted.isEmpty() ? all : wanted), catalog);
   }
 
-  /** The next node has reported when it started: for the first time, or anew. */
+  /** Records the next node's start time; a different one later means that it has restarted. */
   static void restarted(AdvanceJobRequest.NodeRestarted event, JobRecord.Builder job) {
     if (job.getRestartsCount() == 0 || !job.getRestarts(0).equals(event.getNodeId())) {
       throw conflict("the job waits for another node");

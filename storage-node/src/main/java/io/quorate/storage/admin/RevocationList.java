@@ -13,10 +13,10 @@ import io.quorate.proto.error.QuorateException;
 final class RevocationList {
   static final int ALL_GENERATIONS = Integer.MAX_VALUE;
 
-  /** An access token's life, and two minutes for clocks that disagree. */
+  /** An access token's lifetime, plus two minutes for clock skew. */
   static final long REMEMBERED_MS = (TokenClaims.ACCESS_SECONDS + 120) * 1_000L;
 
-  /** With that many in it, who ends his own sessions has to wait; who manages users has not. */
+  /** At this size, users can't end their own sessions; user administrators still can. */
   static final int ROOM = 10_000;
 
   private static final int PRUNED_AT_ONCE = 1_000;
@@ -24,9 +24,9 @@ final class RevocationList {
   private RevocationList() {}
 
   /**
-   * Adds one, if there can be access tokens for it.
+   * Adds a revocation, unless all affected access tokens have expired.
    *
-   * @param issuedAtMs when the last one was issued
+   * @param issuedAtMs when the last token was issued
    */
   static void add(CatalogTransaction catalog, String id, int belowGeneration, long issuedAtMs) {
     if (issuedAtMs + REMEMBERED_MS <= catalog.nowMs()) {
@@ -47,7 +47,7 @@ final class RevocationList {
             .build());
   }
 
-  /** Takes out what is of no use any more. */
+  /** Evicts expired entries. */
   static void prune(CatalogTransaction catalog) {
     catalog.list(CatalogKeys.REVOCATIONS, ROOM, RevocationRecord.parser()).stream()
         .filter(record -> record.getUntilMs() <= catalog.nowMs())
@@ -56,7 +56,7 @@ final class RevocationList {
   }
 
   /**
-   * Keeps users who sign in and out all the time from filling it.
+   * Keeps users who repeatedly sign in and out from filling the list.
    *
    * @throws QuorateException OVERLOADED
    */

@@ -19,14 +19,14 @@ import io.quorate.proto.op.Keys;
 import java.util.Arrays;
 import java.util.Locale;
 
-/** The roles that tenants make: each is a list of grants on keys. Pure. */
+/** Custom roles of tenants: each is a list of grants on key ranges. Pure. */
 final class RoleChanges {
-  /** Of all roles of a tenant together, since every gateway and node has those of all tenants. */
+  /** Limit on a tenant's roles in total, since every gateway and node holds all tenants' roles. */
   static final int MAX_BYTES = 8 << 10;
 
   private RoleChanges() {}
 
-  /** Makes a role, or gives a present one other grants. */
+  /** Creates a role, or replaces the grants of an existing one. */
   static RoleRecord put(PutRoleRequest request, CatalogTransaction catalog) {
     String name = request.getName();
     String action = request.getIsNew() ? "role.create" : "role.update";
@@ -59,7 +59,7 @@ final class RoleChanges {
     return next;
   }
 
-  /** Deletes a role that nobody has: one of the same name would be theirs again. */
+  /** Deletes a role, unless it is in use: its holders would get a later role of the same name. */
   static RoleRecord delete(DeleteRoleRequest request, CatalogTransaction catalog) {
     String name = request.getName();
     catalog.describe("role.delete", "role/" + name).setTenant(request.getTenant());
@@ -106,7 +106,7 @@ final class RoleChanges {
   }
 
   private static void requireRoom(CatalogTransaction catalog, RoleRecord role) {
-    // Each has some bytes, so those that fit are never more than this.
+    // Each role takes at least a byte, so MAX_BYTES also bounds their number.
     long bytes =
         catalog.list(CatalogKeys.roles(role.getTenantId()), MAX_BYTES, RoleRecord.parser()).stream()
                 .filter(other -> !other.getName().equals(role.getName()))
@@ -119,7 +119,7 @@ final class RoleChanges {
     }
   }
 
-  /** For the audit log: what may be done, and to which keys. */
+  /** Formats a grant for the audit log: its permissions and key range. */
   private static String text(GrantRecord grant) {
     String verbs =
         grant.getRead() && grant.getWrite() ? "read, write" : grant.getRead() ? "read" : "write";
@@ -128,7 +128,7 @@ final class RoleChanges {
             verbs, shown(grant.getStart().toByteArray()), shown(grant.getEnd().toByteArray()));
   }
 
-  /** Printable ASCII as it is, other bytes as in a URL. */
+  /** Percent-encodes the bytes that are not printable ASCII. */
   private static String shown(byte[] key) {
     StringBuilder text = new StringBuilder();
     for (byte b : key) {

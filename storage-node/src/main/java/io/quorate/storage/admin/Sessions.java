@@ -27,7 +27,7 @@ final class Sessions {
   static final int MAX_ADDRESSES = 8;
   static final long SESSION_MS = TokenClaims.LONGEST_LIFETIME_SECONDS * 1_000L;
 
-  /** As long as a client goes on trying, and some. */
+  /** Somewhat longer than a client keeps retrying. */
   static final long GRACE_MS = 30_000;
 
   private Sessions() {}
@@ -61,7 +61,7 @@ final class Sessions {
     return session;
   }
 
-  /** Empty when that token had been used: the session has ended, and the audit log says so. */
+  /** Renews a session. Returns empty on token reuse, which revokes the session and is audited. */
   static Optional<SessionRecord> renew(Identity identity, RenewSessionRequest request) {
     identity.does(AuditLog.NO_LINE, "user/" + request.getUsername());
     UserRecord user =
@@ -108,7 +108,7 @@ final class Sessions {
       RevocationList.requireRoom(identity.catalog());
     }
     if (isOwn && !sessionId.isEmpty() && identity.findUser(username).isEmpty()) {
-      // Of somebody who came with another issuer's token, and has no records here.
+      // A user of an external issuer has no records here.
       RevocationList.add(
           identity.catalog(), sessionId, RevocationList.ALL_GENERATIONS, identity.nowMs());
       return 1;
@@ -136,7 +136,7 @@ final class Sessions {
     return sessions.size();
   }
 
-  /** Makes the user's clients renew their tokens now, and get the present roles. */
+  /** Revokes the user's access tokens, so that clients renew them and get the current roles. */
   static void voidTokens(Identity identity, String username) {
     for (SessionRecord session : of(identity, username)) {
       revoke(identity, session, session.getGeneration() + 1);
@@ -152,7 +152,7 @@ final class Sessions {
     RevocationList.add(identity.catalog(), session.getSessionId(), below, session.getRenewedAtMs());
   }
 
-  /** Evicts what has ended, and with too many the ones that were not renewed for longest. */
+  /** Evicts expired sessions and, at the limit, the least recently renewed ones. */
   private static void makeRoom(Identity identity, UserRecord user) {
     List<SessionRecord> live = new ArrayList<>();
     for (SessionRecord session : of(identity, user.getUsername())) {
@@ -168,7 +168,9 @@ final class Sessions {
         .forEach(session -> end(identity, session));
   }
 
-  /** From where a user signs in usually: whoever guesses from elsewhere can't keep him out. */
+  /**
+   * Records the user's usual addresses, so that password guessing elsewhere can't lock them out.
+   */
   private static void remember(Identity identity, UserRecord user) {
     String address = identity.catalog().actor().getAddress();
     List<String> known = user.getAddressesList();

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  * minutes.
  */
 final class SigningKeyRotation {
-  /** Twice as long as published keys may be kept by others. */
+  /** Twice as long as other verifiers may cache the published keys. */
   private static final long DEFAULT_PUBLISH_MS = TimeUnit.MINUTES.toMillis(10);
 
   private static final long LEAST_PUBLISH_MS = 1_000;

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * never reused, so it can't see data that another tenant has left. Pure.
  */
 final class TenantCreation {
-  /** Every node and gateway holds them all, and gets them all anew with each change. */
+  /** Bounded, since every node and gateway holds all tenants and receives them on each change. */
   static final int MAX_TENANTS = 10_000;
 
   static final int DEFAULT_SHARDS = 16;
@@ -66,7 +66,7 @@ final class TenantCreation {
   }
 
   private static int nextId(CatalogTransaction catalog, List<TenantRecord> others) {
-    // Those of the cluster's bootstrap were not counted.
+    // The counter does not include the bootstrap tenants.
     int present = others.stream().mapToInt(TenantRecord::getTenantId).max().orElse(0);
     int next = Math.max(present, CatalogNumbers.lastTenantId(catalog)) + 1;
     CatalogNumbers.noteTenantId(next, catalog);

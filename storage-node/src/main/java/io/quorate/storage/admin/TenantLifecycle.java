@@ -27,7 +27,7 @@ final class TenantLifecycle {
         Jobs.running(catalog).stream()
             .map(job -> job.getBackup().getTenant().getTenantId())
             .collect(Collectors.toSet());
-    // What its owners have restored from its backups goes with it.
+    // Also applies to the copies that its owners restored from its backups.
     catalog.tenants().stream()
         .filter(copy -> copy.getRestoredBy() == present.getTenantId())
         .filter(copy -> !restoring.contains(copy.getTenantId()))
@@ -40,7 +40,7 @@ final class TenantLifecycle {
     return catalog.update(present, present.toBuilder().setSuspended(suspended).build());
   }
 
-  /** Deleting it again changes when it goes for good. */
+  /** Soft-deletes a tenant. Deleting it again resets the time of its purge. */
   static TenantRecord delete(DeleteTenantRequest request, CatalogTransaction catalog) {
     TenantRecord present = present("tenant.delete", request.getName(), catalog);
     if (Long.compareUnsigned(request.getGraceMs(), LONGEST_GRACE_MS) > 0) {

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Removes a tenant for good, in steps that the leader of {@code meta} asks for until none is left:
- * first its name, its routes and its first users, then more users, and at last the record that says
- * that it is being removed. While that record stands, each group deletes the tenant's data. Every
- * step is decided on what is there, so a new leader goes on where the old one was. Pure.
+ * Purges a tenant in steps, which the leader of {@code meta} requests until none is left: first its
+ * name, its routes and its first users, then more users, and finally the tombstone that marks it as
+ * being removed. While the tombstone exists, each group deletes the tenant's data. Each step is
+ * planned from the current state, so a new leader can continue. Pure.
  */
 final class TenantPurge {
   private static final int STEP = 1_000;
@@ -24,7 +24,7 @@ final class TenantPurge {
   static TenantRecord apply(PurgeTenantRequest request, CatalogTransaction catalog) {
     String name = request.getName();
     int tenantId = request.getTenantId();
-    // Not the tenant's affair any more: another one may have its name, and reads what is of it.
+    // Not logged in the tenant's audit log: a new tenant may have reused the name.
     catalog.describe("tenant.purge", "tenant/" + name);
     Optional<RemovedTenant> removed =
         catalog.get(CatalogKeys.removedTenant(tenantId), RemovedTenant.parser());
@@ -65,7 +65,7 @@ final class TenantPurge {
     }
   }
 
-  /** Whether there may be more. */
+  /** Deletes a batch of the tenant's records; returns whether more may remain. */
   private static boolean deleteRecords(int tenantId, CatalogTransaction catalog) {
     int left = STEP;
     for (String prefix : CatalogKeys.ofTenant(tenantId)) {

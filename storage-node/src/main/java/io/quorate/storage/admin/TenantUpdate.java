@@ -9,9 +9,9 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.time.TimeSpan;
 
-/** What staff may change of a tenant. Pure. */
+/** Updates the tenant settings that staff may change. Pure. */
 final class TenantUpdate {
-  /** Less would end scans between their pages. */
+  /** With a shorter window, scans would fail between pages. */
   static final long LEAST_HISTORY_WINDOW_MS = 10_000;
 
   private TenantUpdate() {}
@@ -25,10 +25,10 @@ final class TenantUpdate {
   }
 
   /**
-   * The tenant as it is to be.
+   * Returns the tenant with the update applied.
    *
    * @param clusterWindowMs how long the cluster keeps history: a tenant can have less, not more
-   * @throws QuorateException when that can't be
+   * @throws QuorateException if the update is invalid
    */
   static TenantRecord applied(
       TenantRecord present, UpdateTenantRequest request, long clusterWindowMs) {

@@ -26,7 +26,7 @@ final class UserChanges {
   /** How long a one-time password can be used. */
   static final long ONE_TIME_MS = 7L * 24 * 3_600_000;
 
-  /** No slash: names are parts of keys. */
+  /** No slash: user names are embedded in catalog keys. */
   private static final Pattern USERNAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@+-]{0,127}");
 
   private UserChanges() {}
@@ -58,7 +58,7 @@ final class UserChanges {
     return user.build();
   }
 
-  /** Refuses names that no user can have. */
+  /** Rejects invalid user names. */
   static void requireName(String username) {
     checkArgument(
         USERNAME.matcher(username).matches(),

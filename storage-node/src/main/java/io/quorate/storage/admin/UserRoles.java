@@ -15,7 +15,7 @@ final class UserRoles {
   private UserRoles() {}
 
   /**
-   * Refuses roles that do not exist, or are for the other kind of tenant.
+   * Rejects roles that do not exist, or are for the other kind of tenant.
    *
    * @throws io.quorate.proto.error.QuorateException INVALID_ARGUMENT
    */
@@ -30,7 +30,7 @@ final class UserRoles {
     }
   }
 
-  /** Whether it is built in for that kind of tenant, or the tenant has made it. */
+  /** Whether the role is built in for this kind of tenant, or is one of its custom roles. */
   static boolean exists(CatalogTransaction catalog, int tenantId, String role) {
     boolean isStaff = tenantId == Principal.SYSTEM_TENANT_ID;
     return Role.ofId(role).filter(known -> known.isStaff() == isStaff).isPresent()

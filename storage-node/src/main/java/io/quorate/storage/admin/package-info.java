@@ -1,5 +1,5 @@
 /**
- * What people do to the catalog: each change is decided here, from what it reads, together with its
- * line in the audit log. Pure.
+ * Administrative changes of the catalog: each is planned here from the records that it reads,
+ * together with its audit line. Pure.
  */
 package io.quorate.storage.admin;

@@ -20,13 +20,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The first content of a cluster's catalog, as one transaction that only holds on an empty catalog:
- * two leaders that both try make one cluster. Pure; what is random or of the clock comes in.
+ * The initial content of a cluster's catalog, as one transaction that only commits on an empty
+ * catalog, so two racing leaders create one cluster. Pure; random values and the time are passed
+ * in.
  *
- * @param nodes the initial nodes, ascending by id; incarnations of those that were met already
+ * @param nodes the initial nodes, ascending by id, with the incarnations seen so far
  * @param metaMembers voters of group {@code meta}
- * @param bootstrap its admin password is that of the user {@code admin}, once as staff and once as
- *     owner of the tenant {@code default}; without it there are no users
+ * @param bootstrap its admin password is set for the user {@code admin}, both as staff and as owner
+ *     of the tenant {@code default}; without it there are no users
  */
 public record BootstrapPlan(
     String clusterId,

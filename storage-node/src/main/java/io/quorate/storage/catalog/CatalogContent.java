@@ -21,13 +21,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The catalog as of one revision of group {@code meta}: the view that is sent around, and each
- * record's mod revision for guarded changes. Immutable.
+ * The catalog as of one revision of group {@code meta}: the view that is pushed to nodes and
+ * gateways, and each record's mod revision for guarded changes. Immutable.
  */
 public record CatalogContent(CatalogView view, Map<String, Long> modRevisions) {
   /**
-   * Reads all records. One that can't be read is a broken invariant: only this version or an older
-   * one has written it.
+   * Parses all records. A parse failure is a broken invariant: only this version or an older one
+   * has written them.
    */
   public static CatalogContent of(long revision, List<CatalogRecord> records) {
     CatalogView.Builder view = CatalogView.newBuilder().setRevision(revision);
@@ -74,10 +74,10 @@ public record CatalogContent(CatalogView view, Map<String, Long> modRevisions) {
     } else if (key.startsWith(CatalogKeys.REVOCATIONS)) {
       view.addRevocations(RevocationRecord.parseFrom(value));
     }
-    // Users are left out on purpose: their password hashes stay in meta until one is asked for.
+    // Users are left out on purpose: password hashes only leave meta on a lookup.
   }
 
-  /** Whether no cluster was made yet. */
+  /** Whether the cluster has not been bootstrapped yet. */
   public boolean isEmpty() {
     return !view.hasCluster();
   }

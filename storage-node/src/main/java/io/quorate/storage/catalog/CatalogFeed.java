@@ -24,9 +24,9 @@ public final class CatalogFeed {
   }
 
   /**
-   * The same for requests, which can't be answered without it.
+   * Returns the current view, for requests that can't be served without one.
    *
-   * @throws QuorateException UNAVAILABLE before the first one
+   * @throws QuorateException UNAVAILABLE before the first view
    */
   public CatalogView require() {
     CatalogView known = current;
@@ -38,8 +38,8 @@ public final class CatalogFeed {
   }
 
   /**
-   * Takes a view over, if it is newer and says anything new, and tells the listeners. Group {@code
-   * meta} has more to write than what all are told: each sign-in, for one.
+   * Accepts a view and notifies the listeners, if it is newer and its content differs. Many writes
+   * to {@code meta}, such as sign-ins, leave the view unchanged.
    */
   public synchronized void publish(CatalogView view) {
     CatalogView known = current;
@@ -58,9 +58,9 @@ public final class CatalogFeed {
   }
 
   /**
-   * Calls the listener with the present view, if there is one, and with every later one.
+   * Calls the listener with the current view, if there is one, and with every later one.
    *
-   * @return ends that
+   * @return an action that unsubscribes
    */
   public synchronized Runnable subscribe(Consumer<CatalogView> listener) {
     listeners.add(listener);

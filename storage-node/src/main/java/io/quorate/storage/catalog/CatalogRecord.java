@@ -6,11 +6,11 @@ import java.nio.charset.StandardCharsets;
 /**
  * One record of the catalog as it is stored.
  *
- * @param modRevision for guards: a change made on what was read must fail when that has changed
+ * @param modRevision for guards: a change based on this record must fail if it was modified since
  */
 public record CatalogRecord(String key, byte[] value, long modRevision) {
 
-  /** From the own keys of group {@code meta}. */
+  /** Converts an entry of the own keys of group {@code meta}. */
   public static CatalogRecord of(Entry entry) {
     return new CatalogRecord(
         new String(entry.key(), StandardCharsets.UTF_8), entry.value(), entry.modRevision());

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 
 /**
- * From a tenant's key to its shard and group, by one view of the catalog. Immutable; made once per
+ * Routing table: maps a tenant's key to its shard and group. Immutable; built once per catalog
  * view.
  */
 public final class KeyRouter {
@@ -54,9 +54,9 @@ public final class KeyRouter {
   }
 
   /**
-   * Where what is of one shard of a tenant lives.
+   * Returns the route of one of a tenant's shards.
    *
-   * @param shard tells the shard from how many the tenant has
+   * @param shard computes the shard from the tenant's number of shards
    */
   public Route route(int tenantId, IntUnaryOperator shard) {
     Table table = table(tenantId);

@@ -11,15 +11,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Records the incarnations of nodes that were met for the first time, and what has changed in the
- * configuration of nodes, such as their address. Each is guarded by the record that was read, so
- * one that was recorded meanwhile is never overwritten. Pure.
+ * Records the incarnations of newly seen nodes, and changes in nodes' configuration, such as their
+ * address. Each write is guarded by the record that was read, so a concurrent update is never
+ * overwritten. Pure.
  */
 public final class NodeRecordPlan {
   private NodeRecordPlan() {}
 
   /**
-   * The change that is needed; empty when every node is recorded as it is.
+   * Plans the update; empty when all node records are up to date.
    *
    * @param seen incarnations by node id
    * @param configured nodes as they are configured

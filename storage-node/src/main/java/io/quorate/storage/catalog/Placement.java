@@ -25,8 +25,8 @@ public final class Placement {
   private Placement() {}
 
   /**
-   * Groups {@code g1..gN} over the nodes in turn. The first replica of a group is the one that
-   * should lead it, so leaders are spread like the replicas.
+   * Places groups {@code g1..gN} on the nodes round-robin. A group's first replica is its preferred
+   * leader, so leaders are spread like the replicas.
    */
   static List<GroupRecord> groups(int groups, List<String> nodeIds, int replicas) {
     int voters = Math.min(replicas, nodeIds.size());
@@ -51,13 +51,13 @@ public final class Placement {
   }
 
   /**
-   * Where a new tenant's shards go: to the groups that have the fewest, of those that it may use.
-   * Who is not told otherwise stays out of groups that are others' own.
+   * Places a new tenant's shards in the allowed groups that have the fewest shards. A tenant
+   * without allowed groups avoids those reserved for other tenants.
    *
-   * @param groups all that hold data
-   * @param others tenants that there are
-   * @param present where their shards are
-   * @throws QuorateException when there is no such group
+   * @param groups all data groups
+   * @param others the existing tenants
+   * @param present the existing routes
+   * @throws QuorateException if an allowed group does not exist, or no group is available
    */
   public static List<ShardRangeRecord> place(
       TenantRecord tenant,
@@ -102,7 +102,10 @@ public final class Placement {
     return free;
   }
 
-  /** A tenant's shards over the groups: contiguous ranges whose lengths differ by one at most. */
+  /**
+   * Splits a tenant's shards over the groups, in contiguous ranges whose lengths differ by one at
+   * most.
+   */
   static List<ShardRangeRecord> routes(int tenantId, int shards, List<String> groups, long epoch) {
     List<ShardRangeRecord> routes = new ArrayList<>();
     int first = 0;

@@ -20,10 +20,10 @@ import java.util.concurrent.TimeUnit;
  * master key. Each changed record is guarded by its mod revision.
  */
 public final class SigningKeyPlan {
-  /** A key is replaced by itself after this time. */
+  /** A key is rotated automatically at this age. */
   private static final long MAX_AGE_MS = TimeUnit.DAYS.toMillis(90);
 
-  /** How far the clocks of gateways may be behind the one of this node. */
+  /** How far the clocks of gateways may lag behind this node's. */
   private static final long CLOCK_SKEW_MS = TimeUnit.MINUTES.toMillis(5);
 
   private static final long TOKEN_MS =
@@ -61,7 +61,7 @@ public final class SigningKeyPlan {
         .anyMatch(begin -> begin > SigningPeriods.beginMs(key) && begin <= nowMs);
   }
 
-  /** Whether the newest key is so old that another one should follow. */
+  /** Whether the newest key is old enough to be rotated. */
   public static boolean isRotationDue(CatalogContent catalog, long nowMs) {
     return catalog.view().getSigningKeysList().stream()
         .max(Comparator.comparingLong(SigningPeriods::beginMs))

@@ -17,9 +17,9 @@ public final class SigningKeys {
   private SigningKeys() {}
 
   /**
-   * A key that signs at once.
+   * Generates a key that starts signing immediately.
    *
-   * @param masterKeys what its private part is encrypted under; without, it stands in the clear
+   * @param masterKeys encrypt the private key; if empty, it is stored in plaintext
    */
   public static SigningKeyRecord generate(long nowMs, Optional<MasterKeys> masterKeys) {
     KeyPairGenerator generator;
@@ -41,7 +41,7 @@ public final class SigningKeys {
     return masterKeys.map(keys -> sealed(key, keys)).orElse(key);
   }
 
-  /** The same key under the present master key. */
+  /** Returns the key encrypted under the current master key. */
   static SigningKeyRecord sealed(SigningKeyRecord key, MasterKeys masterKeys) {
     String name = CatalogKeys.signingKey(key.getKeyId());
     byte[] secret =

@@ -1,2 +1,4 @@
-/** The catalog: what group {@code meta} knows, how it begins, and how nodes follow it. */
+/**
+ * The catalog, stored in group {@code meta}: its content, its bootstrap, and how nodes follow it.
+ */
 package io.quorate.storage.catalog;

@@ -7,15 +7,14 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Where backups are, the same for all nodes; and what they are encrypted under.
+ * The backup store, which is the same for all nodes, and the encryption of backups.
  *
  * @param directory a directory that all nodes share
- * @param bucket instead of it
+ * @param bucket an alternative to the directory
  * @param keys without any, backups are not encrypted
- * @param archiveMs how often changes since the last backup are stored too, for restores to any
- *     moment; 0: never
- * @param bytesPerSecond at which a node writes backups; 0: as it writes snapshots, together with
- *     them
+ * @param archiveMs how often changes since the last backup are archived, for point-in-time
+ *     restores; 0: never
+ * @param bytesPerSecond a node's rate limit for backups; 0: shares the limit of snapshots
  */
 public record BackupConfig(
     Optional<Path> directory,
@@ -26,12 +25,11 @@ public record BackupConfig(
     long bytesPerSecond) {
 
   /**
-   * S3 or a store that speaks its protocol. Credentials come from where the AWS tools look for
-   * them.
+   * A bucket in S3 or an S3-compatible store. Credentials come from the standard AWS sources.
    *
-   * @param prefix what all object names begin with; may be empty
+   * @param prefix of all object names; may be empty
    * @param endpoint of a store that is not Amazon's
-   * @param ca certificates in PEM that the endpoint is trusted by, in place of the system's
+   * @param ca PEM certificates that verify the endpoint, instead of the system's trust store
    */
   public record S3Bucket(
       String name, String prefix, String region, Optional<URI> endpoint, Optional<Path> ca) {}

@@ -48,7 +48,7 @@ final class CommandKeySource {
     }
   }
 
-  /** With the commands of a pipeline, which would keep its output open. */
+  /** Kills the process and its descendants: those of a pipeline would keep its output open. */
   private static void end(Process process) {
     process.descendants().forEach(ProcessHandle::destroyForcibly);
     process.destroyForcibly();

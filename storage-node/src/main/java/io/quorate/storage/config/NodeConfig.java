@@ -20,10 +20,10 @@ import java.util.regex.Pattern;
  *
  * @param peers the addresses of the cluster's initial nodes by node id, this one included; none for
  *     a node that joins
- * @param join how this node joins a cluster that exists
- * @param tls with its files the port demands a client certificate that the CA has signed
- * @param plaintext that other machines may be talked to without TLS
- * @param settings all that is in force, by key, for people
+ * @param join how this node joins an existing cluster
+ * @param tls if set, the port requires a client certificate signed by the CA
+ * @param plaintext whether connections to other machines are allowed without TLS
+ * @param settings the effective settings by key, for display
  */
 public record NodeConfig(
     Cluster cluster,
@@ -42,8 +42,8 @@ public record NodeConfig(
   /**
    * The cluster that the node belongs to.
    *
-   * @param secret what nodes and gateways show each other when there are no client certificates
-   * @param masterKeys what secrets in the catalog are encrypted under
+   * @param secret authenticates nodes and gateways when there are no client certificates
+   * @param masterKeys the keys that encrypt secrets in the catalog
    */
   public record Cluster(String name, Secret secret, MasterKeySource masterKeys) {
     public Cluster {
@@ -54,11 +54,11 @@ public record NodeConfig(
   /**
    * This node.
    *
-   * @param listen where the one port is bound
-   * @param advertise where others reach it: as {@code peers} has it unless given
-   * @param eventLoops threads that move bytes; the number of cores unless told otherwise
-   * @param zone what fails together, such as a data centre: replicas of a group are spread over
-   *     zones; empty: not told
+   * @param listen the bind address of the gRPC port
+   * @param advertise the address at which others reach it; default: its entry in {@code peers}
+   * @param eventLoops network I/O threads; default: the number of cores
+   * @param zone the failure domain, such as a data centre: replicas of a group are spread over
+   *     zones; empty: not set
    */
   public record Node(
       String id,
@@ -74,9 +74,9 @@ public record NodeConfig(
   }
 
   /**
-   * What a new node of an existing cluster needs once.
+   * Settings for joining an existing cluster, needed only once.
    *
-   * @param addresses of any nodes of it
+   * @param addresses of any of the cluster's nodes
    * @param token from {@code quorate cluster join-token}
    */
   public record Join(List<HostPort> addresses, Secret token) {
@@ -86,11 +86,11 @@ public record NodeConfig(
   }
 
   /**
-   * What the first start of a cluster makes. Later starts ignore it.
+   * Settings for the bootstrap of a new cluster. Later starts ignore them.
    *
-   * @param groups data groups {@code g1..gN}; {@code meta} comes on top
+   * @param groups data groups {@code g1..gN}, in addition to {@code meta}
    * @param defaultShards shards of the tenant {@code default}, a power of two
-   * @param replicas voters of a data group, when there are so many nodes: 1, 3 or 5
+   * @param replicas voters of a data group, if there are enough nodes: 1, 3 or 5
    * @param adminPasswordHash Argon2id in PHC form
    */
   public record Bootstrap(
@@ -111,13 +111,13 @@ public record NodeConfig(
   }
 
   /**
-   * How replicas run.
+   * Raft, snapshot and history settings of replicas.
    *
    * @param snapshotLogBytes a replica makes a snapshot when its log has grown by this much
    * @param historyMs how long old versions stay readable
    * @param historyBytes how much space the old versions of a group take at most
-   * @param snapshotEntries the same after so many log entries; 0: however many
-   * @param snapshotIntervalMs the same after that time, if there are new entries; 0: never
+   * @param snapshotEntries log entries that trigger a snapshot; 0: no limit
+   * @param snapshotIntervalMs time that triggers a snapshot, if there are new entries; 0: never
    */
   public record Raft(
       int electionTimeoutMs,
@@ -142,7 +142,7 @@ public record NodeConfig(
   }
 
   /**
-   * Fails when this node would take part in making a cluster that nobody could sign in to.
+   * Fails if this node would bootstrap a cluster without an admin password.
    *
    * @param clusterId of the cluster that the node belongs to; empty when it has none yet
    */
@@ -157,7 +157,7 @@ public record NodeConfig(
     }
   }
 
-  /** Whether the metrics port speaks TLS: as every port does that other machines can reach. */
+  /** Whether the metrics port uses TLS, like every port that other machines can reach. */
   public boolean metricsTls() {
     return tls.isPresent() && !plaintext && !node.metricsListen().isLoopback();
   }

@@ -17,15 +17,15 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
-/** A node's file, key by key; what they mean is in {@link NodeConfig}. */
+/** Parses a node's configuration file; {@link NodeConfig} documents the values. */
 public final class NodeConfigFile {
   /**
-   * JRaft looks once per timeout, and up to a third later, whether the leader was heard within one:
-   * a dead leader is noticed after one to 2.3 of them. Writes must go on within two seconds.
+   * JRaft checks every 1 to 1.33 timeouts whether it heard from the leader within the last timeout,
+   * so it detects a dead leader after 1 to 2.3 timeouts. Writes must resume within two seconds.
    */
   private static final int ELECTION_TIMEOUT_MS = 700;
 
-  /** Longer, and history would be compacted before it is archived. */
+  /** With a longer interval, history would be compacted before it is archived. */
   private static final long LONGEST_ARCHIVE_INTERVAL_MS = 600_000;
 
   /** The keys of a storage node, beside {@link Settings#OF_ALL}. */
@@ -110,7 +110,7 @@ public final class NodeConfigFile {
 
   private NodeConfigFile() {}
 
-  /** Reads a file, with the environment over it. */
+  /** Reads a configuration file; environment variables override it. */
   public static NodeConfig read(Path file, Map<String, String> environment) {
     return Settings.read(file, NodeConfigFile::yaml, environment, SETTINGS, NodeConfigFile::config);
   }
@@ -167,7 +167,7 @@ public final class NodeConfigFile {
     return new BackupConfig(
         settings
             .text("backup.directory")
-            // The environment can't remove a key of the file, but make it empty.
+            // The environment can't remove a key of the file, but can set it to empty.
             .filter(text -> !text.isBlank())
             .map(unused -> settings.path("backup.directory")),
         settings.text("backup.s3.bucket").map(name -> bucket(name, settings)),

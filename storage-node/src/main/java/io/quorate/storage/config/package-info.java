@@ -1,4 +1,2 @@
-/**
- * The configuration of a storage node: typed, with units, and strict about what it does not know.
- */
+/** The configuration of a storage node: typed, with units; unknown keys are rejected. */
 package io.quorate.storage.config;

@@ -14,7 +14,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** Writes files that a power loss does not take back, and deletes whole directories. Blocks. */
+/** Writes files that survive a power loss, and deletes directory trees. Blocks. */
 public final class DurableFiles {
   private DurableFiles() {}
 
@@ -37,9 +37,9 @@ public final class DurableFiles {
   }
 
   /**
-   * Makes or replaces a file as a whole: a crash leaves the old or the new one.
+   * Creates or replaces a file atomically: a crash leaves the old or the new one.
    *
-   * @param bytes of an array
+   * @param bytes must be backed by an array
    */
   public static void replace(Path file, ByteBuffer bytes) throws IOException {
     try (NewFile next = create(file)) {
@@ -80,14 +80,14 @@ public final class DurableFiles {
     };
   }
 
-  /** Makes durable which files are in a directory. */
+  /** Syncs a directory, which makes its entries durable. */
   public static void syncDirectory(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory, READ)) {
       channel.force(true);
     }
   }
 
-  /** Deletes a directory with all that is in it, if it exists. */
+  /** Deletes a directory recursively, if it exists. */
   public static void deleteTree(Path directory) throws IOException {
     if (Files.exists(directory)) {
       try (Stream<Path> tree = Files.walk(directory)) {

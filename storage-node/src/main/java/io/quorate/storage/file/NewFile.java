@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /**
- * A file that is being written: it appears whole with {@link #commit}, or not at all. For one
- * thread.
+ * A file that is written atomically: it appears complete on {@link #commit}, or not at all. Not
+ * thread-safe.
  */
 public abstract class NewFile extends OutputStream {
-  /** Makes the file durable under its name, in place of one that has it. */
+  /** Makes the file durable under its name, replacing any existing file. */
   public abstract void commit() throws IOException;
 
   /** Without a commit, removes what was written. */

@@ -3,7 +3,7 @@ package io.quorate.storage.health;
 import io.quorate.internal.v1.Finding;
 
 /**
- * Makes findings: things that a person should know, with what to do about them. Their codes are
+ * Creates findings: problems that an operator should know of, each with a remedy. Their codes are
  * stable, in snake_case.
  */
 public final class Findings {

@@ -29,9 +29,9 @@ public final class NodeStates {
   private record Led(LedGroup group, long atMs) {}
 
   /**
-   * Takes what a node says.
+   * Records a node's report.
    *
-   * @param leaderTerm of {@code meta}: what was known in an earlier one is forgotten
+   * @param leaderTerm the term of {@code meta}: reports from other terms are discarded
    * @param nowMs monotonic
    */
   public synchronized void report(long leaderTerm, NodeState state, long nowMs) {
@@ -44,7 +44,7 @@ public final class NodeStates {
     state.getGroupsList().forEach(led -> groups.put(led.getGroupId(), new Led(led, nowMs)));
   }
 
-  /** Nodes as they are configured, of those that have reported. */
+  /** The configured records of the nodes that have reported. */
   public synchronized List<NodeRecord> nodes() {
     return nodes.values().stream().map(NodeState::getNode).toList();
   }
@@ -54,11 +54,11 @@ public final class NodeStates {
     return nodes.getOrDefault(nodeId, NodeState.getDefaultInstance()).getNodeStartedAtMs();
   }
 
-  /** By which catalog each node that has reported last deleted the replicas that had left. */
+  /** Per reporting node, the catalog epoch up to which it has deleted its removed replicas. */
   public synchronized Map<String, Long> catalogEpochs() {
     Map<String, Long> epochs = new HashMap<>();
     nodes.forEach(
-        // An older node does not tell: nobody waits for it.
+        // Older versions don't report an epoch: never wait for them.
         (nodeId, state) ->
             epochs.put(nodeId, state.hasCatalogEpoch() ? state.getCatalogEpoch() : Long.MAX_VALUE));
     return epochs;
@@ -69,7 +69,7 @@ public final class NodeStates {
     return led(groupId).map(led -> led.group().getChangedEpoch()).orElse(0L);
   }
 
-  /** What a group's leader reported of its part in a backup or restore, once that has ended. */
+  /** The result of a group's backup or restore step, once its leader has reported it. */
   public synchronized Optional<BackupStep> backupStep(String groupId, JobRecord job) {
     return led(groupId).stream()
         .flatMap(led -> led.group().getBackupStepsList().stream())
@@ -86,7 +86,7 @@ public final class NodeStates {
         .orElse(0);
   }
 
-  /** Whether all groups have told in this term that nothing is left of a removed tenant. */
+  /** Whether all data groups have reported in this term that a removed tenant's data is purged. */
   public synchronized boolean isRemovedEverywhere(int tenantId, CatalogView view) {
     return view.getGroupsList().stream()
         .map(GroupRecord::getGroupId)
@@ -98,7 +98,7 @@ public final class NodeStates {
                     .isPresent());
   }
 
-  /** Whether every group has a leader, and all its members follow that closely. */
+  /** Whether every group has a leader, and no member lags behind it. */
   public synchronized boolean isEveryMemberCaughtUp(CatalogView view, long nowMs) {
     return view.getGroupsList().stream()
         .allMatch(

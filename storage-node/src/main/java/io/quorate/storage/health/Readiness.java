@@ -3,13 +3,13 @@ package io.quorate.storage.health;
 import java.util.List;
 
 /**
- * Whether requests should be sent here, and why not.
+ * Whether this node is ready for requests, and if not, why.
  *
- * @param checks in the order in which a start passes them
+ * @param checks in the order in which they pass during startup
  */
 public record Readiness(List<Check> checks) {
 
-  /** One condition of serving. */
+  /** One readiness check. */
   public record Check(String name, boolean passed, String detail) {}
 
   public Readiness {

@@ -1,2 +1,2 @@
-/** What is wrong with this node, said so that a person knows what to do. */
+/** Node health: readiness, reported node states, and findings with remedies for operators. */
 package io.quorate.storage.health;

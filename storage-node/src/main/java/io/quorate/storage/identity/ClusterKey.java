@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The secret that the nodes of a cluster share, sent in a header of each call between them.
  *
- * <p>It stands where mutual TLS is off, and beside it otherwise. Compared in constant time.
+ * <p>It replaces mutual TLS where that is off, and is sent in addition otherwise. Compared in
+ * constant time.
  */
 public final class ClusterKey {
   public static final String HEADER = "quorate-cluster-key";

@@ -31,7 +31,7 @@ public final class DataDirectory implements AutoCloseable {
     this.identity = identity;
   }
 
-  /** Takes the directory for this node, and makes it when it does not exist. */
+  /** Locks the directory for this node, and creates it if it does not exist. */
   public static DataDirectory open(Path path, String nodeId, String clusterName) {
     FileChannel lock = lock(path);
     try {
@@ -58,21 +58,21 @@ public final class DataDirectory implements AutoCloseable {
     return identity;
   }
 
-  /** Notes, durably, that a replica of the group is created here. */
+  /** Durably records that a replica of the group is created here. */
   public synchronized void recordReplica(String groupId, List<String> voters, long joinedEpoch) {
     if (!identity.replicas().containsKey(groupId)) {
       store(identity.withReplica(groupId, voters, joinedEpoch));
     }
   }
 
-  /** Notes, durably, that a replica is about to be deleted, since it has left its group. */
+  /** Durably records that a replica is about to be deleted, since it has left its group. */
   public synchronized void recordLeaving(long epoch) {
     if (epoch > identity.leftEpoch()) {
       store(identity.withLeftEpoch(epoch));
     }
   }
 
-  /** Notes, durably, that nothing of a replica is left here. */
+  /** Durably records that a replica is completely deleted. */
   public synchronized void forgetReplica(String groupId) {
     if (identity.replicas().containsKey(groupId)) {
       store(identity.withoutReplica(groupId));
@@ -80,10 +80,10 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Notes what the catalog says about the cluster and its nodes.
+   * Records the cluster id and the nodes from the catalog.
    *
-   * @param incarnations by node id, of those that have one
-   * @param addresses of all, the same
+   * @param incarnations by node id, for the nodes that have one
+   * @param addresses by node id, for all nodes
    */
   public synchronized void recordCatalog(
       String clusterId,
@@ -104,12 +104,12 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** Whether the replica of {@code meta} is to go on without the others. */
+  /** Whether the replica of {@code meta} is marked for recovery as the only member. */
   public boolean isMetaToRecover() {
     return Files.exists(recoverMeta);
   }
 
-  /** Notes durably whether it is. */
+  /** Sets or clears the marker for the recovery of {@code meta}; setting it is durable. */
   public void recoverMeta(boolean wanted) {
     try {
       if (wanted) {

@@ -1,6 +1,6 @@
 package io.quorate.storage.identity;
 
-/** The data directory is not this node's, or can't be used. The message says what to do. */
+/** The data directory belongs to another node, or can't be used. The message gives the remedy. */
 public final class IdentityException extends RuntimeException {
   public IdentityException(String message) {
     super(message);

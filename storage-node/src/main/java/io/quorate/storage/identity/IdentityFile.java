@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code node.json}: replaced as a whole by a synced file of another name, so that a crash leaves
- * the old or the new one.
+ * The file {@code node.json}. It is replaced atomically by renaming a synced temporary file, so a
+ * crash leaves the old or the new one.
  */
 final class IdentityFile {
   private static final int FORMAT = 1;
@@ -28,7 +28,7 @@ final class IdentityFile {
     this.file = dataDir.resolve("node.json");
   }
 
-  /** What was written last; empty when the directory is new. */
+  /** Reads the stored identity; empty when the directory is new. */
   Optional<NodeIdentity> read() {
     String text;
     try {
@@ -110,7 +110,7 @@ final class IdentityFile {
     return texts;
   }
 
-  /** Nothing but a text: a null would come up much later, where nobody thinks of this file. */
+  /** Requires a string: a null would fail much later, far from its cause in this file. */
   private static String text(@Nullable Object value) {
     if (value instanceof String text) {
       return text;

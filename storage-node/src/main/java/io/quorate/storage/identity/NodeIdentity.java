@@ -9,16 +9,16 @@ import java.util.UUID;
 /**
  * The persistent identity of a node, kept in its data directory.
  *
- * @param incarnation random, made with the directory: a wiped one gets another, so that it can't
- *     vote under its old name
+ * @param incarnation a random id created with the directory: a wiped node gets a new one, so that
+ *     it can't vote under its old name
  * @param clusterId empty until the first catalog was seen
- * @param replicas groups of which a replica was created here, with the voters that the group began
- *     with. One of these without a log has lost it, and must not start as if it were new
- * @param joined replicas that were added to a group that existed, with the catalog's epoch then
- * @param peers incarnations of the other nodes as the catalog recorded them. Kept here since they
- *     are needed before the catalog can be read: a wiped peer must not vote in that moment either
- * @param addresses of all nodes as the catalog had them. The configuration may lack nodes that have
- *     joined since, without which there may be no quorum to read the catalog by
+ * @param replicas the groups with a replica created here, and their initial voters. A listed
+ *     replica without a log has lost it, and must not start as if it were new
+ * @param joined replicas that were added to an existing group, with the catalog's epoch then
+ * @param peers incarnations of the other nodes as the catalog recorded them. Kept here since a
+ *     wiped peer must not vote even before the catalog can be read
+ * @param addresses of all nodes as the catalog last had them. The configuration may lack nodes that
+ *     joined later and are needed for the quorum of the catalog
  * @param leftEpoch the catalog's epoch when a replica was last deleted here since it had left its
  *     group; 0: none was
  */
@@ -79,9 +79,9 @@ public record NodeIdentity(
   }
 
   /**
-   * Whether a catalog may have a replica opened here. An old one, from a node that was cut off, may
-   * name this node as a member of a group that it has left since: a new replica would be without
-   * all that it acknowledged there, and would vote.
+   * Whether a catalog of this epoch may open a replica here. A stale catalog, from a partitioned
+   * node, may list this node in a group that it has since left: a new replica would vote without
+   * the entries that the old one acknowledged.
    */
   public boolean mayOpen(String groupId, long epoch) {
     return epoch >= leftEpoch || replicas.containsKey(groupId);

@@ -9,23 +9,23 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Decides whether a peer is who it says it is: of our cluster, a node that we know of, and with the
- * data directory that it had before.
+ * Verifies a peer's identity: it must belong to this cluster, be a known node, and have the same
+ * data directory (incarnation) as before.
  *
- * <p>Before the catalog has recorded a node's incarnation, the first one seen counts for as long as
- * this process runs; what was seen is what the leader of {@code meta} then records. Thread-safe.
+ * <p>Until the catalog records a node's incarnation, the first one seen is trusted for the lifetime
+ * of this process; the leader of {@code meta} records the ones that it has seen. Thread-safe.
  */
 public final class PeerIdentities {
   private final String clusterName;
   private final Map<String, String> firstSeen = new ConcurrentHashMap<>();
   private volatile Known known;
 
-  /** What is known for sure: the cluster, its nodes, and their recorded incarnations. */
+  /** The confirmed cluster id, node ids and recorded incarnations. */
   private record Known(String clusterId, Set<String> nodeIds, Map<String, String> incarnations) {}
 
   /**
-   * @param identity what the data directory remembers
-   * @param initialNodes the nodes of the configuration; the catalog's replace them
+   * @param identity as stored in the data directory
+   * @param initialNodes the configured nodes, used until the catalog is known
    */
   public PeerIdentities(NodeIdentity identity, Set<String> initialNodes) {
     this.clusterName = identity.clusterName();
@@ -35,12 +35,12 @@ public final class PeerIdentities {
     firstSeen.put(identity.nodeId(), identity.incarnation());
   }
 
-  /** Takes over what the catalog says. */
+  /** Replaces the known cluster id and nodes with the catalog's. */
   public void learn(String clusterId, Set<String> nodeIds, Map<String, String> incarnations) {
     known = new Known(clusterId, Set.copyOf(nodeIds), Map.copyOf(incarnations));
   }
 
-  /** Why a peer is refused; empty when it is welcome. */
+  /** Returns why a peer is rejected; empty when it is accepted. */
   public Optional<String> refusal(RaftHello peer) {
     Known now = known;
     if (!clusterName.equals(peer.getClusterName())) {

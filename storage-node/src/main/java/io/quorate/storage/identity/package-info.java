@@ -1,2 +1,2 @@
-/** Who this node is: what its data directory remembers, and whom it accepts as a peer. */
+/** Node identity: what the data directory stores, and which peers the node accepts. */
 package io.quorate.storage.identity;

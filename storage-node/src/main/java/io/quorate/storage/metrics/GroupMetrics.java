@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Meters of one group's replica. All are read when somebody scrapes, so the hot path pays nothing
- * for them. No tenant's name is ever a label.
+ * Meters of one group's replica. All are read on scrape, so they cost nothing on the hot path.
+ * Tenant names are never used as labels.
  */
 public final class GroupMetrics implements AutoCloseable {
   private final MeterRegistry registry;

@@ -34,7 +34,7 @@ public final class MetricsServer {
   private final HttpServer server;
 
   /**
-   * Binds nothing yet.
+   * Creates the server without binding its port.
    *
    * @param tls for a port that other machines can reach
    */
@@ -54,7 +54,7 @@ public final class MetricsServer {
             .setPort(address.port())
             .setIdleTimeout(60)
             .setHttp2ClearTextEnabled(false);
-    // Whoever measures and checks health need not be of the cluster.
+    // Scrapers and health probes need no cluster certificate.
     tls.ifPresent(credentials -> credentials.server(options).setClientAuth(ClientAuth.NONE));
     this.server = vertx.createHttpServer(options).requestHandler(this::handle);
   }

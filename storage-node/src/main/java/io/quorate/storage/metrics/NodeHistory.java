@@ -23,11 +23,11 @@ public final class NodeHistory {
   private NodeHistory() {}
 
   /**
-   * Of the node's meters.
+   * Builds the time series from the node's meters.
    *
-   * @param syncs takes who is to be told how long each sync of the log took, in nanoseconds
-   * @param leaders how many groups it leads
-   * @param lag entries that the slowest member of these lacks
+   * @param syncs registers a listener for the duration of each log sync, in nanoseconds
+   * @param leaders how many groups the node leads
+   * @param lag replication lag of the slowest member of those groups, in entries
    */
   public static MetricsHistory of(
       MeterRegistry registry,

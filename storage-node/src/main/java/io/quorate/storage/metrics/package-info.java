@@ -1,2 +1,2 @@
-/** What operators and their tools see over HTTP: liveness, readiness and Prometheus metrics. */
+/** HTTP endpoints for operators: liveness, readiness and Prometheus metrics. */
 package io.quorate.storage.metrics;

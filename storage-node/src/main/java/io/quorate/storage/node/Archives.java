@@ -21,9 +21,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/** The archives of this node's groups, as operators see them. Thread-safe; listing reads files. */
+/** The snapshot archives of this node's groups, for operators. Thread-safe; listing reads files. */
 final class Archives {
-  /** What a gateway has in memory of a download. */
+  /** Chunk size of a download, which bounds what a gateway buffers. */
   private static final int PIECE_BYTES = 1 << 20;
 
   private final Path groups;
@@ -80,7 +80,7 @@ final class Archives {
     }
   }
 
-  /** Reads a whole snapshot; an unknown one is NOT_FOUND, one with damage SNAPSHOT_DAMAGED. */
+  /** Verifies a whole snapshot; fails with NOT_FOUND or SNAPSHOT_DAMAGED. */
   SnapshotInfo verify(String groupId, String snapshotId) {
     try {
       return describe(groupId, of(groupId).verify(snapshotId));
@@ -95,9 +95,9 @@ final class Archives {
   }
 
   /**
-   * Reads a piece of a snapshot's file; none at its end.
+   * Reads a chunk of a snapshot's file; empty at the end of the file.
    *
-   * @param createdAtMs a snapshot of the same index that was made later is another file
+   * @param createdAtMs distinguishes snapshots that have the same index
    */
   ByteString read(String groupId, String snapshotId, long createdAtMs, long offset) {
     Path file =

@@ -36,22 +36,25 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the steps of backups and restores for the groups that this node leads, one at a time, on a
  * thread of its own. Results stay in memory until the job has recorded them; after an election the
- * new leader restarts the step. {@link #tick} is for the housekeeping thread.
+ * new leader restarts the step. {@link #tick} is for the reconciler thread.
  */
 final class BackupSteps {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSteps.class);
 
   private static final String SAVED = "restore in place";
 
-  /** A failure that may pass is retried, until no attempt has got further for so long. */
+  /** Transient failures are retried until there has been no progress for this long. */
   private static final long LONGEST_FAILURE_NANOS = TimeUnit.MINUTES.toNanos(15);
 
-  /** A manual backup is not retried this early: a wrong address or key is reported at once. */
+  /**
+   * Store failures this early in a manual backup are not retried: a wrong address or key is
+   * reported at once.
+   */
   private static final long AWAITED_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** For so long history is kept for a backup whose store is slow, or hangs. */
+  /** How long history is retained for a backup whose store is slow or hangs. */
   private static final long LONGEST_BACKUP_NANOS = TimeUnit.DAYS.toNanos(1);
 
   private final String nodeId;
@@ -68,7 +71,7 @@ final class BackupSteps {
 
   private volatile Runnable news = () -> {};
 
-  /** As of the last tick: a step may begin long after it is due. */
+  /** The view of the last tick: a step may start long after it was queued. */
   private volatile CatalogView catalog = CatalogView.getDefaultInstance();
 
   private record Key(long jobId, String backupId, String groupId) {
@@ -81,16 +84,16 @@ final class BackupSteps {
     }
   }
 
-  /** A part in progress, or its result. */
+  /** A step in progress, or its result. */
   private static final class Step {
     final LongAdder copied = new LongAdder();
     final long startedNanos;
-    // Of the next attempt, while there is to be one.
+    // When the next attempt is due, if there is one.
     volatile long dueNanos;
     volatile boolean isDue = true;
     volatile boolean cancelled;
     volatile @Nullable BackupStep result;
-    // Of the thread that copies: the most keys of a failed attempt, and when that failed.
+    // Copy thread only: the most keys that a failed attempt copied, and when it failed.
     private long farthest = -1;
     private long farthestNanos;
 
@@ -114,8 +117,8 @@ final class BackupSteps {
 
   /**
    * @param changes changes the catalog, at the leader of {@code meta}
-   * @param throttle of backups
-   * @param restores theirs, which have no limit of their own
+   * @param throttle limits backups
+   * @param restores limits restores, which have no rate setting of their own
    * @param diskNearlyFull while true, no history is kept for backups
    */
   BackupSteps(
@@ -138,7 +141,7 @@ final class BackupSteps {
   }
 
   /**
-   * @param news called when the leader of {@code meta} waits to hear from this node
+   * @param news called when there is a result to report to the leader of {@code meta}
    */
   void onNews(Runnable news) {
     this.news = news;
@@ -173,13 +176,13 @@ final class BackupSteps {
     }
   }
 
-  /** Its thread may hang in the store, and must not keep history meanwhile. */
+  /** Cancels a step and releases its history at once, since its thread may hang in the store. */
   private static void cancel(Group group, Key key, Step step) {
     step.cancelled = true;
     group.releaseHistory(key.backupId());
   }
 
-  /** Ends a backup whose history takes the space that writes need. */
+  /** Fails a backup that retains history for too long, or while the disk is nearly full. */
   private void boundHistory(Group group, Key key, Step step, long nowNanos) {
     String reason = "";
     if (diskNearlyFull.getAsBoolean()) {
@@ -198,7 +201,7 @@ final class BackupSteps {
     }
   }
 
-  /** A restore in place compares with what it has saved before: see what was deleted meanwhile. */
+  /** Retains history from an in-place restore's safety backup on, to detect later deletions. */
   private static void keepSaved(Group group, CatalogView view) {
     view.getJobsList().stream()
         .filter(job -> job.hasOverwrite() && group.replica().isLeader())
@@ -210,7 +213,10 @@ final class BackupSteps {
             revision -> group.keepHistoryFrom(SAVED, revision), () -> group.releaseHistory(SAVED));
   }
 
-  /** A backup's manifest comes after all parts; what is restored is verified before any of it. */
+  /**
+   * Whether the group's step can run. {@code meta} goes last in a backup, to write the manifest,
+   * and first in a restore, to verify the backup.
+   */
   private static boolean isNext(JobRecord job, String groupId) {
     BackupWork work = BackupWorks.current(job);
     List<String> groups = BackupWorks.groups(work);
@@ -305,7 +311,7 @@ final class BackupSteps {
     }
   }
 
-  /** Parts of a group that have ended, for the leader of {@code meta}. For any thread. */
+  /** Results of a group's finished steps, for the leader of {@code meta}. Thread-safe. */
   List<BackupStep> ended(String groupId) {
     List<BackupStep> ended = new ArrayList<>();
     steps.forEach(
@@ -318,7 +324,7 @@ final class BackupSteps {
     return ended;
   }
 
-  /** How far the parts are that are in progress. For any thread. */
+  /** Progress of the unfinished steps. Thread-safe. */
   List<CopyProgress> progress() {
     List<CopyProgress> progress = new ArrayList<>();
     steps.forEach(
@@ -335,7 +341,7 @@ final class BackupSteps {
     return progress;
   }
 
-  /** Lets no part begin any more; those in progress end by themselves when the node stops. */
+  /** Accepts no more steps; running ones cancel themselves when the node stops. */
   void stop() {
     thread.shutdown();
   }

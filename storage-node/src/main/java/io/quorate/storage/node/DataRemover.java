@@ -17,15 +17,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes what removed tenants have in the groups that this node leads. A group's own state says
- * how far it has come, so a new leader goes on. The steps are as small as those of expiry, and one
- * is in the log at a time: others' writes go between them. On the housekeeping thread.
+ * Purges the data of removed tenants from the groups that this node leads. Progress is in the
+ * group's state, so a new leader continues. Steps are as small as those of expiry, and one is in
+ * flight at a time, so other tenants' writes interleave. On the reconciler thread.
  */
 final class DataRemover {
   private static final Logger LOG = LoggerFactory.getLogger(DataRemover.class);
   private static final int STEP = 200;
 
-  /** Then the next look decides who is next. */
+  /** After this many steps, the next tick selects the tenant again. */
   private static final int STEPS_IN_A_ROW = 100;
 
   private final Map<String, CompletableFuture<Void>> underWay = new HashMap<>();
@@ -54,7 +54,7 @@ final class DataRemover {
     }
   }
 
-  /** Of the catalog's removed tenants those of whom nothing is left in the group. */
+  /** Returns the ids of the removed tenants that have no data left in the group. */
   static List<Integer> removed(Group group, CatalogView view) {
     return view.getRemovedTenantsList().stream()
         .map(RemovedTenant::getTenantId)

@@ -13,12 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the data directory's file system. A mapped file on a full disk ends the process, so
- * writes are refused while there is still room for what is under way; refusing ends by itself when
- * a quarter more than that is free.
+ * Monitors free space on the data directory's file system. A mapped file on a full disk crashes the
+ * process, so writes are rejected while a reserve remains for those in flight. They are accepted
+ * again when free space exceeds the reserve by a quarter.
  *
- * <p>What fast writers fill between two looks must fit into the reserve: whoever asks has the next
- * look made when the last is old. Thread-safe; {@link #look} blocks, asking does not.
+ * <p>The reserve must hold what is written between two checks, so reading a stale state triggers a
+ * check in the background. Thread-safe; only {@link #look} blocks.
  */
 final class DiskSpace implements BooleanSupplier {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
@@ -34,7 +34,7 @@ final class DiskSpace implements BooleanSupplier {
   private volatile long totalBytes;
   private volatile boolean full;
 
-  /** Finding it reads the whole table of mounts; asking it is one system call. */
+  /** Cached: finding it reads the whole mount table, while a query is one system call. */
   private @Nullable FileStore store;
 
   DiskSpace(Path directory, Executor looker) {
@@ -70,7 +70,7 @@ final class DiskSpace implements BooleanSupplier {
     return Math.max(LEAST_RESERVE, Math.min(LARGEST_RESERVE, totalBytes / 20));
   }
 
-  /** Whether writes will soon be refused. */
+  /** Whether writes will soon be rejected. */
   boolean isNearlyFull() {
     return freeBytes < 2 * reserveBytes();
   }

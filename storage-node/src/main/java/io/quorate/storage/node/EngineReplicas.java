@@ -29,15 +29,15 @@ import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
 
 /**
- * Puts a replica together: state machine, Raft, and the group's service on top.
+ * Assembles replicas: state machine, Raft, and the group's service on top.
  *
- * @param reads runs scans, and lets tenants take turns; bounded
- * @param background writes snapshots; one at a time, so that a node with many groups keeps room for
- *     its users
+ * @param reads runs scans, with fair queueing between tenants; bounded
+ * @param background writes snapshots one at a time, so that a node with many groups keeps capacity
+ *     for requests
  * @param stopping while true, snapshots are neither written nor loaded
  * @param tenantWindowMs how far back a tenant may read; 0: as far as there is history
- * @param metrics of the node, where each group has its meters
- * @param opened told of each group that serves
+ * @param metrics the node's registry, which gets each group's meters
+ * @param opened notified of each group that is opened
  */
 record EngineReplicas(
     DataDirectory directory,
@@ -58,9 +58,9 @@ record EngineReplicas(
   /**
    * Opens a replica that serves when this returns; blocks.
    *
-   * @param voters node ids of the group's first members; Raft's own configuration rules once there
-   *     is a log
-   * @param joinedEpoch the catalog's epoch when the replica was added to its group; 0: at first
+   * @param voters node ids of the group's initial members; Raft's own configuration takes
+   *     precedence once there is a log
+   * @param joinedEpoch the catalog's epoch when the replica was added; 0: an initial member
    * @throws ReplicaFailure when what is on disk can't be used
    */
   OpenReplica open(String groupId, List<String> voters, long joinedEpoch) {
@@ -99,8 +99,8 @@ record EngineReplicas(
   }
 
   /**
-   * Begins a log for a replica that is new here. One that was here before and has no log lost it:
-   * opening it then fails.
+   * Creates the log of a new replica. A known replica without a log has lost it, and then fails to
+   * open.
    */
   private void createLog(String groupId, List<String> voters, long joinedEpoch) {
     if (!raft.log().exists(groupId) && !directory.identity().replicas().containsKey(groupId)) {
@@ -110,8 +110,8 @@ record EngineReplicas(
   }
 
   /**
-   * Deletes a closed replica's log, state and snapshots; blocks. The directory forgets it last: a
-   * deletion that a crash ends is done again.
+   * Deletes a closed replica's log, state and snapshots; blocks. Its entry in the node identity is
+   * removed last, so a deletion interrupted by a crash is repeated.
    */
   void delete(String groupId) {
     raft.log().destroy(groupId);

@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 
 /**
  * Snapshots of one group: written for Raft, which keeps the newest only, and linked into the
- * archive, which operators see. A file is read through before it is used, so a damaged one changes
- * nothing.
+ * archive, which operators see. A file is fully verified before it is used, so a damaged one
+ * changes nothing.
  *
  * @param clusterId known from the first catalog on; empty before
  * @param cancelled true when the node shuts down: writing or loading a snapshot ends early

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Finds what running jobs have been waiting for, at the leader of {@code meta}. It follows from the
- * catalog and from what nodes report, so the next leader continues. Pure.
+ * Finds the next event that advances a running job, at the leader of {@code meta}. It is derived
+ * from the catalog and the nodes' reports, so the next leader continues. Pure.
  */
 final class JobSteps {
   private JobSteps() {}
@@ -38,8 +38,8 @@ final class JobSteps {
   }
 
   /**
-   * The next scheduled backup that is due, by the wall clock; one at a time. After a gap in the
-   * archive, no later moment can be restored without a new one.
+   * The next scheduled backup that is due, by the wall clock; one at a time. A gap in the archive
+   * also triggers one, since point-in-time restores after the gap need a new backup.
    */
   static Optional<CatalogChange.Builder> nextBackup(
       CatalogView view, NodeStates states, long nowMs) {
@@ -56,7 +56,8 @@ final class JobSteps {
   }
 
   private static boolean isDue(BackupSchedule schedule, long gapAtMs, long nowMs) {
-    // The gap is by another node's clock: one backup is after it by this one's too.
+    // The gap's time is by another node's clock: wait until it has passed here too, so that it
+    // triggers only one backup.
     return schedule.getNextAtMs() <= nowMs
         || (schedule.getLastAtMs() < gapAtMs && gapAtMs <= nowMs);
   }
@@ -76,7 +77,7 @@ final class JobSteps {
                 AdvanceJobRequest.newBuilder().setJobId(job.getJobId()).setBackup(step).build());
   }
 
-  /** Nothing begins or ends while any member lags: the next restart could cost a quorum. */
+  /** Whether a rolling restart can advance. Not while any member lags: that could cost a quorum. */
   private static boolean isNextNode(
       JobRecord job, CatalogView view, NodeStates states, long nowMs) {
     long started = states.nodeStartedAtMs(job.getRestarts(0));

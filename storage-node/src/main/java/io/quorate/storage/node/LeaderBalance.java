@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides whether a node hands the leadership of one of its groups to another one: only when that
- * node leads at least two groups fewer, so that what was balanced is never moved and two nodes
- * don't pass a group back and forth. Pure.
+ * Decides whether a node transfers the leadership of one of its groups: only to a node that leads
+ * at least two groups fewer, so that a balanced cluster stays unchanged and leadership does not
+ * oscillate. Pure.
  */
 final class LeaderBalance {
   private static final int WORTHWHILE_DIFFERENCE = 2;
@@ -22,17 +22,17 @@ final class LeaderBalance {
    * A group with a replica on this node.
    *
    * @param leaderId empty when it has none
-   * @param targets nodes that it may be handed to now, if this node leads it
-   * @param preferredId the node that the catalog would have lead it
+   * @param targets nodes that can take the leadership now, if this node is the leader
+   * @param preferredId the catalog's preferred leader
    */
   record Led(String groupId, String leaderId, Set<String> targets, String preferredId) {}
 
   record Transfer(Led group, String target) {}
 
   /**
-   * The transfer that helps most; with equal ones, to the group's preferred node.
+   * Picks the transfer that improves the balance most; ties go to the preferred leader.
    *
-   * @param rests whether the node is to lead nothing, however many groups others lead
+   * @param rests whether the node is being drained of leaders, regardless of the balance
    */
   static Optional<Transfer> next(String selfId, Collection<Led> groups, boolean rests) {
     Map<String, Integer> led = new HashMap<>();
@@ -50,8 +50,8 @@ final class LeaderBalance {
   }
 
   /**
-   * Whether it is a node's turn. Nodes see the same imbalance at the same time: one after the
-   * other, each sees what the one before has changed.
+   * Whether this time slot is the node's. All nodes see the same imbalance, so they act
+   * round-robin, and each sees the previous one's transfer.
    */
   static boolean isTurn(String selfId, List<String> nodeIds, long turn) {
     int place = nodeIds.stream().sorted().toList().indexOf(selfId);

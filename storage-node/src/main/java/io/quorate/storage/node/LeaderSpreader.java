@@ -25,17 +25,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Spreads leaders over nodes. A new group's very first leader hands it to the node that should have
- * it, so that a new cluster does not start with all leaders on one node. Later, when a node has
- * come back after a failure, {@link LeaderBalance} evens leaders out: slowly, since a leader that
- * an election or an operator made stays where it is for minutes, and one group at a time. On the
- * housekeeping thread, but for {@link #firstLeaderReady}.
+ * Balances leaders over nodes. A new group's first leader transfers leadership to the preferred
+ * leader, so that a new cluster does not start with all leaders on one node. Later, when a node has
+ * come back after a failure, {@link LeaderBalance} rebalances slowly: one group at a time, and only
+ * minutes after an election or an operator's transfer. On the reconciler thread, except for {@link
+ * #firstLeaderReady}.
  */
 final class LeaderSpreader {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderSpreader.class);
   private static final long GIVE_UP_AFTER_MS = 15_000;
 
-  /** Longer than the maintenance for which an operator takes leaders off a node. */
+  /** Minimum tenure before rebalancing: longer than the maintenance for which a node is drained. */
   private static final long SETTLED_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private static final long TURN_MS = 5_000;
@@ -54,7 +54,7 @@ final class LeaderSpreader {
     this.nodeId = nodeId;
   }
 
-  /** This node leads the group as the first one ever, and the group owns its shards. */
+  /** Called when this node is the group's first leader, and the group owns its shards. */
   void firstLeaderReady(String groupId) {
     pending.put(groupId, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(GIVE_UP_AFTER_MS));
   }
@@ -83,7 +83,7 @@ final class LeaderSpreader {
     return nodeIds;
   }
 
-  /** Nodes that jobs copy groups to: they have enough to do, and their code is cold. */
+  /** Nodes that jobs are adding replicas to: they are busy, and not warmed up yet. */
   static Set<String> joining(CatalogView view) {
     Map<String, List<String>> present = new HashMap<>();
     List<WantedMembers> wanted = new ArrayList<>();
@@ -119,7 +119,7 @@ final class LeaderSpreader {
   /**
    * Begins the next transfer.
    *
-   * @param rests whether this node is to lead nothing
+   * @param rests whether this node is being drained of leaders
    */
   private void balance(Replicas replicas, CatalogView view, boolean rests) {
     List<LeaderBalance.Led> groups = new ArrayList<>();
@@ -187,8 +187,8 @@ final class LeaderSpreader {
   }
 
   /**
-   * The other voters that could lead without a pause, and are not in maintenance. New ones only if
-   * this node must not lead, and there is nobody else.
+   * The other voters that are caught up and not being drained. Joining nodes count only if this
+   * node is being drained and there is no other candidate.
    */
   private Set<String> caughtUp(RaftReplica replica) {
     RaftReplica.Status status = replica.status();

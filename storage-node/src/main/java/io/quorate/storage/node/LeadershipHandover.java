@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers the leadership of every group before a stop: a transfer costs callers milliseconds, a
- * leader that vanishes costs them an election timeout. Has a deadline, since a group without a
+ * Transfers the leadership of every group before a shutdown: a transfer costs callers milliseconds,
+ * a leader that vanishes costs them an election timeout. Has a deadline, since a group without a
  * second healthy replica has no successor.
  */
 record LeadershipHandover(Replicas replicas) {
@@ -49,9 +49,9 @@ record LeadershipHandover(Replicas replicas) {
   }
 
   /**
-   * The voter that is up and has most of the log: JRaft's own choice may be one that is gone.
+   * Picks the live voter with the highest match index: JRaft's own choice may be down.
    *
-   * @param preferred taken before others, unless they are behind
+   * @param preferred chosen before others, unless they lag
    */
   static Optional<String> successor(RaftReplica leader, Predicate<String> preferred) {
     RaftReplica.Status status = leader.status();

@@ -9,9 +9,9 @@ import io.quorate.storage.group.Group;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the catalog out of this node's replica of {@code meta}. What the replica has before it has
- * caught up is the past, and older than what this node may have known before its restart: it is not
- * shown to anybody. On the housekeeping thread.
+ * Reads the catalog from this node's replica of {@code meta}. Nothing is published until the
+ * replica has caught up, since its state may be older than what this node knew before its restart.
+ * On the reconciler thread.
  */
 final class LocalCatalog {
   private final Replicas replicas;
@@ -25,7 +25,7 @@ final class LocalCatalog {
     this.feed = feed;
   }
 
-  /** Publishes what is new. */
+  /** Publishes the catalog if it has changed. */
   void refresh() {
     replicas.serving(CatalogKeys.GROUP).ifPresent(this::refresh);
   }
@@ -42,8 +42,8 @@ final class LocalCatalog {
   }
 
   /**
-   * What this node's replica has of the catalog, users and other masses left out. The same object
-   * until the group writes again: it is asked for several times a second, and may be large.
+   * Reads the local catalog, without users and other bulk records. Cached until the group's next
+   * write, since it is read several times a second and may be large.
    */
   CatalogContent read(Group meta) {
     CatalogContent known = latest;

@@ -19,10 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives the groups that this node leads the members that the catalog wants, one Raft change at a
- * time. A leader that is to leave adds the new members, then transfers its leadership, and its
- * successor removes it. Nothing is remembered, so each leader continues where the last one was. On
- * the housekeeping thread.
+ * Applies the catalog's membership changes to the groups that this node leads, one Raft change at a
+ * time. A leader that is being removed adds the new members, then transfers its leadership, and its
+ * successor removes it. No progress is stored, so any leader can continue. On the reconciler
+ * thread.
  */
 final class MembershipSteps {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipSteps.class);
@@ -38,7 +38,7 @@ final class MembershipSteps {
   private final Map<String, Long> changedEpochs = new ConcurrentHashMap<>();
   private volatile long catalogEpoch;
 
-  /** The catalog's epoch at each node; null until the leader of {@code meta} has told it. */
+  /** The catalog's epoch at each node; null until the leader of {@code meta} has sent it. */
   private volatile @Nullable Map<String, Long> nodeEpochs;
 
   private volatile Runnable news = () -> {};
@@ -48,14 +48,14 @@ final class MembershipSteps {
   }
 
   /**
-   * @param news called when the leader of {@code meta}, or other nodes by way of it, wait to hear
-   *     from this one, or it from them
+   * @param news triggers an immediate report to the leader of {@code meta}, to send progress or to
+   *     fetch that of other nodes
    */
   void onNews(Runnable news) {
     this.news = news;
   }
 
-  /** This node has deleted all replicas that had left their groups by this catalog. */
+  /** Records that this node has deleted all replicas that this catalog view has removed. */
   void follows(CatalogView view) {
     if (view.getEpoch() > catalogEpoch) {
       catalogEpoch = view.getEpoch();
@@ -65,13 +65,13 @@ final class MembershipSteps {
     }
   }
 
-  /** For any thread. */
+  /** The catalog epoch up to which removed replicas are deleted. Thread-safe. */
   long catalogEpoch() {
     return catalogEpoch;
   }
 
   /**
-   * What the leader of {@code meta} knows of {@link #catalogEpoch} of all nodes. For any thread.
+   * Stores each node's {@link #catalogEpoch}, as sent by the leader of {@code meta}. Thread-safe.
    */
   void nodesAreAt(Map<String, Long> epochs) {
     nodeEpochs = epochs;
@@ -99,7 +99,9 @@ final class MembershipSteps {
     }
   }
 
-  /** Asks the leader of {@code meta} often at first; what takes longer is in the log. */
+  /**
+   * Polls the leader of {@code meta} on each tick at first, then logs that the change is waiting.
+   */
   private void await(Set<String> late, GroupRecord record) {
     int waited = waits.merge(record.getGroupId(), 1, Integer::sum);
     if (waited < QUICK_WAITS) {
@@ -114,13 +116,13 @@ final class MembershipSteps {
   }
 
   /**
-   * New members that may still have the replica of an earlier time. It would pass for one that has
-   * caught up, and count in majorities, until the node deletes it.
+   * Returns the new members that may still have a replica from an earlier membership. Until it is
+   * deleted, it would pass for caught up and count towards the quorum.
    */
   private Set<String> withOldReplicas(GroupChange change) {
     Map<String, Long> epochs = nodeEpochs;
     if (epochs != null && epochs.isEmpty()) {
-      return Set.of(); // An older leader of meta does not tell.
+      return Set.of(); // A leader of meta of an older version sends no epochs.
     }
     Map<String, Long> known = epochs == null ? Map.of() : epochs;
     WantedMembers before = change.getBefore();
@@ -155,7 +157,7 @@ final class MembershipSteps {
 
   private CompletionStage<String> settled(RaftReplica replica, GroupChange change, boolean leaves) {
     if (leaves) {
-      // A new member is still busy: it has other groups to copy, and its code is cold.
+      // Prefer an existing voter: a new one is still copying other groups, and not warmed up.
       Set<String> before = Set.copyOf(change.getBefore().getVotersList());
       return LeadershipHandover.successor(replica, before::contains)
           .map(replica::transferLeadership)
@@ -166,7 +168,7 @@ final class MembershipSteps {
     return DONE;
   }
 
-  /** The epoch of the last change that this node, as leader, saw done; 0: none. For any thread. */
+  /** The epoch of the last change that this node completed as leader; 0: none. Thread-safe. */
   long changedEpoch(String groupId) {
     return changedEpochs.getOrDefault(groupId, 0L);
   }

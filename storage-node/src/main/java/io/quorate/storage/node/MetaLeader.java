@@ -27,10 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the leader of {@code meta} does for the cluster: makes the first catalog, records what nodes
- * say of themselves, continues jobs, and removes deleted tenants. Everything is guarded in the log,
- * so a leader that has lost its leadership, or two that believe in theirs, do no harm. On the
- * housekeeping thread.
+ * The cluster controller, at the leader of {@code meta}: bootstraps the catalog, records what nodes
+ * report, advances jobs, and purges deleted tenants. Every write is guarded in the log, so a stale
+ * leader does no harm. On the reconciler thread.
  */
 final class MetaLeader {
   private static final Logger LOG = LoggerFactory.getLogger(MetaLeader.class);
@@ -46,7 +45,7 @@ final class MetaLeader {
   private long migratedRevision = -1;
 
   /**
-   * @param states what nodes report while this one leads
+   * @param states the reports that nodes send while this one leads
    */
   MetaLeader(
       NodeConfig config,
@@ -103,7 +102,7 @@ final class MetaLeader {
     }
   }
 
-  /** Looks once after each change of the catalog: the last leader may be of an earlier version. */
+  /** Checks once per catalog revision: the previous leader may have run an earlier version. */
   private Optional<Transact> migration(Group meta, long revision, long nowMs) {
     if (revision == migratedRevision) {
       return Optional.empty();

@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Has this node's replica of {@code meta} go on alone, when an operator has said so in its data
- * directory because a majority of its voters is lost for good. Other groups are recovered by a job
- * of the catalog, which needs {@code meta}. On the housekeeping thread.
+ * Forces this node's replica of {@code meta} to become the only member, when an operator has
+ * requested that in its data directory after a permanent loss of quorum. Other groups are recovered
+ * by a job of the catalog, which needs {@code meta}. On the reconciler thread.
  */
 record MetaRecovery(DataDirectory directory, Replicas replicas) {
 
-  /** Until the replica leads. */
+  /** Retries the recovery until the replica has a leader. */
   void tick() {
     if (directory.isMetaToRecover()) {
       replicas
@@ -29,7 +29,7 @@ record MetaRecovery(DataDirectory directory, Replicas replicas) {
     }
   }
 
-  /** Then the catalog is told; with the job's end the recovery is done. */
+  /** Records the recovery in the catalog as a job, and clears the marker when that has ended. */
   Optional<CatalogChange.Builder> next(CatalogView view) {
     if (!directory.isMetaToRecover()) {
       return Optional.empty();

@@ -22,8 +22,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Where other nodes are and how to talk to them: by the catalog as soon as it is known, and before
- * by the configuration, and by what this node knew of the catalog when it ran last. Thread-safe.
+ * Addresses and connection options of other nodes. Addresses come from the catalog once it is
+ * known, and until then from the configuration and from the catalog of the previous run.
+ * Thread-safe.
  */
 record Network(
     NodeConfig config,
@@ -33,7 +34,7 @@ record Network(
     ServiceRecords services) {
 
   /**
-   * Where a node may be, by the catalog and by the configuration: either may be the older one when
+   * A node's candidate addresses, from the catalog and the configuration: either may be stale if
    * nodes moved while the catalog had no leader.
    */
   List<SocketAddress> addresses(String nodeId) {
@@ -43,7 +44,7 @@ record Network(
             .filter(node -> node.getNodeId().equals(nodeId))
             .map(node -> HostPort.parse(node.getAddress()));
     Stream<HostPort> configured = Stream.ofNullable(config.peers().get(nodeId));
-    // Last, since a copied data directory has those of the original.
+    // Last, since a copied data directory has the original's addresses.
     Stream<HostPort> remembered =
         Stream.ofNullable(identity.get().addresses().get(nodeId)).map(HostPort::parse);
     return Stream.of(recorded, configured, remembered)
@@ -53,7 +54,7 @@ record Network(
         .toList();
   }
 
-  /** The other nodes that have the catalog first, as far as is known. */
+  /** Addresses of the other replicas of {@code meta}; of all other nodes if none is known. */
   List<SocketAddress> catalogNodes() {
     List<SocketAddress> members =
         feed.current().stream()

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** What is wrong with the node as a whole; replicas have findings of their own. Thread-safe. */
+/** Health findings of the node as a whole; replicas have their own. Thread-safe. */
 record NodeFindings(
     Supplier<NodeIdentity> identity,
     CatalogFeed feed,
@@ -54,7 +54,7 @@ record NodeFindings(
     }
   }
 
-  /** Present when the other nodes reject this one: none of its replicas has a vote then. */
+  /** Present if the other nodes reject this one's data directory, so none of its replicas votes. */
   Optional<Finding> replacedDirectory() {
     NodeIdentity self = identity.get();
     return feed.current()

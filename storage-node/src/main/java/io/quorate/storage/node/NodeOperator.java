@@ -53,7 +53,7 @@ record NodeOperator(
     BackupSteps copies,
     MetricsHistory history)
     implements Service {
-  /** What fits into a response. */
+  /** Bounds the size of a response. */
   private static final int LISTED_BACKUPS = 1_000;
 
   @Override

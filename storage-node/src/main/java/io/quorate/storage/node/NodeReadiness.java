@@ -16,10 +16,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Whether this node serves. A start is through when the catalog is known and every replica that
- * belongs here has applied its log and has a leader and its shards; from then on only a stop, or
- * the loss of all replicas, takes readiness away: a group without a quorum is not made better by
- * sending its callers elsewhere. Thread-safe.
+ * The node's readiness check. Startup is complete when the catalog is known and every assigned
+ * replica has replayed its log and has a leader and its shards. After that, only a shutdown or the
+ * loss of all replicas makes the node unready: sending callers elsewhere does not help a group
+ * without a quorum. Thread-safe.
  */
 final class NodeReadiness {
   private static final Replay NO_REPLAY = new Replay(0, 0);
@@ -57,13 +57,13 @@ final class NodeReadiness {
     replay(checks);
     view.ifPresent(known -> membership(known, checks));
     view.ifPresent(known -> replicas(known, checks));
-    // Good as long as the certificate in use is: what is wrong with the next one is told only.
+    // Always passes: a problem with the next certificate is only reported.
     tls.ifPresent(
         credentials -> checks.add(new Check("certificate", true, detail(credentials.state()))));
     return new Readiness(checks);
   }
 
-  /** A node that joins hears of the catalog before the catalog has it. */
+  /** Checks membership: a joining node receives the catalog before it is listed in it. */
   private void membership(CatalogView view, List<Check> checks) {
     String nodeId = identity.get().nodeId();
     boolean listed = identity.get().isListedIn(view);
@@ -86,7 +86,7 @@ final class NodeReadiness {
     return state.refusal() == null ? good : good + "; the new files: " + state.refusal();
   }
 
-  /** While a start goes on: later, the replicas that are not rebuilt serve. */
+  /** Log replay only blocks readiness at startup: during a later rebuild, other replicas serve. */
   private void replay(List<Check> checks) {
     long applied = 0;
     long entries = 0;

@@ -10,15 +10,14 @@ import io.quorate.storage.raft.RaftReplica;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** How replicas and findings look to operators. Pure, but for the status that it asks for. */
+/** Builds the status of replicas for operators. Pure, except for reading their status. */
 final class NodeReport {
   private NodeReport() {}
 
   /**
-   * What a replica says of itself.
+   * Returns a replica's status.
    *
-   * @param rejected why its peers take no message of this node, if they don't: it is as good as
-   *     down
+   * @param rejected why peers reject this node, if they do; the replica is then reported as failed
    */
   static ReplicaStatus replica(Replica replica, Optional<Finding> rejected) {
     ReplicaStatus.Builder status = ReplicaStatus.newBuilder().setGroupId(replica.groupId());

@@ -34,7 +34,7 @@ record NodeReporter(
     Archiver archiver)
     implements UsageReporter.Node {
 
-  /** What a follower may lack and still lead without a pause. */
+  /** The lag up to which a follower counts as caught up, and can take over without a pause. */
   private static final long SMALL_LAG_ENTRIES = 1_000;
 
   @Override
@@ -77,7 +77,7 @@ record NodeReporter(
     return state.build();
   }
 
-  /** How many entries the slowest member lacks of the groups that this node leads. */
+  /** The highest replication lag, in entries, in the groups that this node leads. */
   double mostBehind() {
     return replicas
         .led()
@@ -85,7 +85,7 @@ record NodeReporter(
         .flatMapToLong(
             status ->
                 status.members().stream()
-                    // A new leader has not heard from all yet.
+                    // A new leader does not know every member's match index yet.
                     .filter(member -> member.matchIndex() > 0)
                     .mapToLong(member -> status.logLastIndex() - member.matchIndex()))
         .max()
@@ -102,8 +102,8 @@ record NodeReporter(
   }
 
   /**
-   * The leader of {@code meta}, or whoever may lead it: a node that has just moved hears of no
-   * leader until the leader knows its new address by such a report.
+   * Addresses of the leader of {@code meta}, or of all candidates: a node that has just moved
+   * learns of no leader until its report gives the leader its new address.
    */
   @Override
   public List<SocketAddress> listeners() {

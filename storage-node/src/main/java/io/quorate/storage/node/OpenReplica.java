@@ -7,9 +7,9 @@ import io.quorate.storage.metrics.GroupMetrics;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A replica that serves, with what works beside it.
+ * A serving replica, with its background tasks and metrics.
  *
- * @param closing ends a snapshot that is being written
+ * @param closing cancels a snapshot that is being written
  */
 record OpenReplica(
     Group group,

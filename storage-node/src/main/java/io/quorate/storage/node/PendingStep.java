@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one change in flight that the leader of {@code meta} makes by itself. A failure is logged,
- * and the next tick plans again. On the housekeeping thread.
+ * The one change in flight that the leader of {@code meta} has initiated itself. A failure is
+ * logged, and the next tick plans again. On the reconciler thread.
  */
 final class PendingStep {
   private static final Logger LOG = LoggerFactory.getLogger(PendingStep.class);
@@ -20,9 +20,9 @@ final class PendingStep {
   }
 
   /**
-   * Follows a change that was just begun.
+   * Tracks a change that was just started.
    *
-   * @param what for the log
+   * @param what describes it in the log
    */
   void begin(CompletionStage<?> change, String what) {
     pending =

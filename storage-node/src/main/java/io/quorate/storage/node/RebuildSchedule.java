@@ -8,7 +8,7 @@ final class RebuildSchedule {
   static final long FIRST_MS = 1_000;
   static final long LARGEST_MS = 300_000;
 
-  /** What has served so long has recovered. */
+  /** The backoff is reset after a replica has served for this long. */
   static final long RECOVERED_MS = 600_000;
 
   private long delayMs = FIRST_MS;
@@ -19,7 +19,7 @@ final class RebuildSchedule {
     openedMs = nowMs;
   }
 
-  /** Stopped after it had been opened, or could not be opened. */
+  /** Schedules the next attempt after a replica failed while serving or opening. */
   void failed(long nowMs, boolean served) {
     if (served && nowMs - openedMs >= RECOVERED_MS) {
       delayMs = FIRST_MS;

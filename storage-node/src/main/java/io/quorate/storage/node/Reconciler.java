@@ -45,7 +45,7 @@ final class Reconciler {
   private final LeaderSpreader spreader;
   private final ShardAssigner assigner;
   private final DataRemover remover = new DataRemover();
-  // What is kicked while it shuts down is dropped.
+  // Kicks during shutdown are dropped.
   private final ScheduledExecutorService thread =
       new ScheduledThreadPoolExecutor(
           1, new DefaultThreadFactory("reconciler", true), new ThreadPoolExecutor.DiscardPolicy());
@@ -81,7 +81,7 @@ final class Reconciler {
     var unused = thread.scheduleWithFixedDelay(ticks, 0, TICK_MS, TimeUnit.MILLISECONDS);
   }
 
-  /** Looks soon; for any thread, and cheap. */
+  /** Triggers a tick soon. Thread-safe and cheap. */
   void kick() {
     if (kicked.compareAndSet(false, true)) {
       thread.execute(
@@ -92,7 +92,7 @@ final class Reconciler {
     }
   }
 
-  /** Waits for a step under way. */
+  /** Stops the loop, and waits briefly for a running tick. */
   void stop() {
     thread.shutdown();
     try {
@@ -117,7 +117,7 @@ final class Reconciler {
       learn(view);
       learnedRevision = view.getRevision();
     }
-    // A node that the others refuse must not begin new logs under its old name.
+    // A node that the others reject must not create new logs under its old name.
     NodeIdentity self = directory.identity();
     boolean accepted = self.isListedIn(view) && !self.isReplacedIn(view);
     for (GroupRecord group : view.getGroupsList()) {
@@ -143,8 +143,8 @@ final class Reconciler {
   }
 
   /**
-   * A replica is deleted only by a catalog that is newer than the replica, and never opened again
-   * with what it had before it left its group.
+   * A replica is deleted only if the catalog's epoch is newer than the replica's, and is never
+   * reopened with data from before it left its group.
    */
   private void openOrDelete(GroupRecord group, long epoch) {
     String nodeId = directory.identity().nodeId();
@@ -179,7 +179,7 @@ final class Reconciler {
     String self = directory.identity().nodeId();
     String known = directory.identity().peers().get(self);
     if (!addresses.containsKey(self) && known != null) {
-      incarnations.put(self, known); // so that it is known at the next start, too
+      incarnations.put(self, known); // persists the removal across restarts
       if (!wasRemoved) {
         wasRemoved = true;
         LOG.warn(

@@ -14,13 +14,13 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * {@code --recover-meta}: asks an operator whether this node's replica of {@code meta} is to go on
- * without the others, and notes it for the next start. The node must not run.
+ * {@code --recover-meta}: asks an operator to confirm that this node's replica of {@code meta}
+ * becomes the only member, and records that for the next start. The node must be stopped.
  */
 record RecoveryPrompt(InputStream in, PrintStream out) {
   private static final String PHRASE = "recover meta";
 
-  /** Whether it is recovered at the next start. */
+  /** Prompts the operator; returns whether {@code meta} is recovered at the next start. */
   boolean ask(NodeConfig config) throws IOException {
     try (DataDirectory directory =
         DataDirectory.open(config.node().dataDir(), config.node().id(), config.cluster().name())) {

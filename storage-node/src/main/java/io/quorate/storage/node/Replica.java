@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One group's replica on this node, from start to stop. State is read by any thread; what changes
- * it blocks and excludes each other.
+ * Lifecycle of one group's replica on this node. Any thread may read the state; transitions block
+ * and are mutually exclusive.
  */
 final class Replica {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
@@ -43,7 +43,7 @@ final class Replica {
     return groupId;
   }
 
-  /** The catalog's epoch when it was added to its group; 0: the group began with it. */
+  /** The catalog's epoch when the replica was added to its group; 0: an initial member. */
   long joinedEpoch() {
     return joinedEpoch;
   }
@@ -82,7 +82,7 @@ final class Replica {
           e);
       state = new Failed(e.finding(), false);
     } catch (RuntimeException | Error e) {
-      // Also when there can be no more threads.
+      // Error includes the failure to create a thread.
       LOG.error("group {}: replica not started", groupId, e);
       failed(e, false);
     }
@@ -93,7 +93,7 @@ final class Replica {
     state = new Failed(finding(failure), isRebuildable(failure));
   }
 
-  /** Makes a replica whose files failed ready to be opened again, if it is time. */
+  /** Prepares a replica whose files failed for reopening, if its backoff has elapsed. */
   boolean beginRebuildIfDue() {
     return state instanceof Failed && beginRebuild();
   }
@@ -108,11 +108,11 @@ final class Replica {
   }
 
   /**
-   * Takes a replica whose state machine failed out of its group: it would go on to vote and to hold
-   * leadership, and can do neither job.
+   * Closes a replica whose state machine failed: otherwise it would keep voting and holding
+   * leadership while unable to serve.
    */
   void retireIfFailed() {
-    // One that is being opened, which may take minutes, is not waited for.
+    // Checked without the lock, which a replica that is opening may hold for minutes.
     if (state instanceof Serving serving && serving.group().machine().failure() != null) {
       retire();
     }
@@ -144,15 +144,15 @@ final class Replica {
     }
   }
 
-  /** The log is not what failed, and the state follows from it. */
+  /** Whether only the state's files failed, which can be rebuilt from the intact log. */
   private static boolean isRebuildable(Throwable failure) {
     return failure instanceof StoreFailedException
         || failure instanceof UncheckedIOException
-        // A page of a mapped file that a full disk has no room for.
+        // A write to a mapped file on a full disk.
         || failure instanceof InternalError;
   }
 
-  /** The remedy for a replica that can't be used: a new one from the group's others. */
+  /** The remedy for an unusable replica: copy it again from the other replicas. */
   static String repair(String nodeId, String groupId) {
     return "Copy it anew from the other replicas: quorate cluster repair %s %s"
         .formatted(nodeId, groupId);

@@ -4,9 +4,9 @@ import io.quorate.internal.v1.Finding;
 import io.quorate.storage.group.Group;
 
 /**
- * Where a replica stands. What a failed one held may not be what the log says, so it is never used
- * again: a replica whose files failed is built anew from its snapshot and log, any other waits for
- * a person.
+ * Lifecycle state of a replica. A failed replica's state may not match the log, so it is never
+ * reused: if its files failed, it is rebuilt from its snapshot and log; any other failure needs an
+ * operator.
  *
  * <pre>
  *   Starting ──opened──> Serving ──node stops──> Closed
@@ -25,9 +25,9 @@ sealed interface ReplicaState {
   }
 
   /**
-   * Stopped.
+   * Stopped after a failure.
    *
-   * @param rebuildable when what failed is what can be built anew
+   * @param rebuildable whether it can be rebuilt from its snapshot and log
    */
   record Failed(Finding finding, boolean rebuildable) implements ReplicaState {}
 

@@ -35,7 +35,7 @@ final class Replicas implements Groups, AutoCloseable {
     this.pool = Executors.newFixedThreadPool(THREADS, new DefaultThreadFactory("replicas", true));
   }
 
-  /** Begins to open a replica, unless that was done before. */
+  /** Starts to open a replica, unless it already exists. */
   void open(String groupId, List<String> voters, long joinedEpoch) {
     if (closed) {
       return;
@@ -121,7 +121,7 @@ final class Replicas implements Groups, AutoCloseable {
     pool.shutdown();
   }
 
-  /** Those that stopped serving after a fault. */
+  /** Counts the replicas that stopped serving after a fault. */
   long countFailed() {
     return all().stream().filter(replica -> replica.state() instanceof ReplicaState.Failed).count();
   }

@@ -26,10 +26,10 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 
 /**
- * What a restore begins with, at the leader of {@code meta}: the whole backup is verified before
- * any of it is applied; and for a whole cluster, the catalog gets its tenants and users. Blocks.
+ * The first step of a restore, at the leader of {@code meta}: verifies the whole backup before any
+ * of it is applied, and for a cluster restore adds its tenants and users to the catalog. Blocks.
  *
- * @param cancelled asked while files are read; true makes {@link #run} throw {@link
+ * @param cancelled checked while files are read; true makes {@link #run} throw {@link
  *     java.util.concurrent.CancellationException}
  */
 record RestoreStart(
@@ -43,7 +43,7 @@ record RestoreStart(
     BackupWork work = BackupWorks.current(job);
     BackupInfo backup = store.verify(work.getBackupId(), throttle, cancelled);
     if (backup.group() != null && !work.getOverwrite()) {
-      // Gateways reject this, but for those of earlier versions.
+      // Gateways reject this too, except those of earlier versions.
       throw QuorateException.invalid("a group's backup can only be restored in place");
     }
     if (work.getUntilMs() != 0) {
@@ -82,7 +82,7 @@ record RestoreStart(
     write(meta, job, batch);
   }
 
-  /** The names, or how they begin, of the records of tenants that have all keys in a backup. */
+  /** Names or name prefixes of the records of the tenants that a backup holds completely. */
   private static Set<String> recordsOf(BackupInfo backup) {
     Set<String> records =
         new HashSet<>(ofTenant(Principal.SYSTEM_TENANT, Principal.SYSTEM_TENANT_ID));
@@ -96,7 +96,7 @@ record RestoreStart(
     return records;
   }
 
-  /** Whether a record is among these, or of no tenant. */
+  /** Whether a record matches these names or prefixes, or belongs to no tenant. */
   private static boolean isAmong(Set<String> records, String name) {
     return records.contains(name)
         || records.contains(name.substring(0, name.lastIndexOf('/') + 1))

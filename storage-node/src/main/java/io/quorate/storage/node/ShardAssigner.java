@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes the catalog's shard assignments into the logs of the groups that this node leads. An
- * assignment is idempotent, so none is tracked. On the housekeeping thread.
+ * assignment is idempotent, so none is tracked. On the reconciler thread.
  */
 final class ShardAssigner {
   private static final Logger LOG = LoggerFactory.getLogger(ShardAssigner.class);
@@ -27,7 +27,7 @@ final class ShardAssigner {
     this.spreader = spreader;
   }
 
-  /** Whether a replica has seen itself given all shards that the catalog routes to its group. */
+  /** Whether a replica has applied the assignments of all shards routed to its group. */
   static boolean ownsItsShards(Group group, CatalogView view) {
     return missing(group, view).isEmpty();
   }

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Rotates old signing keys and purges retired ones, every few seconds at the leader of {@code
- * meta}. All state is in the catalog, so the next leader continues. On the housekeeping thread.
+ * meta}. All state is in the catalog, so the next leader continues. On the reconciler thread.
  */
 final class SigningKeyRotator {
   private static final Logger LOG = LoggerFactory.getLogger(SigningKeyRotator.class);

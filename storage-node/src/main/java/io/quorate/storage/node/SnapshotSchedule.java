@@ -14,13 +14,13 @@ import org.slf4j.LoggerFactory;
 final class SnapshotSchedule {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);
 
-  /** One that failed is not retried at once. */
+  /** Delay before a failed snapshot is retried. */
   private static final long RETRY_MS = 60_000;
 
   private final NodeConfig.Raft rules;
   private final Map<String, Seen> groups = new HashMap<>();
 
-  /** Since when a replica's newest snapshot is this one, and when another was last begun. */
+  /** A replica's newest snapshot index, when it was first seen, and when the last attempt began. */
   private record Seen(long index, long sinceMs, long begunMs) {}
 
   SnapshotSchedule(NodeConfig.Raft rules) {
@@ -46,7 +46,7 @@ final class SnapshotSchedule {
     }
   }
 
-  /** Whether to make a snapshot now; then the next one is due later. */
+  /** Whether a snapshot is due now; if so, records the attempt. */
   boolean isDue(String groupId, long snapshotIndex, long appliedIndex, long nowMs) {
     Seen seen = groups.get(groupId);
     if (seen == null || seen.index != snapshotIndex) {

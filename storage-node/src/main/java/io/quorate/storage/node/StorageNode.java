@@ -72,10 +72,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One storage node, wired by constructors. {@link #start} opens what is on disk and binds the ports
- * and returns; replicas open in the background, and {@code /readyz} says when they serve. {@link
- * #stop} gives leadership away, closes in the opposite order, and leaves files that the next start
- * can trust.
+ * One storage node, wired by constructors. {@link #start} opens what is on disk, binds the ports
+ * and returns; replicas open in the background, and {@code /readyz} reports when they serve. {@link
+ * #stop} transfers leadership, closes components in reverse order, and leaves files that the next
+ * start can trust.
  */
 public final class StorageNode {
   private static final Logger LOG = LoggerFactory.getLogger(StorageNode.class);
@@ -99,7 +99,7 @@ public final class StorageNode {
           new DefaultThreadFactory("reads", true));
   private final ExecutorService background =
       Executors.newSingleThreadExecutor(new DefaultThreadFactory("snapshots", true));
-  // Ends what takes long: snapshots that are written or loaded.
+  // Cancels long operations, such as writing or loading snapshots.
   private final AtomicBoolean stopping = new AtomicBoolean();
   private final JRaftEngine raft;
   private final Replicas replicas;
@@ -116,7 +116,7 @@ public final class StorageNode {
   private final MetricsServer metricsServer;
   private final NodeMetrics metrics;
 
-  /** Takes the directory over, and closes it. */
+  /** Takes ownership of the directory, and closes it on stop. */
   private StorageNode(NodeConfig config, DataDirectory directory, SharedLog log) {
     this.directory = directory;
     String nodeId = config.node().id();
@@ -126,7 +126,7 @@ public final class StorageNode {
         Vertx.vertx(
             new VertxOptions()
                 .setPreferNativeTransport(true)
-                // On a busy machine a start blocks a loop for seconds, and a stack trace alarms.
+                // On a busy machine, startup blocks a loop for seconds: don't log stack traces.
                 .setWarningExceptionTime(1)
                 .setWarningExceptionTimeUnit(TimeUnit.MINUTES)
                 .setEventLoopPoolSize(config.node().eventLoops()));
@@ -213,8 +213,8 @@ public final class StorageNode {
             network.clientOptions(),
             secret,
             feed,
-            // A replica that has left the group hears of no leader, and of no news. A learner that
-            // has left may not even hear that it has no leader.
+            // A removed replica has no leader, and gets no updates. A removed learner may not even
+            // notice that it has no leader.
             () ->
                 feed.current().isEmpty()
                     || replicas
@@ -292,7 +292,7 @@ public final class StorageNode {
             new RepeatedTask(what, task), firstAfterSeconds, 1, TimeUnit.SECONDS);
   }
 
-  /** This node as its configuration has it. */
+  /** Builds this node's record from its configuration. */
   private NodeRecord self(NodeConfig config) {
     NodeIdentity identity = directory.identity();
     return NodeRecord.newBuilder()
@@ -312,7 +312,7 @@ public final class StorageNode {
     }
   }
 
-  /** Opens and binds everything; blocks. Replicas go on opening when this returns. */
+  /** Opens and binds everything; blocks. Replicas may still be opening when this returns. */
   public static StorageNode start(NodeConfig config) {
     DataDirectory directory =
         DataDirectory.open(config.node().dataDir(), config.node().id(), config.cluster().name());
@@ -340,7 +340,7 @@ public final class StorageNode {
       CatalogFeed feed,
       NodeOperator operator,
       PrometheusMeterRegistry registry) {
-    // Groups that were here before are opened at once; the catalog is asked when they run.
+    // Known replicas are opened at once, and reconciled with the catalog when they run.
     boolean hostsMeta = config.metaMembers().contains(config.node().id());
     Future<?> bound =
         server
@@ -358,13 +358,13 @@ public final class StorageNode {
             .compose(port -> metricsServer.start())
             .recover(e -> notBound("node.metrics_listen", config.node().metricsListen(), e));
     await(bound, "binding the ports");
-    // A node of a running cluster has a replica of it when its directory or the catalog says so.
+    // After bootstrap, only the data directory or the catalog says whether this node hosts meta.
     if (hostsMeta && directory.identity().clusterId().isEmpty()) {
       replicas.open(CatalogKeys.GROUP, config.metaMembers(), 0);
     }
     NodeIdentity known = directory.identity();
     known.replicas().entrySet().stream()
-        // The catalog first: gateways that restart as well wait for it, and not for large groups.
+        // Open meta first: restarting gateways wait for the catalog, not for large groups.
         .sorted(Comparator.comparing(replica -> !replica.getKey().equals(CatalogKeys.GROUP)))
         .forEach(
             replica ->
@@ -392,7 +392,7 @@ public final class StorageNode {
     }
   }
 
-  /** Without a time limit: on a busy machine a node that gives up and restarts makes it worse. */
+  /** Waits without a timeout: on a busy machine, giving up and restarting only adds load. */
   private static void await(Future<?> future, String what) {
     try {
       future.toCompletionStage().toCompletableFuture().get();
@@ -407,7 +407,7 @@ public final class StorageNode {
     }
   }
 
-  /** What is stopped may fail to stop; the next things are stopped all the same. */
+  /** Waits for a component to stop, and only logs a failure, so that the shutdown continues. */
   private static void awaitQuietly(Future<?> future, String what) {
     try {
       future.toCompletionStage().toCompletableFuture().get(STOP_MS, TimeUnit.MILLISECONDS);
@@ -444,19 +444,19 @@ public final class StorageNode {
         defaults.checkpointEveryMs());
   }
 
-  /** This node's part in a group, while it serves. */
+  /** This node's replica of a group, while it serves. */
   Optional<Group> group(String groupId) {
     return replicas.serving(groupId);
   }
 
-  /** Whether the node serves, and why not. */
+  /** Whether the node is ready, and if not, why. */
   Readiness readiness() {
     return readiness.current();
   }
 
   /**
-   * Stops the node. Blocks until no thread uses files that are mapped or native memory: what takes
-   * long is cancelled, not left behind.
+   * Stops the node. Blocks until no thread uses mapped files or native memory: long operations are
+   * cancelled, not abandoned.
    */
   public void stop() {
     LOG.info("stopping");

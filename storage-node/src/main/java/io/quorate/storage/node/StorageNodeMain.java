@@ -18,11 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The process of a storage node: {@code --config FILE}. Ends with 0 after SIGTERM or SIGINT, 2 when
- * configuration or data directory are wrong, 1 when the start failed otherwise. With {@code
- * --recover-meta} behind it, {@link RecoveryPrompt} runs instead; with {@code --extract-backup
- * BACKUP FILE [TENANT]}, the keys of a backup are written to a file, for which no cluster is
- * needed.
+ * Entry point of a storage node: {@code --config FILE}. Exits with 0 after SIGTERM or SIGINT, 2 for
+ * an invalid configuration or data directory, and 1 for other startup failures. With {@code
+ * --recover-meta} appended, {@link RecoveryPrompt} runs instead; with {@code --extract-backup
+ * BACKUP FILE [TENANT]}, the keys of a backup are written to a file, which needs no cluster.
  */
 public final class StorageNodeMain {
   private static final Logger LOG = LoggerFactory.getLogger(StorageNodeMain.class);
@@ -33,7 +32,7 @@ public final class StorageNodeMain {
   private StorageNodeMain() {}
 
   public static void main(String[] args) {
-    // Libraries format names, numbers and dates for machines by it too.
+    // Libraries also use the default locale for machine-readable names, numbers and dates.
     Locale.setDefault(Locale.ROOT);
     boolean recovers = args.length == 3 && args[2].equals("--recover-meta");
     boolean extracts = (args.length == 5 || args.length == 6) && args[2].equals("--extract-backup");
@@ -103,7 +102,7 @@ public final class StorageNodeMain {
     System.setProperty("java.io.tmpdir", directory.toAbsolutePath().toString());
   }
 
-  /** A JVM that ends by a signal tells that by its exit code; a stop that was asked for is none. */
+  /** Halts with 0 after a clean shutdown; otherwise the JVM's exit code would report the signal. */
   private static void stop(StorageNode node) {
     Thread stopping = new Thread(node::stop, "stopping");
     stopping.start();

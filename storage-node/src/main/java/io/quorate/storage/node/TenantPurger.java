@@ -11,8 +11,8 @@ import io.quorate.storage.health.NodeStates;
 import java.util.Optional;
 
 /**
- * The next step in the removal of deleted tenants whose time is over, at the leader of {@code
- * meta}. It follows from the catalog alone, so the next leader continues. Pure.
+ * Plans the next step in purging deleted tenants whose grace period has ended, at the leader of
+ * {@code meta}. It keeps no state of its own, so the next leader continues. Pure.
  */
 final class TenantPurger {
   private TenantPurger() {}
@@ -24,7 +24,7 @@ final class TenantPurger {
         return Optional.of(request(removed.getName(), removed.getTenantId(), isGone));
       }
     }
-    // It may be writing keys of a tenant that is due.
+    // A running restore may be writing keys of a tenant that is due for purging.
     if (view.getJobsList().stream().anyMatch(job -> BackupWorks.last(job).getRestore())) {
       return Optional.empty();
     }

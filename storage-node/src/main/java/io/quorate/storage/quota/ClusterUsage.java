@@ -19,10 +19,10 @@ import java.util.Set;
  * a second old at most. In memory only, since nodes report again to the next leader. Thread-safe.
  */
 public final class ClusterUsage {
-  /** A group that nobody leads for so long takes no writes: the others go on without it. */
+  /** How long totals wait for every group's report; a group without a leader takes no writes. */
   static final long PATIENCE_MS = 10_000;
 
-  /** Who has less than a quarter of its quota is not told of: there may be many. */
+  /** Tenants below a quarter of their quota are left out of replies: there may be many. */
   private static final int NEAR_FROM = 4;
 
   // All guarded by this.
@@ -34,9 +34,9 @@ public final class ClusterUsage {
   private record Told(String nodeId, Map<Integer, Usage> tenants) {}
 
   /**
-   * Takes a node's report and gives the totals that matter to quotas.
+   * Records a node's report, and returns the totals of tenants that are near their quotas.
    *
-   * @param leaderTerm of {@code meta}: what was known in an earlier one is forgotten
+   * @param leaderTerm the term of {@code meta}: reports from other terms are discarded
    * @param nowMs monotonic
    */
   public synchronized UsageTotals report(
@@ -67,7 +67,7 @@ public final class ClusterUsage {
     }
   }
 
-  /** False when these are changes to something that was not told. */
+  /** Applies a group's report; false if it is a delta without a full report from that node. */
   private boolean take(String nodeId, GroupUsage group) {
     Told told = groups.get(group.getGroupId());
     if (group.getWhole()) {
@@ -121,10 +121,10 @@ public final class ClusterUsage {
   }
 
   /**
-   * What a tenant has, and whether all groups have told.
+   * Returns a tenant's usage, and whether the totals have settled.
    *
-   * @param tenantId 0: of all that have anything
-   * @param leaderTerm as of {@link #report}
+   * @param tenantId 0: all tenants that have data
+   * @param leaderTerm as in {@link #report}
    */
   public synchronized UsageTotals of(long leaderTerm, int tenantId, CatalogView view, long nowMs) {
     begin(leaderTerm, nowMs);

@@ -9,8 +9,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a write adds to its tenant's usage. A tenant at its quota can still do what adds nothing:
- * delete, increment, and put a value that is no larger than the present one. Pure.
+ * What a write adds to its tenant's usage. A tenant at its quota can still make writes that add
+ * nothing: delete, increment, and put a value that is no larger than the current one. Pure.
  */
 enum UsageGrowth {
   NONE,
@@ -18,9 +18,9 @@ enum UsageGrowth {
   KEYS;
 
   /**
-   * Of a write, by what is present: what is under way may make that wrong, by a little.
+   * Classifies a write by the current state; writes in flight may make that slightly inaccurate.
    *
-   * @param present a key's version, null when it is absent
+   * @param present returns a key's current version, null when it is absent
    */
   static UsageGrowth of(Operation operation, Function<byte[], @Nullable Version> present) {
     return switch (operation.kind()) {
@@ -28,7 +28,7 @@ enum UsageGrowth {
         Operation.Put put = (Operation.Put) operation;
         yield ofPut(present.apply(put.key()), put.value());
       }
-      // Whichever branch it will be.
+      // The worst case over both branches.
       case TRANSACT ->
           ((Operation.Transact) operation)
               .txn()
@@ -47,7 +47,7 @@ enum UsageGrowth {
         yield ofPut(present.apply(put.key()), put.value());
       }
       case APPEND -> present.apply(((TxnStep.Append) step).key()) == null ? KEYS : BYTES;
-      // A digit more now and then is nothing to stop a counter for.
+      // An occasional extra digit is no reason to reject an increment.
       case INCREMENT -> present.apply(((TxnStep.Increment) step).key()) == null ? KEYS : NONE;
       case GET, DELETE, DELETE_RANGE -> NONE;
     };

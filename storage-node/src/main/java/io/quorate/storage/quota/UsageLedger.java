@@ -22,20 +22,20 @@ public final class UsageLedger {
   private String listener = "";
   private final Map<String, SortedMap<Integer, Usage>> told = new HashMap<>();
 
-  /** By group: what tenants have outside of it, for those who are not far from their quotas. */
+  /** By group: the usage in all other groups, of tenants that are near their quotas. */
   private volatile Map<String, Map<Integer, Usage>> elsewhere = Map.of();
 
   private volatile Map<Integer, Usage> totals = Map.of();
 
   /**
-   * What a tenant has in all groups.
+   * Returns a tenant's usage over all groups.
    *
-   * @param here what it has in this group at the moment
+   * @param here its current usage in this group
    */
   Usage total(String groupId, int tenantId, Usage here) {
     Map<Integer, Usage> others = elsewhere.get(groupId);
     if (others == null) {
-      // Led since the last report, so the total has this group by its last leader's word.
+      // Became leader after the last report: the total has the previous leader's figure.
       Usage total = totals.getOrDefault(tenantId, Usage.NONE);
       return new Usage(Math.max(total.keys(), here.keys()), Math.max(total.bytes(), here.bytes()));
     }
@@ -43,9 +43,9 @@ public final class UsageLedger {
   }
 
   /**
-   * What is to be told next.
+   * Builds the next report.
    *
-   * @param to who listens
+   * @param to the recipient
    * @param present usage in the groups that this node leads
    */
   public UsageReport report(
@@ -76,16 +76,16 @@ public final class UsageLedger {
   }
 
   /**
-   * The listener's answer to a report.
+   * Handles the response to a report.
    *
-   * @param present as it was reported
+   * @param present the usage that was reported
    */
   public void answered(Map<String, SortedMap<Integer, Usage>> present, UsageTotals answer) {
     told.clear();
     told.putAll(present);
     answer.getUnknownGroupsList().forEach(told::remove);
     if (!answer.getSettled()) {
-      // A new leader that has not heard of all groups yet: what was known before is better.
+      // The new leader lacks reports of some groups: keep the previous totals.
       return;
     }
     Map<Integer, Usage> sums = new HashMap<>();
@@ -112,7 +112,7 @@ public final class UsageLedger {
     return Map.copyOf(others);
   }
 
-  /** Whoever was to listen did not answer: what it knows is not known. */
+  /** Handles a failed report: its outcome is unknown, so the next one is a full report. */
   public void unanswered() {
     listener = "";
   }

@@ -1,2 +1,2 @@
-/** What tenants may store, and whether they may be served at all. */
+/** Storage quotas and admission control for tenants. */
 package io.quorate.storage.quota;

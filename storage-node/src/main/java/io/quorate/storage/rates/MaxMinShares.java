@@ -8,21 +8,21 @@ import java.util.Arrays;
  * nothing. Spare capacity is spread evenly, so that any gateway can take new requests. Pure.
  */
 final class MaxMinShares {
-  /** More than what was wanted a second ago: a load that grows is not cut off at each step. */
+  /** Headroom over the last demand, so that a growing load is not throttled at each step. */
   private static final double GROWTH = 1.25;
 
-  /** Nobody gets less than this part of an even share: a first request must not be refused. */
+  /** The minimum, as a fraction of an even share, so that a first request is not rejected. */
   private static final double LEAST_PART = 0.125;
 
   private MaxMinShares() {}
 
   /**
-   * One gateway's part.
+   * Computes one gateway's share.
    *
-   * @param limit of all together, above 0
-   * @param wanted by each gateway that has told so
-   * @param index of the gateway among them
-   * @param gateways all that there are, those without a wish too
+   * @param limit the total for all gateways, above 0
+   * @param wanted the demand of each gateway that has reported one
+   * @param index the gateway's index in {@code wanted}
+   * @param gateways the number of all gateways, including those without demand
    */
   static double share(double limit, double[] wanted, int index, int gateways) {
     double least = limit / gateways * LEAST_PART;
@@ -38,7 +38,7 @@ final class MaxMinShares {
     return Math.min(wishes[index], level(limit, wishes));
   }
 
-  /** How much the largest get, so that all get the limit together. */
+  /** The cap on the largest demands at which all shares add up to the limit. */
   private static double level(double limit, double[] wishes) {
     double[] ascending = wishes.clone();
     Arrays.sort(ascending);

@@ -25,12 +25,12 @@ import java.util.function.ToDoubleFunction;
  * report would get everything. Thread-safe.
  */
 public final class RateShares {
-  /** Gateways tell every second: one that misses some is gone, and its part is free. */
+  /** Gateways report every second: one that is silent this long is evicted, freeing its share. */
   static final long GONE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   static final long LEARNING_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /** Tenants without traffic are told of now and then. */
+  /** Long, since tenants without traffic are only reported occasionally. */
   private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   private final LongSupplier nanoTime;
@@ -47,7 +47,7 @@ public final class RateShares {
     this.nanoTime = nanoTime;
   }
 
-  /** Learns what a gateway tells, and answers with its parts. */
+  /** Records a gateway's demand, and returns its shares. */
   public synchronized ShareReply share(ShareRequest request) {
     long now = nanoTime.getAsLong();
     sweep(now);
@@ -100,7 +100,7 @@ public final class RateShares {
     return MaxMinShares.share((double) limit, wishes, 0, heardAt.size());
   }
 
-  /** What a tenant does at all gateways; with number 0, what each of them does. */
+  /** Returns a tenant's traffic summed over all gateways; for id 0, that of each tenant. */
   public synchronized TrafficReply traffic(int tenantId) {
     sweep(nanoTime.getAsLong());
     if (tenantId == 0) {
@@ -151,7 +151,7 @@ public final class RateShares {
         .build();
   }
 
-  /** Once a second at most: forgets gateways that are gone, and tenants that nobody tells of. */
+  /** Evicts silent gateways and unreported tenants, at most once a second. */
   private void sweep(long now) {
     if (now - sweptAt < TimeUnit.SECONDS.toNanos(1) && !heardAt.isEmpty()) {
       return;

@@ -1,2 +1,2 @@
-/** What a tenant may do at a time, divided between gateways. */
+/** Tenants' rate limits, divided between gateways. */
 package io.quorate.storage.rates;

@@ -16,11 +16,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
 /**
- * Changes the catalog at the leader of {@code meta}: reads, decides, and writes under guards on
- * what was read. One after the other, since all changes write the end of the audit log; should
- * another leader still believe in itself, the guards find out, and the change is decided anew.
+ * Changes the catalog at the leader of {@code meta}: reads, plans, and writes under guards on what
+ * was read. Changes run serially, since all write the audit log's head; if another leader has
+ * written in between, the guards fail and the change is planned again.
  *
- * <p>Thread-safe. Callers give up by their own deadlines; what they gave up may still happen.
+ * <p>Thread-safe. Callers time out by their own deadlines; a change that timed out may still be
+ * applied.
  */
 final class CatalogChanges {
   private static final int MAX_PENDING = 1_000;
@@ -30,7 +31,7 @@ final class CatalogChanges {
   private final LongSupplier nowMs;
   private final AtomicInteger pending = new AtomicInteger();
 
-  /** Completes when the newest change has ended, however that went. */
+  /** Completes when the newest change has ended, successfully or not. */
   private final AtomicReference<CompletionStage<?>> last =
       new AtomicReference<>(CompletableFuture.completedStage(true));
 
@@ -39,7 +40,9 @@ final class CatalogChanges {
     this.nowMs = nowMs;
   }
 
-  /** Fails with a {@link QuorateException}, of the group or the refusal. */
+  /**
+   * Queues a change; fails with a {@link QuorateException} if it is rejected or the group fails.
+   */
   CompletionStage<CatalogChanged> submit(Group meta, CatalogChange request) {
     if (pending.incrementAndGet() > MAX_PENDING) {
       pending.decrementAndGet();
@@ -72,7 +75,7 @@ final class CatalogChanges {
             });
   }
 
-  /** Empty when the catalog was changed since it was read. */
+  /** Commits a decision; returns empty if the catalog has changed since it was read. */
   private static CompletionStage<Optional<CatalogChanged>> write(Group meta, Decision decision) {
     if (decision.transaction().mutations().isEmpty()) {
       return decision

@@ -28,14 +28,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * {@code quorate.internal.v1.Catalog}. Any node that knows the catalog can be watched; all else is
- * for the leader of {@code meta} only, since a password or a right that was changed must count at
- * once.
+ * {@code quorate.internal.v1.Catalog}. Any node that knows the catalog serves watches; only the
+ * leader of {@code meta} serves the other methods, since a changed password or permission must take
+ * effect at once.
  */
 public final class CatalogService implements Service {
   private static final int MAX_LISTED = 1_000;
 
-  /** Who the audit log names for what the cluster does by itself. */
+  /** The audit log's actor for changes that the cluster initiates itself. */
   private static final Actor ITSELF =
       Actor.newBuilder().setTenant(Principal.SYSTEM_TENANT).setSubject("quorate").build();
 
@@ -71,7 +71,8 @@ public final class CatalogService implements Service {
     Optional<Integer> tenantId =
         leaders.view().getTenantsList().stream()
             .filter(tenant -> tenant.getName().equals(request.getTenant()))
-            // Who is deleted signs in no more; who is suspended may, and be told why.
+            // Users of a deleted tenant can't sign in; those of a suspended one can, and see why
+            // their requests fail.
             .filter(tenant -> tenant.getRemoveAtMs() == 0)
             .map(TenantRecord::getTenantId)
             .findFirst();
@@ -86,7 +87,7 @@ public final class CatalogService implements Service {
         });
   }
 
-  /** A change of the cluster's own, by the node that leads {@code meta}; nobody asked for it. */
+  /** Submits a change that the cluster initiates itself, at the leader of {@code meta}. */
   public CompletionStage<CatalogChanged> change(Group meta, CatalogChange.Builder request) {
     return changes.submit(meta, request.setActor(ITSELF).build());
   }
@@ -139,7 +140,7 @@ public final class CatalogService implements Service {
     return ErrorCode.NOT_FOUND.error("there is no such user");
   }
 
-  /** What a stage failed with, without the wrapper that later stages get. */
+  /** Returns a stage's failure without its {@code CompletionException} wrapper. */
   public static Throwable unwrap(Throwable error) {
     Throwable cause = error.getCause();
     return error instanceof CompletionException && cause != null ? cause : error;

@@ -46,7 +46,7 @@ final class CatalogWatchers {
     void start(WatchCatalogRequest request) {
       watchers.add(this);
       sentRevision = request.getKnownRevision();
-      // The head goes out now, so that the caller knows of the connection before there is news.
+      // Send the headers now, so that the caller sees the stream open before the first update.
       grpc.response().writeHead();
       unsubscribe = feed.subscribe(view -> context.runOnContext(ignored -> offer(view)));
     }
@@ -63,7 +63,7 @@ final class CatalogWatchers {
         return;
       }
       pending = null;
-      // After a recovery of "meta", a newer one may have a lower revision.
+      // After a recovery of "meta", a newer view may have a lower revision.
       if (view.getRevision() != sentRevision) {
         sentRevision = view.getRevision();
         grpc.response().write(view);

@@ -24,15 +24,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the leader of {@code meta} to admit this node, until the catalog has it. One request is
- * pending at a time; a node that does not lead is followed by the next. Ticks come from one thread,
- * replies on an event loop.
+ * Sends join requests to the leader of {@code meta} until the catalog lists this node. One request
+ * is in flight at a time, and each retry goes to the next node. Ticks come from one thread, replies
+ * on an event loop.
  */
 public final class ClusterJoin {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterJoin.class);
   private static final long TIMEOUT_MS = 5_000;
 
-  /** A rejected request is not repeated at once: each leaves a line in the audit log. */
+  /** Delay before a rejected request is retried: each attempt writes an audit line. */
   private static final long PAUSE_NANOS = 60_000_000_000L;
 
   private final GrpcClient client;
@@ -45,7 +45,8 @@ public final class ClusterJoin {
   private int turn;
 
   /**
-   * @param hasJoined whether the catalog has this node, or had it: a removed one stays away
+   * @param hasJoined whether the catalog lists this node, or once did: a removed node does not
+   *     rejoin
    * @param nodes that may lead {@code meta}
    */
   public ClusterJoin(
@@ -108,7 +109,7 @@ public final class ClusterJoin {
     return Future.succeededFuture();
   }
 
-  /** A response without a message has its trailers in the headers. */
+  /** Whether the join was rejected. A trailers-only response has its trailers in the headers. */
   private static boolean isFinal(GrpcClientResponse<CatalogChange, CatalogChanged> response) {
     String trailer = response.trailers().get(GrpcFailure.TRAILER_CODE);
     String code = trailer == null ? response.headers().get(GrpcFailure.TRAILER_CODE) : trailer;

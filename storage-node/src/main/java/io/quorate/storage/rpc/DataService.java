@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The hot path, {@code Data/Exchange} and its calls one by one, {@code Data/Write} and {@code
- * Data/Read}: a frame goes to its group as it came, and the reply frame is encoded by the thread
- * that has the results, so that event loops only move bytes.
+ * The hot path: the stream {@code Data/Exchange} and its unary forms, {@code Data/Write} and {@code
+ * Data/Read}. A frame is passed to its group unchanged, and the reply frame is encoded by the
+ * thread that has the results, so that event loops only do I/O.
  */
 public final class DataService implements Service {
   private static final Logger LOG = LoggerFactory.getLogger(DataService.class);
@@ -108,7 +108,7 @@ public final class DataService implements Service {
         .orElseThrow(() -> ErrorCode.NOT_LEADER.error(groups.whyNotServing(groupId)));
   }
 
-  /** Answers one frame, whose reply is encoded by the thread that has the results. */
+  /** The reply to one frame, encoded by the thread that has the results. */
   private static final class Answer<T> implements Consumer<Reply<T>> {
     private final FrameMeters meters;
     private final boolean isTimed;
@@ -130,7 +130,7 @@ public final class DataService implements Service {
       this.usualBytes = usualBytes;
     }
 
-    /** Does what the frame asks for; what this throws is the answer. */
+    /** Runs the frame's work, and sends any exception as an error reply. */
     void of(Runnable work) {
       try {
         work.run();

@@ -21,25 +21,25 @@ import org.slf4j.LoggerFactory;
  * replies, in any order. Backpressure from the gateway buffers replies up to a bound; beyond it the
  * stream is aborted.
  *
- * <p>It ends for one of three reasons: the gateway is gone; something broke, and then the gateway
- * must take what it has not heard of for unknown; or this node shuts down, and then the gateway is
- * told which call is the last, gets all answers up to that, and may send the rest elsewhere.
+ * <p>It ends for one of three reasons: the gateway disconnects; an error occurs, and the gateway
+ * must treat the outcome of its pending calls as unknown; or this node shuts down, sends the id of
+ * the last accepted call and all replies up to it, and the gateway may resend the rest elsewhere.
  *
- * <p>Frames are read on the stream's event loop; replies come from any thread. What waits is
- * bounded by the gateway's frames under way, and by bytes.
+ * <p>Frames are read on the stream's event loop; replies come from any thread. Buffering is bounded
+ * by the gateway's frames in flight, and by bytes.
  */
 final class DataStream {
   private static final Logger LOG = LoggerFactory.getLogger(DataStream.class);
 
-  /** A reply has a frame of the largest values at most; more than one of them may wait. */
+  /** A reply is at most one frame of the largest values; several such replies may be buffered. */
   private static final long MAX_QUEUED_BYTES = 192L << 20;
 
   private static final int WRITE_QUEUE_BYTES = 4 << 20;
 
-  /** A gateway has a few frames per group under way; one with more is broken. */
+  /** A gateway has a few frames per group in flight; one with more is broken. */
   private static final int MAX_UNANSWERED = 16_384;
 
-  /** Watches wait for long, each in a call. */
+  /** Each watch is a long poll that holds a call open. */
   private static final int MAX_WATCHES = 200_000;
 
   private final Context context = Vertx.currentContext();
@@ -51,23 +51,23 @@ final class DataStream {
 
   private final AtomicInteger unanswered = new AtomicInteger();
 
-  /** Nobody waits for their answers when the stream ends: they are asked again elsewhere. */
+  /** Pending watches. A closing stream does not wait for them: the gateway retries elsewhere. */
   private final AtomicInteger watches = new AtomicInteger();
 
   private volatile boolean leaving;
 
-  /** The newest call that was taken. On the event loop only. */
+  /** The id of the last accepted call. On the event loop only. */
   private long lastCall;
 
-  /** What takes the frames of each kind. */
+  /** The handlers for each kind of frame. */
   record Frames(FrameHandler write, FrameHandler read, FrameHandler watch) {}
 
-  /** Takes a request frame and answers it once, from any thread. Throws nothing. */
+  /** Handles a request frame and replies once, from any thread. Never throws. */
   interface FrameHandler {
     /**
-     * Begins to handle it.
+     * Starts to handle a frame.
      *
-     * @param isTimed whether the answer says how long it took
+     * @param isTimed whether the reply includes timings
      */
     void handle(ByteReader frame, boolean isTimed, Consumer<ByteWriter> answer);
   }
@@ -92,7 +92,7 @@ final class DataStream {
     request.errorHandler(e -> stream.gone());
     request.endHandler(end -> stream.leave());
     request.connection().shutdownHandler(shutdown -> stream.leave());
-    // The gateway sends nothing before this.
+    // The gateway waits for this first message before it sends any frame.
     request.response().write(Buffer.buffer());
   }
 
@@ -109,7 +109,7 @@ final class DataStream {
 
   private void call(int kind, long call, byte[] bytes, int offset, int length) {
     if (leaving) {
-      return; // The gateway knows by now, or will in a moment, that nobody has looked at it.
+      return; // The LAST frame tells the gateway that this call was not processed.
     }
     if (call <= lastCall) {
       throw new MalformedException("call " + call + " comes after call " + lastCall);
@@ -134,25 +134,25 @@ final class DataStream {
         new ByteReader(bytes, offset, length),
         isTimed,
         reply -> {
-          // Twice only if something fails after it has answered.
+          // Called twice only if the handler fails after it has replied.
           if (answered.compareAndSet(false, true)) {
             answer(call, open, reply);
           }
         });
   }
 
-  /** From any thread. */
+  /** Sends a reply, from any thread. */
   private void answer(long call, AtomicInteger open, ByteWriter reply) {
     if (!writer.offer(DataFrame.REPLY.frame(call, reply)) && !closed.get()) {
       abort("its reply queue is full");
     }
-    // Read in the opposite order of leave(): one of the two sees that nothing is left.
+    // Opposite order to leave(), so that one of the two sees that no call is pending.
     if (open.decrementAndGet() == 0 && open == unanswered && leaving) {
       context.runOnContext(ignored -> end());
     }
   }
 
-  /** This node, or the gateway, takes its leave. */
+  /** Starts a graceful close, initiated by this node or by the gateway. */
   private void leave() {
     if (leaving || closed.get()) {
       return;
@@ -179,7 +179,7 @@ final class DataStream {
     writer.close();
   }
 
-  /** Ends the stream so that the gateway takes what is unanswered for unknown. From any thread. */
+  /** Resets the stream: the gateway's pending calls get an unknown outcome. From any thread. */
   private void abort(String reason) {
     if (!closed.compareAndSet(false, true)) {
       return;

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Meters of data frames: how many operations each brings, and how long it takes until its answer is
- * encoded. Taken once per frame, not per operation. Thread-safe.
+ * Meters of data frames: the operations in each, and the latency until its reply is encoded.
+ * Recorded once per frame, not per operation. Thread-safe.
  */
 final class FrameMeters {
   private final DistributionSummary operations;
@@ -17,7 +17,7 @@ final class FrameMeters {
   private final Counter began;
 
   /**
-   * @param kind {@code write} or {@code read}
+   * @param kind {@code write}, {@code read} or {@code watch}
    */
   FrameMeters(MeterRegistry registry, String kind) {
     this.began = counter(registry, kind);
@@ -47,7 +47,7 @@ final class FrameMeters {
         .register(registry);
   }
 
-  /** The time to give to {@link #answered}. */
+  /** Counts a frame, and returns the start time to pass to {@link #answered}. */
   long began(int count) {
     began.increment();
     operations.record(count);

@@ -24,7 +24,7 @@ final class GrpcFailure extends RuntimeException {
   private final long currentRevision;
 
   /**
-   * @param leader the address to go to instead, or empty
+   * @param leader the address to redirect to, or empty
    * @param epoch of the routing table that this node knows, 0: not relevant
    * @param currentRevision of the key whose condition failed, 0: it is absent; -1: not relevant
    */
@@ -41,7 +41,7 @@ final class GrpcFailure extends RuntimeException {
     return new GrpcFailure(code, detail, "", 0, -1);
   }
 
-  /** An operating error as it is; anything else is a bug, and is logged with its trace. */
+  /** Converts an expected error; anything else is a bug, and is logged with its stack trace. */
   static GrpcFailure of(Throwable error, String method) {
     if (error instanceof GrpcFailure failure) {
       return failure;
@@ -52,7 +52,7 @@ final class GrpcFailure extends RuntimeException {
     return of(ErrorCode.INTERNAL, "internal error; the node's log says more");
   }
 
-  /** An operating error, with where else to go. */
+  /** Converts an expected error, adding the leader's address and the routing epoch. */
   static GrpcFailure of(QuorateException error, String leader, long epoch) {
     long revision =
         error instanceof PreconditionFailedException refusal ? refusal.currentRevision() : -1;

@@ -23,9 +23,9 @@ public final class InboundCall<Q, R> extends ServedCall<Q, R> {
     this.body = body;
   }
 
-  /** What a unary method does with its request. */
+  /** The handler of a unary method. */
   interface Body<Q, R> {
-    /** An exception out of this fails the call. */
+    /** Handles the request; an exception fails the call. */
     void handle(InboundCall<Q, R> call, Q request);
   }
 
@@ -43,7 +43,7 @@ public final class InboundCall<Q, R> extends ServedCall<Q, R> {
         (call, request) -> call.reply(work.apply(request)));
   }
 
-  /** What a method does that blocks. */
+  /** The handler of a blocking method. */
   public interface Work<Q, R> {
     R apply(Q request) throws Exception;
   }
@@ -82,7 +82,7 @@ public final class InboundCall<Q, R> extends ServedCall<Q, R> {
                     }));
   }
 
-  /** Takes a call whose head was looked at, and whose request was not read yet. */
+  /** Accepts a call whose headers were checked, and whose request message was not read yet. */
   static <Q, R> void accept(GrpcServerRequest<Q, R> grpc, ErrorCode onDeadline, Body<Q, R> body) {
     InboundCall<Q, R> call = new InboundCall<>(grpc, body);
     call.failAtDeadline(onDeadline, "the caller's deadline passed");

@@ -21,11 +21,11 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * One {@code Kv/Batch}: each operation for itself, and results in the order of the operations.
- * Writes of a group go into one log entry in their order, and its reads into one round. All groups
- * must be led here, since a batch that was half refused for its address helps nobody.
+ * One {@code Kv/Batch}: operations are independent, and results are in their order. A group's
+ * writes go into one log entry in their order, and its reads into one round. This node must lead
+ * all groups, since a partly redirected batch is of no use to the caller.
  *
- * <p>Answers of the groups come on their threads; the last one replies.
+ * <p>Groups reply on their own threads; the last one sends the response.
  */
 final class KvBatch {
   private final KvSession session;
@@ -35,7 +35,7 @@ final class KvBatch {
   private final AtomicInteger unanswered = new AtomicInteger(1);
   private final Map<String, Part> parts = new TreeMap<>();
 
-  /** A group's share. */
+  /** The operations for one group. */
   private static final class Part {
     final Frame<byte[]> writes = new Frame<>();
     final Frame<ReadOperation> linearizable = new Frame<>();
@@ -46,7 +46,7 @@ final class KvBatch {
     }
   }
 
-  /** Operations that a group does together; indexes say where their results belong. */
+  /** Operations sent to a group in one frame; indexes are their positions in the batch. */
   private static final class Frame<T> {
     final List<T> operations = new ArrayList<>();
     final List<Integer> indexes = new ArrayList<>();
@@ -85,7 +85,7 @@ final class KvBatch {
         results[i] = e;
       }
     }
-    // The first group that can't be asked here decides where the caller should go.
+    // The first group that can't be served here determines where the caller is redirected.
     Map<Group, Part> led = new LinkedHashMap<>();
     parts.forEach(
         (groupId, part) -> led.put(session.leaders().require(groupId, !part.needsLeader()), part));

@@ -14,10 +14,11 @@ import io.vertx.grpc.server.GrpcServerRequest;
 import java.util.List;
 
 /**
- * One {@code Lease/KeepAlive} stream: one request after the other, since each costs a log entry and
- * a caller that does not wait must not fill a queue. Ends with the caller's token.
+ * One {@code Lease/KeepAlive} stream. Requests are handled one at a time, since each costs a log
+ * entry and a pipelining caller must not fill a queue. Ends when the caller's token is no longer
+ * valid.
  *
- * <p>On its event loop; groups answer on threads of their own.
+ * <p>Runs on its event loop; groups reply on their own threads.
  */
 final class KvKeepAlive extends KvStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> {
   private boolean isUnderWay;
@@ -82,7 +83,7 @@ final class KvKeepAlive extends KvStream<LeaseKeepAliveRequest, LeaseKeepAliveRe
     }
   }
 
-  /** The caller has to go elsewhere, or come again: what it has sent besides is dropped. */
+  /** Fails the stream and drops unread requests; the caller must retry here or elsewhere. */
   @Override
   void fail(GrpcFailure failure) {
     if (end()) {

@@ -25,10 +25,10 @@ import io.quorate.v1.LeaseTimeToLiveResponse;
 import java.security.SecureRandom;
 
 /**
- * {@code quorate.v1.Lease} on a storage node, for leases of one shard. A lease for keys anywhere
- * stands in groups that other nodes lead: a caller that asked the nodes one after the other would
- * miss the one whose leader changes in between, and lose keys that it believes to be alive. So that
- * is for gateways, who see all groups.
+ * {@code quorate.v1.Lease} on a storage node, for single-shard leases. A lease without a scope
+ * spans groups that other nodes lead: a caller that renewed it node by node would miss a group
+ * whose leader changes in between, and lose keys that it believes to be alive. So only gateways,
+ * which see all groups, serve those.
  */
 final class KvLeases {
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -61,7 +61,7 @@ final class KvLeases {
                 .build());
   }
 
-  /** The same for a request that is sent again. */
+  /** Picks a lease number: derived from the request id, if any, so that a retry gets the same. */
   private static long number(KvSession session, String requestId) {
     if (requestId.isEmpty()) {
       return RANDOM.nextLong();
@@ -126,7 +126,7 @@ final class KvLeases {
     throw Refusals.of(result);
   }
 
-  /** Where a lease of one shard stands. */
+  /** Returns the route of a single-shard lease. */
   static KeyRouter.Route route(KvSession session, long leaseId) {
     if (!LeaseIds.isOfShard(leaseId)) {
       throw QuorateException.invalid(

@@ -15,8 +15,8 @@ import io.quorate.v1.GetRequest;
 import io.quorate.v1.PutRequest;
 
 /**
- * Between the messages of kv.proto and operations; checks what users can get wrong, and whether the
- * caller may. Pure.
+ * Converts the messages of kv.proto to operations, validating the input and authorizing the caller.
+ * Pure.
  */
 final class KvMessages {
   private KvMessages() {}

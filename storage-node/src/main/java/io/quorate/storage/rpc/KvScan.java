@@ -22,9 +22,9 @@ import java.util.List;
 
 /**
  * One {@code Kv/Scan}: reads pages of all groups of the tenant, merges them in key order, and
- * streams them with backpressure. Each group's pages are of the revision of its first one, so the
- * whole stream is of one state per group. Memory is bounded by a page per group and the stream's
- * write queue.
+ * streams them with backpressure. Each group's pages are read at the revision of its first one, so
+ * the stream is a consistent snapshot per group. Memory is bounded by a page per group and the
+ * stream's write queue.
  *
  * <p>All fields belong to the call's event loop.
  */
@@ -45,7 +45,7 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
     super(session, grpc);
   }
 
-  /** One group's share of the scan. */
+  /** The scan's position in one group. */
   private final class Cursor {
     final String groupId;
     final int[] shards;
@@ -122,7 +122,7 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
     return KeyRange.ofPrefix(prefix);
   }
 
-  /** Reads what is missing, or sends what can be sent, until one of both must wait. */
+  /** Fetches pages and sends chunks, until a read is in flight or the write queue is full. */
   @Override
   void proceed() {
     while (hasRequest() && !hasEnded() && pagesUnderWay == 0 && !grpc.response().writeQueueFull()) {
@@ -137,7 +137,7 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
     }
   }
 
-  /** Whether pages had to be asked for. */
+  /** Requests the next page for each drained cursor; returns whether there were any. */
   private boolean readMissing() {
     List<Cursor> missing = cursors.stream().filter(Cursor::needsPage).toList();
     pagesUnderWay = missing.size();
@@ -161,7 +161,7 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
     }
   }
 
-  /** Merges until a group has no rows at hand though it has more, or the chunk is full. */
+  /** Merges rows until a group needs its next page or the chunk is full, and sends the chunk. */
   private void sendChunk() {
     ScanResponse.Builder chunk = ScanResponse.newBuilder();
     if (!revisionsSent) {

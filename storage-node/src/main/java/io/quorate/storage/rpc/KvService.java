@@ -34,11 +34,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code quorate.v1.Kv}, {@code Watch} and {@code Lease} on a storage node: for services that want
- * one hop less than over a gateway. The same tokens and checks; but a key whose group is not led
- * here is refused with the leader's address, and so is a batch or scan that touches any such group.
+ * {@code quorate.v1.Kv}, {@code Watch} and {@code Lease} on a storage node, for services that want
+ * to skip the gateway hop. Tokens and checks are the same, but a key whose group this node does not
+ * lead is rejected with the leader's address, and so is a batch or scan that touches such a group.
  *
- * <p>The token is verified by the call's head, before its message is read.
+ * <p>The token is verified from the call's headers, before its message is read.
  */
 public record KvService(CatalogFeed feed, Groups groups, Counter calls) implements Service {
   public KvService(CatalogFeed feed, Groups groups, MeterRegistry registry) {
@@ -50,7 +50,7 @@ public record KvService(CatalogFeed feed, Groups groups, Counter calls) implemen
     new Loop(server).bind();
   }
 
-  /** One event loop's service: its verifier and routing table are its own. */
+  /** The service for one event loop, with its own token verifier and routing table. */
   private final class Loop {
     private final TokenVerifier verifier =
         new TokenVerifier(feed::require, () -> System.currentTimeMillis() / 1_000, check -> {});
@@ -107,7 +107,7 @@ public record KvService(CatalogFeed feed, Groups groups, Counter calls) implemen
             try {
               session = session(grpc, permission);
             } catch (RuntimeException e) {
-              // Ends when the request is through and dropped: no message is left that nobody reads.
+              // Drain the request before failing the call, so that no message is left unread.
               GrpcFailure failure = GrpcFailure.of(e, grpc.fullMethodName());
               grpc.handler(ignored -> {});
               grpc.endHandler(end -> failure.end(grpc.response()));
@@ -135,7 +135,7 @@ public record KvService(CatalogFeed feed, Groups groups, Counter calls) implemen
     }
   }
 
-  /** What a method does for a verified caller. */
+  /** The handler of a unary method, for an authenticated caller. */
   private interface Body<Q, R> {
     void handle(KvSession session, InboundCall<Q, R> call, Q request);
   }

@@ -16,10 +16,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A verified caller, and the catalog as it was when the call came.
+ * An authenticated caller, and the catalog as of the start of the call.
  *
- * @param callerNow for streams: the caller with the rights of the moment; throws when the token is
- *     not good any more
+ * @param callerNow for streams: returns the caller with its current permissions; throws when the
+ *     token is no longer valid
  */
 record KvSession(
     Principal caller, KeyRouter routing, Leaders leaders, Supplier<Principal> callerNow) {
@@ -37,11 +37,11 @@ record KvSession(
   }
 
   /**
-   * An operation's bytes, under the request's id if it has one.
+   * Encodes an operation, with the request id for deduplication if there is one.
    *
    * @param requestId empty for none
-   * @param part tells the writes of one request apart
-   * @throws QuorateException INVALID_ARGUMENT for an id that is none
+   * @param part distinguishes the writes of one request
+   * @throws QuorateException INVALID_ARGUMENT for an invalid request id
    */
   byte[] signed(Operation operation, String requestId, long part) {
     if (requestId.isEmpty()) {
@@ -52,7 +52,7 @@ record KvSession(
     return KvMessages.encode(Operation.Once.of(id, operation));
   }
 
-  /** One write in a call of its own. */
+  /** Runs a single write, and completes the call with its result. */
   <R> void write(
       Operation operation,
       String requestId,
@@ -63,7 +63,7 @@ record KvSession(
     leaders.require(groupId, false).write(List.of(bytes), answer(groupId, call, response));
   }
 
-  /** One read in a call of its own. */
+  /** Runs a single read, and completes the call with its result. */
   <R> void read(
       String groupId,
       ReadOperation operation,

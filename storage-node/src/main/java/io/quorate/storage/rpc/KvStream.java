@@ -27,8 +27,8 @@ abstract class KvStream<Q, R> extends ServedCall<Q, R> {
   }
 
   /**
-   * Passes on the groups that may hold keys of a range, with the shards; fails when the caller may
-   * not read it or one of them can't be asked here.
+   * Visits the groups that may hold keys of a range, with their shards. Fails if the caller may not
+   * read the range, or a group can't be served here.
    */
   void forEachGroup(
       byte[] start, byte[] end, boolean anyReplica, BiConsumer<String, int[]> groups) {
@@ -43,7 +43,7 @@ abstract class KvStream<Q, R> extends ServedCall<Q, R> {
             });
   }
 
-  /** Reads at a group; takes its reply as a step of this stream. */
+  /** Reads from a group, and handles the reply on this stream's event loop. */
   void read(
       String groupId, boolean stale, ReadOperation operation, Consumer<Reply<ReadResult>> step) {
     session

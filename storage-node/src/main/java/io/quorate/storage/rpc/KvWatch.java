@@ -28,7 +28,7 @@ import java.util.List;
 final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
   private static final int PAGE_BYTES = 256 << 10;
 
-  /** So often the caller hears that there was nothing, and its token is looked at. */
+  /** Long poll timeout: how often an idle watch gets a progress notification and a token check. */
   private static final int WAIT_MS = 3_000;
 
   private final List<Part> parts = new ArrayList<>();
@@ -37,7 +37,7 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
   private Positions at = Positions.of(List.of(), new long[0]);
   private int opening;
 
-  /** One group's share of the watch. */
+  /** The watch's state for one group. */
   private static final class Part {
     final int index;
     final String groupId;

@@ -14,7 +14,7 @@ import io.quorate.storage.group.Group;
 record Leaders(CatalogView view, Groups groups) {
 
   /**
-   * The group, if a request for it can be answered here; else fails with the address to go to.
+   * Returns the group if this node can serve the request; else fails with the leader's address.
    *
    * @param anyReplica a follower will do
    */
@@ -33,7 +33,7 @@ record Leaders(CatalogView view, Groups groups) {
     return group;
   }
 
-  /** The only result of a group's reply; throws a {@link GrpcFailure} when the reply is one. */
+  /** Returns the single result of a reply; throws a {@link GrpcFailure} for a failed reply. */
   <T> T result(String groupId, Reply<T> reply) {
     if (reply instanceof Reply.Failed<T> failed) {
       throw failure(groupId, failed.code(), failed.detail(), failed.leaderId());

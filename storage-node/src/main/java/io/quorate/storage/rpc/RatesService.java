@@ -8,7 +8,7 @@ import io.quorate.storage.rates.RateShares;
 import io.vertx.grpc.server.GrpcServer;
 import java.util.function.Function;
 
-/** {@code quorate.internal.v1.Rates}, answered by the node that leads {@code meta}. */
+/** {@code quorate.internal.v1.Rates}, served by the leader of {@code meta}. */
 public record RatesService(CatalogFeed feed, Groups groups, RateShares shares) implements Service {
   @Override
   public void bind(GrpcServer server) {

@@ -26,21 +26,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one port. As many listeners as event loops share it, so a connection and all its calls stay
- * on one loop: a gateway's connection per loop, and a peer's Raft stream, spread over the loops by
- * the order in which they come.
+ * The node's gRPC port. One listener per event loop shares it, so a connection and all its calls
+ * stay on one loop. Gateways' connections (one per gateway loop) and peers' Raft streams are spread
+ * over the loops in order of arrival.
  *
- * <p>Cluster services and public ones are two gRPC servers behind one {@link RpcAuthenticator}:
- * they differ in the largest message that is read.
+ * <p>Internal and public services are two gRPC servers behind one {@link RpcAuthenticator}: they
+ * differ in their maximum message size.
  */
 public final class RpcServer {
-  /** A Raft message carries entries up to a full frame, and several of them. */
+  /** A Raft message carries several entries, each up to a full frame. */
   private static final long MAX_INTERNAL_MESSAGE_BYTES = 16 << 20;
 
   /** A public request is limited to 4 MiB; its field tags come on top. */
   private static final long MAX_PUBLIC_MESSAGE_BYTES = (4 << 20) + (64 << 10);
 
-  /** Within this a connection with open streams notices that its client is gone. */
+  /** A connection with open streams detects a dead client within this time. */
   private static final int KEEP_ALIVE_MS = 75_000;
 
   private final Vertx vertx;
@@ -51,8 +51,8 @@ public final class RpcServer {
   private @Nullable String deployment;
 
   /**
-   * @param tls both sides show certificates then
-   * @param tuning what the Raft streams on this port need of it
+   * @param tls enables mutual TLS
+   * @param tuning sets the options that the Raft streams on this port need
    */
   public RpcServer(
       Vertx vertx,
@@ -76,7 +76,7 @@ public final class RpcServer {
         .compose(id -> port.future());
   }
 
-  /** Lets calls under way end for a moment, then closes all connections. */
+  /** Gives calls in flight a moment to finish, then closes all connections. */
   public Future<Void> stop() {
     String id = deployment;
     deployment = null;
@@ -90,7 +90,7 @@ public final class RpcServer {
             .setPort(config.node().listen().port())
             .setReuseAddress(true)
             .setTcpKeepAlive(true)
-            // Deadlines reset streams; a storm of them must not end the connection of all others.
+            // Deadlines reset streams; a burst of resets must not close a shared connection.
             .setHttp2RstFloodMaxRstFramePerWindow(20_000)
             .setInitialSettings(new Http2Settings().setMaxHeaderListSize(32 << 10));
     tuning.accept(http);
@@ -121,7 +121,7 @@ public final class RpcServer {
     return server;
   }
 
-  /** One event loop's share of the port. */
+  /** The port's listener on one event loop. */
   private final class Listener extends VerticleBase {
     private final List<Service> internalServices;
     private final List<Service> publicServices;

@@ -97,7 +97,7 @@ abstract class ServedCall<Q, R> {
     }
   }
 
-  /** False when it had ended before. */
+  /** Marks the call as ended; returns false if it had already ended. */
   boolean end() {
     boolean isFirst = !ended;
     ended = true;

@@ -2,7 +2,9 @@ package io.quorate.storage.rpc;
 
 import io.vertx.grpc.server.GrpcServer;
 
-/** Some gRPC methods. Bound once per event loop, on it; what is made there is that loop's own. */
+/**
+ * A set of gRPC methods. Bound once on each event loop; state created there is local to that loop.
+ */
 public interface Service {
   void bind(GrpcServer server);
 }

@@ -8,7 +8,7 @@ import io.quorate.storage.group.OwnKeys;
 import java.util.List;
 import java.util.Optional;
 
-/** The catalog in the own keys of group {@code meta}, for as long as these are read. */
+/** Reads the catalog from the own keys of group {@code meta}. Valid only during that read. */
 public record StoredCatalog(OwnKeys keys) implements CatalogReader {
 
   @Override
@@ -18,7 +18,7 @@ public record StoredCatalog(OwnKeys keys) implements CatalogReader {
 
   @Override
   public List<CatalogRecord> list(String prefix, String after, int limit) {
-    // The smallest name above another one is that with a zero byte behind it.
+    // A name's immediate successor is that name with a zero byte appended.
     String start = after.compareTo(prefix) < 0 ? prefix : after + "\0";
     byte[] end = KeyPrefix.end(CatalogKeys.bytes(prefix));
     return keys.list(CatalogKeys.bytes(start), end, limit).stream().map(CatalogRecord::of).toList();

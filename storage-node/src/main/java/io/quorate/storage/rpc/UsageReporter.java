@@ -43,13 +43,13 @@ public final class UsageReporter {
 
   /** The node that reports. */
   public interface Node {
-    /** Who may lead {@code meta}, the likeliest first. */
+    /** Candidate addresses for the leader of {@code meta}, the likeliest first. */
     List<SocketAddress> listeners();
 
-    /** What tenants have in the groups that this node leads. */
+    /** Tenants' usage in the groups that this node leads. */
     Map<String, SortedMap<Integer, Usage>> usage();
 
-    /** What else is reported. */
+    /** The state of the node and of the groups that it leads. */
     NodeState state();
 
     void answered(UsageTotals totals);
@@ -70,7 +70,7 @@ public final class UsageReporter {
     this.node = node;
   }
 
-  /** Sends the next report, unless one is under way. */
+  /** Sends the next report, unless one is in flight. */
   public void tick() {
     synchronized (this) {
       if (underWay) {

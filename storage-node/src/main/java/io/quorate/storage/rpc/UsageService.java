@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * {@code quorate.internal.v1.Usage}, at the leader of {@code meta}.
  *
- * @param states takes what else nodes report
+ * @param states receives the node states in the reports
  */
 public record UsageService(CatalogFeed feed, Groups groups, ClusterUsage usage, NodeStates states)
     implements Service {
@@ -42,7 +42,7 @@ public record UsageService(CatalogFeed feed, Groups groups, ClusterUsage usage, 
     return usage.of(leaderTerm(view), request.getTenantId(), view, nowMs());
   }
 
-  /** Fails with where to go when this node does not lead {@code meta}. */
+  /** Returns the term of {@code meta}; fails with the leader's address on other nodes. */
   private long leaderTerm(CatalogView view) {
     return new Leaders(view, groups).require(CatalogKeys.GROUP, false).replica().status().term();
   }

@@ -18,7 +18,7 @@ final class WholeMessages implements Handler<Buffer> {
   private final long maxMessageBytes;
   private final Handler<Buffer> messages;
 
-  /** The beginning of a message, with its prefix. */
+  /** The incomplete message received so far, with its prefix. */
   private Buffer partial = Buffer.buffer(PREFIX_BYTES);
 
   WholeMessages(long maxMessageBytes, Handler<Buffer> messages) {
@@ -26,7 +26,7 @@ final class WholeMessages implements Handler<Buffer> {
     this.messages = messages;
   }
 
-  /** The request to give to a gRPC server in place of this one. */
+  /** Wraps a request so that its handler receives whole messages. */
   static HttpServerRequest of(HttpServerRequest request, long maxMessageBytes) {
     return new HttpServerRequestWrapper((HttpServerRequestInternal) request) {
       @Override
@@ -56,7 +56,10 @@ final class WholeMessages implements Handler<Buffer> {
     }
   }
 
-  /** Only that of the prefix while it is incomplete, or if Vert.x is to reject the length in it. */
+  /**
+   * The message size with its prefix; only the prefix size if that is incomplete, or if the length
+   * is over the limit, which Vert.x then rejects.
+   */
   private int size(Buffer bytes, int at) {
     long length = bytes.length() - at < PREFIX_BYTES ? 0 : bytes.getUnsignedInt(at + 1);
     return PREFIX_BYTES + (length > maxMessageBytes ? 0 : (int) length);

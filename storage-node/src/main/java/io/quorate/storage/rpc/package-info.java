@@ -1,2 +1,2 @@
-/** The node's one gRPC port: who may call what, and the services behind it. */
+/** The node's gRPC port: authentication of callers, and the services behind it. */
 package io.quorate.storage.rpc;
