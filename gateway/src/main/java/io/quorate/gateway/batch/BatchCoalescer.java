@@ -29,7 +29,7 @@ final class BatchCoalescer {
   private int operationsInFrames;
   private int waiting;
 
-  /** About how many operations there are at a time, under way and waiting. */
+  /** Estimate of the usual number of concurrent operations, in flight and queued. */
   private int usual;
 
   private int patience = 2;
@@ -38,7 +38,7 @@ final class BatchCoalescer {
   /**
    * Adds a batcher.
    *
-   * @param pump sends what waits in it, if it may
+   * @param pump sends the batcher's queued operations, if it may send
    */
   Member join(Runnable pump) {
     Member member = new Member(pump);
@@ -54,7 +54,7 @@ final class BatchCoalescer {
     }
   }
 
-  /** One batcher's share. */
+  /** One batcher's state in the coalescer. */
   final class Member {
     private final Runnable pump;
     private long frameNanos;
@@ -66,7 +66,7 @@ final class BatchCoalescer {
       this.pump = pump;
     }
 
-    /** So many operations more wait in the batcher, or fewer. */
+    /** Adjusts the count of queued operations; negative when some leave the queue. */
     void waiting(int more) {
       waiting += more;
     }
@@ -86,7 +86,8 @@ final class BatchCoalescer {
     }
 
     /**
-     * How long the batcher waits at most before it sends; 0 to send now, and the others with it.
+     * Returns the longest time to linger before sending. On 0 the batcher sends now, and the other
+     * lingering batchers are released with it.
      */
     long pauseNanos(long nowNanos) {
       boolean isComplete = frames == 0 && waiting >= usual;

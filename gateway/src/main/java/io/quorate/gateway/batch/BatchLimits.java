@@ -1,14 +1,14 @@
 package io.quorate.gateway.batch;
 
 /**
- * Bounds of what one event loop holds for storage nodes.
+ * Limits on the operations that one event loop buffers for storage nodes.
  *
- * @param groupOperations operations that may wait for one group; more are a 503
- * @param groupBytes bytes of them
- * @param tenantOperations operations of one tenant that may wait or be in flight, over all groups;
- *     more are a 429, so that a noisy tenant does not fill the queues of the others
- * @param tenantBytes bytes of large writes of one tenant that are in flight at most; further ones
- *     wait, and fewer are admitted when storage nodes are slow
+ * @param groupOperations operations that may be queued for one group; more get a 503
+ * @param groupBytes total bytes of those operations
+ * @param tenantOperations operations of one tenant that may be queued or in flight, over all
+ *     groups; more get a 429, so that a noisy tenant does not fill the queues of the others
+ * @param tenantBytes most bytes of one tenant's large writes in flight; further writes are queued,
+ *     and fewer are admitted when storage nodes are slow
  */
 public record BatchLimits(
     int groupOperations, long groupBytes, int tenantOperations, long tenantBytes) {

@@ -7,16 +7,16 @@ import java.util.List;
 
 /**
  * Operations pending for the next batch to a group: a fair queue between tenants, by cost. It is
- * bounded for backpressure: when it is full it sheds load, and the tenant with the most pending
- * loses its newest. On its event loop only.
+ * bounded for backpressure: when it is full it sheds load, dropping the newest operation of the
+ * tenant with the most pending. On its event loop only.
  */
 final class BatchQueue<O, R> {
-  /** What an operation costs besides its bytes, in bytes: what is small is not for nothing. */
+  /** Fixed cost of an operation, in bytes, so that small operations are not free. */
   private static final long OPERATION_COST = 1 << 10;
 
   private static final long TURN_COST = 8 * OPERATION_COST;
 
-  /** What a batch may bring back, as far as that is known before: others wait for it. */
+  /** Limit on a batch's estimated response size, since other operations wait behind it. */
   private static final long BATCH_ANSWER_BYTES = 1 << 20;
 
   private final BatchLimits limits;
@@ -41,7 +41,8 @@ final class BatchQueue<O, R> {
   /**
    * Adds an operation.
    *
-   * @return what there is no room for: this one, or others of tenants who have more waiting
+   * @return the operations shed because the queue is full: this one, or those of tenants with more
+   *     pending
    */
   List<PendingOperation<O, R>> add(PendingOperation<O, R> pending) {
     List<PendingOperation<O, R>> shed = new ArrayList<>(0);
@@ -64,7 +65,7 @@ final class BatchQueue<O, R> {
         || bytes + pending.bytes > limits.groupBytes();
   }
 
-  /** Adds operations again that were sent in vain: to the front, in their order. */
+  /** Requeues operations for a retry: at the front, in their original order. */
   void putBack(List<PendingOperation<O, R>> operations) {
     for (int i = operations.size() - 1; i >= 0; i--) {
       PendingOperation<O, R> pending = operations.get(i);
@@ -75,7 +76,7 @@ final class BatchQueue<O, R> {
     }
   }
 
-  /** Removes what is past its deadline. */
+  /** Removes and returns the operations that are past their deadline or already completed. */
   List<PendingOperation<O, R>> takeOverdue(long nowNanos) {
     List<PendingOperation<O, R>> overdue = new ArrayList<>(0);
     waiting.removeIf(

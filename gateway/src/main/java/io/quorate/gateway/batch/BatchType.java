@@ -10,19 +10,22 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What differs between batches of writes, gets and scans. */
+/** The behavior that differs between batches of writes, gets and scans. */
 interface BatchType<O, R> {
   /**
    * How batches of a type are sent.
    *
-   * @param writes whether what was sent can have changed anything
-   * @param anyReplica whether any replica may answer, and not only the leader
-   * @param isLarge whether responses are so large that those to others must not wait behind them
-   * @param maxInFlight batches to one group at most; one keeps writes to a key in order
+   * @param writes whether the operations can change data
+   * @param anyReplica whether any replica may respond, and not only the leader
+   * @param isLarge whether responses are so large that others must not queue behind them
+   * @param maxInFlight most batches in flight to one group; 1 keeps writes to a key in order
    */
   record Traits(
       boolean writes, boolean anyReplica, boolean isLarge, int maxOperations, int maxInFlight) {
-    /** Scans and the like: the caller retries them with a new route after STALE_EPOCH. */
+    /**
+     * Whether operations are sent unbatched, as scans are. After STALE_EPOCH the caller retries
+     * these with a new route.
+     */
     boolean isAlone() {
       return maxOperations == 1;
     }
@@ -42,7 +45,7 @@ interface BatchType<O, R> {
 
   Traits traits();
 
-  /** About what an operation takes in a batch. */
+  /** Estimated size of an operation in a batch. */
   int bytesOf(O operation);
 
   Buffer encode(String groupId, List<PendingOperation<O, R>> operations);
@@ -50,23 +53,23 @@ interface BatchType<O, R> {
   /**
    * Reads the response to a batch.
    *
-   * @throws io.quorate.proto.bytes.MalformedException when it is no reply
+   * @throws io.quorate.proto.bytes.MalformedException if the frame is not a valid reply
    */
   Reply<R> decode(Buffer frame);
 
-  /** What a result has of keys and values; negative for one that tells nothing of the next. */
+  /** Bytes of keys and values in a result; negative if it does not predict later response sizes. */
   int answerBytes(R result);
 
-  /** The error that the group answered to one operation; null when it did what was asked. */
+  /** The error with which the group rejected one operation; null if it did not reject it. */
   @Nullable ErrorCode refusal(R result);
 
   /**
-   * Whether an operation may be sent again when its batch was lost. Not a write without a request
-   * id: it may have been applied, and applying it twice can undo what another client wrote between.
+   * Whether an operation may be resent when its batch was lost. A write without a request id may
+   * not: it may have been applied, and applying it twice can undo another client's write.
    */
   boolean repeatable(O operation);
 
-  /** The shard of an operation that does not go alone. */
+  /** The shard of a batched operation; not for types that are sent unbatched. */
   int shardOf(O operation);
 
   /** The same operation under a newer epoch. */

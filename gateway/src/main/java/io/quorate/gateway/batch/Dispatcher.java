@@ -37,8 +37,8 @@ import java.util.function.Supplier;
  * Sends operations to the groups that own their keys: looks up the route, counts the tenant's load,
  * and puts them into the next batch to the group.
  *
- * <p>Deadlines are times of {@link LoopTimer#nanoTime}. Futures fail with a QuorateException; what
- * a group answered about one operation, refusals included, is a success here.
+ * <p>Deadlines are in {@link LoopTimer#nanoTime} time. Futures fail with a QuorateException; any
+ * result that a group returns for an operation, even a rejection, completes the future normally.
  *
  * <p>One per event loop, used there only.
  */
@@ -83,7 +83,7 @@ public final class Dispatcher {
     timer.schedule(SWEEP_MS, this::sweep);
   }
 
-  /** A put of a key that may expire. */
+  /** Writes a key, optionally with a TTL or a lease. */
   public Future<Outcome> put(
       WriteOrigin origin,
       Condition condition,
@@ -99,15 +99,15 @@ public final class Dispatcher {
         deadlineNanos);
   }
 
-  /** Whether a put may wait for its tenant's other large ones, while smaller writes pass it. */
+  /** Whether a put may queue behind its tenant's other large writes, and so be overtaken. */
   public static boolean mayWait(int valueBytes) {
     return TenantLoad.isLarge(WriteBatches.OVERHEAD_BYTES + Limits.MAX_KEY_BYTES + valueBytes);
   }
 
   /**
-   * Does something to a lease in the group of one shard.
+   * Sends a lease operation to the group of one shard.
    *
-   * @param operation of the tenant and that shard, under whatever epoch
+   * @param operation for the origin's tenant and that shard; its epoch is replaced
    */
   public Future<Outcome> lease(
       WriteOrigin origin, Operation.OfLease operation, long deadlineNanos) {
@@ -123,7 +123,7 @@ public final class Dispatcher {
         deadlineNanos);
   }
 
-  /** Runs a transaction in the shard that its keys are of. */
+  /** Runs a transaction in the shard that holds its keys. */
   public Future<Outcome> transact(WriteOrigin origin, Txn txn, long deadlineNanos) {
     return write(
         origin,
@@ -132,7 +132,7 @@ public final class Dispatcher {
         deadlineNanos);
   }
 
-  /** One step of a range's deletion in one shard. */
+  /** Runs one step of a range deletion in one shard. */
   public Future<Outcome> deleteRange(
       WriteOrigin origin, int shard, byte[] start, byte[] end, int limit, long deadlineNanos) {
     return write(
@@ -142,13 +142,13 @@ public final class Dispatcher {
         deadlineNanos);
   }
 
-  /** Makes an operation for a tenant with so many shards. */
+  /** Builds an operation from the tenant's shard count and the routing epoch. */
   @FunctionalInterface
   private interface Routed {
     Operation operation(int tenantId, int shards, long epoch);
   }
 
-  /** Sends a write to the group of its shard, which follows from how many the tenant has. */
+  /** Sends a write to the group of its shard, which depends on the tenant's shard count. */
   private Future<Outcome> write(WriteOrigin origin, Routed routed, long deadlineNanos) {
     return route(
         origin.tenantId(),
@@ -160,7 +160,7 @@ public final class Dispatcher {
         });
   }
 
-  /** Looks a tenant up in the newest table; an error that this throws is the answer. */
+  /** Looks up a tenant in the newest routing table; a thrown error becomes a failed future. */
   private <R> Future<R> route(
       int tenantId, BiFunction<RoutingTable, TenantRoute, Future<R>> request) {
     try {
@@ -175,7 +175,7 @@ public final class Dispatcher {
     return true;
   }
 
-  /** Reads one key, whatever becomes of the answer. */
+  /** Reads one key, without checking that the response is still wanted. */
   public Future<ReadResult> get(
       int tenantId,
       byte[] key,
@@ -189,9 +189,9 @@ public final class Dispatcher {
   /**
    * Reads one key.
    *
-   * @param revision 0 for the present
-   * @param stale lets any replica answer with what it has
-   * @param isWanted asked when the read is about to be sent; if not, it ends as OVERLOADED
+   * @param revision 0 for the latest
+   * @param stale lets any replica respond from its local state
+   * @param isWanted checked just before the read is sent; if false, it fails with OVERLOADED
    */
   public Future<ReadResult> get(
       int tenantId,
@@ -212,7 +212,7 @@ public final class Dispatcher {
         });
   }
 
-  /** About how many bytes {@link #get} brings for a tenant; 0 when few. */
+  /** Estimated size of the values that {@link #get} returns for a tenant; 0 if small. */
   public int usualValueBytes(int tenantId) {
     return values.expected(tenantId);
   }
@@ -231,8 +231,8 @@ public final class Dispatcher {
   }
 
   /**
-   * Asks the leader of a group for changes, once, and waits for them. It may fail at any time,
-   * whenever the leader changes for instance: then ask again, after a pause.
+   * Long polls the leader of a group for changes, once. The poll may fail at any time, for example
+   * on a leader change; the caller then retries after a backoff.
    */
   public Future<ReadResult> awaitChanges(GroupRoute group, ReadOperation.Changes changes) {
     GroupLeader leader = groups.computeIfAbsent(group.groupId(), ignored -> new Group()).leader;
@@ -242,7 +242,7 @@ public final class Dispatcher {
   /**
    * Reads leases in the group of one shard; a stale epoch is the caller's to handle.
    *
-   * @param operation makes the read for the newest epoch
+   * @param operation builds the read for the newest epoch
    */
   public Future<ReadResult> leases(
       int tenantId, int shard, LongFunction<ReadOperation.OfLeases> operation, long deadlineNanos) {
@@ -293,7 +293,7 @@ public final class Dispatcher {
     return shared.routing();
   }
 
-  /** Whether nothing waits and nothing is under way. */
+  /** Whether no batcher has operations queued or in flight. */
   public boolean idle() {
     return groups.values().stream()
         .flatMap(group -> group.batchers.values().stream())
@@ -301,8 +301,8 @@ public final class Dispatcher {
   }
 
   /**
-   * A large value takes long enough to meet a change of leaders, and a record of its result costs
-   * next to nothing beside it: so it can be sent again.
+   * Gives a large put a request id, so that it can be resent. It takes long enough to run into a
+   * leader change, and its deduplication record is cheap compared with its value.
    */
   private Operation repeatable(Operation operation) {
     if (!(operation instanceof Operation.Put) || !TenantLoad.isLarge(writes.bytesOf(operation))) {
@@ -318,7 +318,7 @@ public final class Dispatcher {
     return submit(route, type, tenantId, operation, deadlineNanos, Dispatcher::always);
   }
 
-  /** Sends an operation with the next batch to a group, when its tenant has room for it. */
+  /** Queues an operation for the next batch to a group, once its tenant's load limits admit it. */
   private <O, R> Future<R> submit(
       GroupRoute route,
       BatchType<O, R> type,
@@ -341,14 +341,14 @@ public final class Dispatcher {
         load.enter(
             pending,
             () -> {
-              // Its time begins when it need not wait for its tenant's other writes any more.
+              // Time spent behind the tenant's other writes does not count against the deadline.
               pending.deadlineNanos += timer().nanoTime() - pending.sinceNanos;
               batcher(route, type).submit(route, pending);
             });
     return refusal == null ? pending.future() : Future.failedFuture(refusal);
   }
 
-  /** Gets of a tenant bring what its gets brought, and scans what its scans did. */
+  /** Response sizes are estimated separately for writes, gets and scans. */
   private ResponseSizes sizes(BatchType<?, ?> type) {
     if (type.traits().writes()) {
       return outcomes;
@@ -372,11 +372,11 @@ public final class Dispatcher {
                     (operations, attempt) -> reroute(type, operations, attempt)));
   }
 
-  /** Waits a little for a newer catalog, then sends the operations where it says. */
+  /** Backs off to let a newer catalog arrive, then resubmits the operations by its routes. */
   private <O, R> void reroute(
       BatchType<O, R> type, List<PendingOperation<O, R>> operations, int attempt) {
     routing().suspectStale();
-    // Only what is in a queue is ended at its deadline.
+    // The sweep does not see these operations, so wake up by the earliest deadline.
     long now = timer().nanoTime();
     long firstEnds = operations.stream().mapToLong(p -> p.deadlineNanos - now).min().orElse(0);
     timer()
@@ -409,7 +409,7 @@ public final class Dispatcher {
     shared.timer().schedule(SWEEP_MS, this::sweep);
     long now = shared.timer().nanoTime();
     load.sweep(now);
-    // Copies: whose operation ends may begin another at once, of a group that is new here.
+    // Iterate over copies: a completion handler may submit an operation that adds a group.
     for (Group group : List.copyOf(groups.values())) {
       List.copyOf(group.batchers.values()).forEach(batcher -> batcher.sweep(now));
     }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>On its event loop only.
  */
 final class GroupBatcher<O, R> {
-  /** What batchers of one event loop share. */
+  /** Dependencies shared by the batchers of one event loop. */
   record Shared(
       CurrentRouting routing,
       NodeClient nodes,
@@ -47,7 +47,7 @@ final class GroupBatcher<O, R> {
       Traces traces,
       BatchCoalescer writes,
       BatchCoalescer reads) {
-    /** A scan has a frame of its own and takes long, as large values do: gets must not wait. */
+    /** Scans and large values are slow, so they get their own coalescer: gets must not wait. */
     private BatchCoalescer coalescer(BatchType.Traits traits) {
       if (traits.isAlone() || traits.isLarge()) {
         return new BatchCoalescer();
@@ -56,7 +56,7 @@ final class GroupBatcher<O, R> {
     }
   }
 
-  /** Takes operations whose group has to be looked up anew. */
+  /** Takes over operations whose route is stale. */
   interface Rerouter<O, R> {
     void reroute(List<PendingOperation<O, R>> operations, int attempt);
   }
@@ -108,7 +108,7 @@ final class GroupBatcher<O, R> {
     this.queue = new BatchQueue<>(shared.limits(), coalescer);
   }
 
-  /** Adds an operation that the group, as the newest table has it, should get. */
+  /** Queues an operation that the newest routing table routes to this group. */
   void submit(GroupRoute route, PendingOperation<O, R> pending) {
     group = route;
     pending.queuedNanos = timer.nanoTime();
@@ -125,9 +125,9 @@ final class GroupBatcher<O, R> {
     return queue.size() == 0 && inFlight.isEmpty();
   }
 
-  /** Ends what is past its deadline. */
+  /** Fails the queued and in-flight operations whose deadline has passed. */
   void sweep(long nowNanos) {
-    // Told after they have left: who hears of it may come again at once.
+    // Dequeue first, then fail: a completion handler may resubmit at once.
     queue.takeOverdue(nowNanos).forEach(this::expire);
     for (Frame<O, R> frame : inFlight) {
       for (PendingOperation<O, R> pending : frame.operations()) {
@@ -156,7 +156,7 @@ final class GroupBatcher<O, R> {
     }
   }
 
-  /** After what the event loop is handling now: requests that arrived together leave together. */
+  /** Sends after the current event loop task, so requests that arrived together share a batch. */
   private void pumpSoon() {
     if (!pumpDue && maySend()) {
       pumpDue = true;
@@ -164,7 +164,7 @@ final class GroupBatcher<O, R> {
     }
   }
 
-  /** One frame is under way, and more (where the kind has it) when those would be full. */
+  /** One frame may be in flight; more, up to the type's limit, only if full or of a large type. */
   private boolean maySend() {
     if (backingOff || queue.size() == 0) {
       return false;
@@ -185,7 +185,7 @@ final class GroupBatcher<O, R> {
     reportedWaiting = queue.size();
   }
 
-  /** Whether to send later; a timer then sees to it. */
+  /** Whether to linger; if so, a timer triggers the send. */
   private boolean pause() {
     long nanos = traits.isAlone() ? 0 : coalescer.pauseNanos(timer.nanoTime());
     if (nanos > 0 && !pausing) {
@@ -266,7 +266,7 @@ final class GroupBatcher<O, R> {
     }
   }
 
-  /** Before the operations are answered, since that ends the spans of their requests. */
+  /** Records the batch's timing. Must precede completing its operations, which ends their spans. */
   private void tell(Frame<O, R> frame, @Nullable ErrorCode error, @Nullable NodeTimes times) {
     BatchTiming batch =
         new BatchTiming(
@@ -308,10 +308,10 @@ final class GroupBatcher<O, R> {
       if (!traits.isAlone() && refusal == ErrorCode.STALE_EPOCH) {
         stale.add(pending);
       } else if (refusal == ErrorCode.OVERLOADED && !traits.writes()) {
-        // There was no room in a reply; the first of each has some.
+        // The result did not fit into the reply. The first result of a reply always fits.
         leftOut.add(pending);
       } else if (refusal != null && refusal.retryable() && pending.maybeApplied) {
-        // That this attempt did nothing tells nothing of the one before.
+        // This attempt was not applied, but an earlier one may have been.
         pending.fail(refusal, refusal.title());
       } else {
         pending.complete(results.get(i));
@@ -343,7 +343,7 @@ final class GroupBatcher<O, R> {
         }
       }
       case INTERNAL ->
-          // A bug met by one read would be met again, by all that share its frame.
+          // A retry would hit the same bug and fail all reads that share its frame.
           fail(frame, traits.writes() ? ErrorCode.OUTCOME_UNKNOWN : code, detail);
       case OUTCOME_UNKNOWN, DEADLINE_EXCEEDED -> {
         if (hint.isEmpty()) {
@@ -357,7 +357,7 @@ final class GroupBatcher<O, R> {
     }
   }
 
-  /** What may be sent again is; of the rest nobody knows. */
+  /** Retries the operations that are safe to resend; the rest fail with an unknown outcome. */
   private void repeat(Frame<O, R> frame, String detail) {
     for (PendingOperation<O, R> pending : frame.operations()) {
       if (!type.repeatable(pending.operation)) {
@@ -381,7 +381,7 @@ final class GroupBatcher<O, R> {
     queue.putBack(operations);
   }
 
-  /** For operations that were certainly not applied. */
+  /** Requeues a frame's pending operations, which must be safe to resend. */
   private void retry(Frame<O, R> frame, boolean atOnce) {
     putBack(frame.operations());
     if (atOnce) {
@@ -400,7 +400,7 @@ final class GroupBatcher<O, R> {
     backingOff = false;
     long now = timer.nanoTime();
     sweep(now);
-    // A write that is sent just before its deadline has an unknown outcome; now it is known.
+    // Expire these unsent: a write sent just before its deadline would have an unknown outcome.
     queue.takeOverdue(now + LEAST_ATTEMPT_NANOS).forEach(this::expire);
     pump();
   }

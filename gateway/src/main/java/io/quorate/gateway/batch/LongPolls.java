@@ -17,7 +17,7 @@ import java.util.List;
  * no batch. Failures update the presumed leader; the caller retries. On its event loop only.
  */
 record LongPolls(NodeClient nodes, LoopTimer timer) {
-  /** What an answer may take beyond the wait. */
+  /** Time allowed for the response beyond the poll's wait. */
   private static final int GRACE_MS = 5_000;
 
   Future<ReadResult> ask(GroupRoute group, GroupLeader leader, ReadOperation.Changes asked) {

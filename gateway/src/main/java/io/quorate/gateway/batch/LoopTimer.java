@@ -6,29 +6,29 @@ import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** An event loop's clock, timers and random numbers; tests drive their own. */
+/** An event loop's clock, timers and random numbers; tests supply their own. */
 public interface LoopTimer {
   long nanoTime();
 
-  /** Runs something on this event loop after what is being handled now. */
+  /** Runs a task on this event loop after the current one. */
   void soon(Runnable task);
 
-  /** Runs something on this event loop after at least one millisecond. */
+  /** Runs a task on this event loop after a delay of at least one millisecond. */
   void schedule(long delayMs, Runnable task);
 
-  /** The same to the microsecond or so, for waits that are shorter. */
+  /** Runs a task on this event loop after a delay with roughly microsecond precision. */
   void scheduleNanos(long delayNanos, Runnable task);
 
-  /** A number from 0 to {@code bound}, exclusive, that spreads what else would come together. */
+  /** Returns a random number from 0 to {@code bound}, exclusive, for jitter. */
   int random(int bound);
 
-  /** How long to pause before an attempt after some that failed. */
+  /** Returns the delay before a retry: exponential backoff with jitter. */
   default int backoffMs(int attempt) {
     int bound = Math.min(100, 2 << Math.min(attempt, 10));
     return bound / 2 + random(bound / 2 + 1);
   }
 
-  /** Those of the event loop that calls this. */
+  /** Returns the timer of the calling event loop. */
   static LoopTimer of(Vertx vertx) {
     ContextInternal context = (ContextInternal) vertx.getOrCreateContext();
     return new LoopTimer() {

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * the deadline was reported is dropped.
  *
  * @param <O> the operation's type
- * @param <R> its answer's
+ * @param <R> the result's type
  */
 final class PendingOperation<O, R> {
   private static final Logger log = LoggerFactory.getLogger(PendingOperation.class);
@@ -23,28 +23,28 @@ final class PendingOperation<O, R> {
   final int tenantId;
   final int bytes;
 
-  /** About what its answer will have. */
+  /** Estimated size of its response. */
   final int answerBytes;
 
-  /** When it came. */
+  /** When it was submitted. */
   final long sinceNanos;
 
-  /** Since when it waits for a batch: later if it had to wait for its turn, or a batch failed. */
+  /** When it entered the batch queue: after any admission delay, and again on each retry. */
   long queuedNanos;
 
-  /** What it belongs to, if that is traced. */
+  /** The request that it belongs to, if that is traced. */
   final @Nullable TracedRequest traced;
 
-  /** Moves while it waits for its tenant's other writes. */
+  /** Extended by the time spent queued behind its tenant's other writes. */
   long deadlineNanos;
 
-  /** When {@link TenantLoad} let a large write into the window. */
+  /** When {@link TenantLoad} admitted a large write to the write window. */
   OptionalLong admittedNanos = OptionalLong.empty();
 
   /** Replaced by the same operation under a newer epoch when it is rerouted. */
   O operation;
 
-  /** A write that was sent and got no reply: however it ends now, it may have been applied. */
+  /** Set for a write that was sent without a reply: it may be applied even if a retry fails. */
   boolean maybeApplied;
 
   private final TenantLoad load;
@@ -81,7 +81,7 @@ final class PendingOperation<O, R> {
     return done;
   }
 
-  /** Asked before it is sent; what there is no use for any more ends here. */
+  /** Checked before sending: fails the operation if its response is no longer wanted. */
   boolean requireWanted() {
     if (isWanted.getAsBoolean()) {
       return true;
@@ -114,7 +114,7 @@ final class PendingOperation<O, R> {
     }
   }
 
-  /** A bug in what one caller does with its answer must not keep the answers of the others. */
+  /** Runs a completion handler; a bug in one must not block the other operations' results. */
   private void deliver(Runnable delivery) {
     try {
       if (traced == null) {

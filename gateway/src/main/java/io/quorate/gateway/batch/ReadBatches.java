@@ -29,7 +29,7 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
   STALE_SCANS(true, false, 1, 4),
   CHANGES(false, false, 1, 8);
 
-  /** A value from here on takes longer on its way than most gets altogether. */
+  /** From this size on, transferring a value takes longer than most whole gets. */
   private static final int LARGE_BYTES = 32 << 10;
 
   private static final int OVERHEAD_BYTES = 64;
@@ -47,9 +47,9 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
   }
 
   /**
-   * The batches that a get goes with.
+   * Returns the batch type for a get.
    *
-   * @param expectedBytes of its answer
+   * @param expectedBytes estimated size of its response
    */
   static ReadBatches ofGet(boolean stale, int expectedBytes) {
     if (expectedBytes >= LARGE_BYTES) {
@@ -86,7 +86,7 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
     return encode(groupId, traits.anyReplica(), reads, bytes);
   }
 
-  /** A frame of reads; {@code bytes} is about its size. */
+  /** Encodes a frame of reads; {@code bytes} is its estimated size. */
   static Buffer encode(String groupId, boolean stale, List<ReadOperation> reads, int bytes) {
     ByteWriter out = new ByteWriter(bytes);
     ReadFrames.writeRequest(new ReadFrames.Request(groupId, stale, reads), out);

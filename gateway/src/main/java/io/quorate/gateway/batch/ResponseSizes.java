@@ -11,12 +11,12 @@ import java.util.Map;
  * <p>Only large averages are kept. On its event loop only.
  */
 final class ResponseSizes {
-  /** From here on an answer costs more than the operation itself. */
+  /** From this size on, a response costs more than the operation itself. */
   private static final int SMALL_BYTES = 1 << 10;
 
   private final Map<Integer, Integer> expected = new HashMap<>();
 
-  /** 0 when it is small. */
+  /** Returns a tenant's estimated response size; 0 if it is small. */
   int expected(int tenantId) {
     return expected.isEmpty() ? 0 : expected.getOrDefault(tenantId, 0);
   }

@@ -21,10 +21,10 @@ final class TenantLoad {
   /** Smaller operations are bounded by their number. */
   private static final int LARGE_BYTES = 16 << 10;
 
-  /** As many times the bytes in flight may wait; beyond, writes are rejected. */
+  /** Queued writes may total this multiple of the in-flight byte limit; more are rejected. */
   private static final int WAITING_PART = 8;
 
-  /** Shorter than the idle timeout of clients' connections, which are silent meanwhile. */
+  /** Longest wait for admission: below the default idle timeout of the silent client connection. */
   static final long PATIENCE_NANOS = 60_000_000_000L;
 
   private static final class Load {
@@ -51,8 +51,8 @@ final class TenantLoad {
   }
 
   /**
-   * Counts an operation in and submits it, at once or when others have left; or says why not. Each
-   * entry needs a matching {@link #leave}.
+   * Admits an operation and submits it, at once or when others have completed; or returns the
+   * rejection. Each accepted operation needs a matching {@link #leave}.
    */
   @Nullable QuorateException enter(PendingOperation<?, ?> pending, Runnable submit) {
     Load load = loads.computeIfAbsent(pending.tenantId, ignored -> new Load(limits.tenantBytes()));
@@ -109,7 +109,7 @@ final class TenantLoad {
     }
   }
 
-  /** Rejects what has waited for too long. */
+  /** Rejects the writes that have waited too long for admission. */
   void sweep(long nowNanos) {
     List<PendingOperation<?, ?>> overdue = new ArrayList<>(0);
     for (Load load : loads.values()) {

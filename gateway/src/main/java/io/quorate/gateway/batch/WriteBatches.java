@@ -76,7 +76,7 @@ final class WriteBatches implements BatchType<Operation, Outcome> {
     return outcome instanceof Outcome.Refused refused ? refused.code() : null;
   }
 
-  /** Under a request id, the group does it once and answers the same again. */
+  /** The group deduplicates a write with a request id and returns the original result. */
   @Override
   public boolean repeatable(Operation operation) {
     return operation instanceof Operation.Once;

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A write's tenant, and its request id for the deduplication of retries.
  *
- * @param requestId null for a write that must not be sent again unless it certainly did not happen
+ * @param requestId null for a write that may be resent only if it was certainly not applied
  */
 public record WriteOrigin(int tenantId, @Nullable RequestId requestId) {
 

@@ -1,18 +1,18 @@
 package io.quorate.gateway.batch;
 
 /**
- * The bytes that may be in flight, adapted to what storage nodes store: a congestion window that
- * watches the time of each write. More bytes in flight than a cluster stores in a moment only queue
- * in front of heartbeats and run into their deadlines.
+ * Congestion window for a tenant's large writes: the bytes that may be in flight, adapted to the
+ * latency of each write. Bytes beyond what the cluster can store promptly only queue in front of
+ * heartbeats and miss their deadlines.
  *
- * <p>It starts small, grows with each write that is answered in time, and halves once per round of
- * writes that take longer. On its event loop only.
+ * <p>It starts small, grows with each write that completes within the target latency, and halves
+ * once per round of slower writes. On its event loop only.
  */
 final class WriteWindow {
   static final long FIRST_BYTES = 1 << 20;
   private static final long LEAST_BYTES = 256 << 10;
 
-  /** A fraction of the shortest deadline in use, and of what a user notices as a stall. */
+  /** Target latency: a fraction of the shortest deadline in use, and of a noticeable stall. */
   static final long TARGET_NANOS = 500_000_000;
 
   private final long mostBytes;
@@ -28,7 +28,7 @@ final class WriteWindow {
     return bytes;
   }
 
-  /** A write has ended, in whatever way. */
+  /** Adjusts the window for a completed write, successful or not. */
   void ended(long writeBytes, long admittedNanos, long nowNanos) {
     if (nowNanos - admittedNanos <= TARGET_NANOS) {
       bytes = Math.min(mostBytes, bytes + writeBytes / 4);

@@ -21,11 +21,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The data plane of one event loop: what its HTTP routes and gRPC services for keys, leases, locks
- * and watches work with.
+ * The data plane of one event loop: the dependencies of its HTTP routes and gRPC services for keys,
+ * leases, locks and watches.
  *
- * @param answers room for responses that clients have not read yet
- * @param timeoutMs after which a request to storage nodes is given up
+ * @param answers buffer budget for responses that clients have not read yet
+ * @param timeoutMs timeout of a request to storage nodes
  */
 public record DataPlane(
     Dispatcher dispatcher,
@@ -35,7 +35,7 @@ public record DataPlane(
     LeaseAccess leases,
     TenantMeters rateLimit,
     int timeoutMs) {
-  /** Responses up to this are written at once in practice, and not worth counting. */
+  /** Responses up to this size are written at once in practice, so they are not counted. */
   public static final int SMALL_RESPONSE_BYTES = 16 << 10;
 
   public long nanoTime() {
@@ -46,13 +46,13 @@ public record DataPlane(
     return timeoutMs * 1_000_000L;
   }
 
-  /** Of a request to storage nodes that is sent now. */
+  /** Returns the deadline for a request to storage nodes that is sent now. */
   public long deadline() {
     return nanoTime() + timeoutNanos();
   }
 
   /**
-   * The verified caller, who has this permission.
+   * Authenticates the caller and requires a permission.
    *
    * @throws QuorateException UNAUTHENTICATED, PERMISSION_DENIED
    */
@@ -60,7 +60,7 @@ public record DataPlane(
     return access.require(exchange.request(), permission);
   }
 
-  /** The same, by a gRPC call's metadata {@code authorization}. */
+  /** Authenticates by the gRPC metadata {@code authorization} and requires a permission. */
   public Principal require(GrpcServerRequest<?, ?> request, Permission permission) {
     Principal caller =
         access.authenticator().authenticate(request.headers().get(HttpHeaders.AUTHORIZATION));
@@ -68,7 +68,7 @@ public record DataPlane(
     return caller;
   }
 
-  /** The caller of a stream as of now, since it may outlive the token and the rights. */
+  /** Reauthorizes the caller of a stream, which may outlive its token and permissions. */
   public Principal requireStill(Principal caller, Exchange exchange, Permission permission) {
     requireUnexpired(caller);
     return require(exchange, permission);
@@ -85,12 +85,12 @@ public record DataPlane(
     }
   }
 
-  /** Whether a response of that size could be kept for a client that reads it slowly. */
+  /** Whether the response buffer can hold a response of this size for a slow client. */
   public boolean hasRoom(int tenantId, int bytes) {
     return bytes <= SMALL_RESPONSE_BYTES || answers.of(tenantId).hasRoom(bytes);
   }
 
-  /** The same of what a get brings, usually. */
+  /** Whether the response buffer can hold a value of the tenant's usual size. */
   public boolean hasRoomForValue(int tenantId) {
     return hasRoom(tenantId, dispatcher.usualValueBytes(tenantId));
   }
@@ -100,7 +100,7 @@ public record DataPlane(
         "the response buffer is full because clients read too slowly; retry later");
   }
 
-  /** Charges a response to the response buffer until its client has taken it, or has gone. */
+  /** Charges a response to the response buffer until it is sent or its client disconnects. */
   public void sending(int tenantId, int bytes, Future<?> sent) {
     if (bytes > SMALL_RESPONSE_BYTES) {
       answers.of(tenantId).sending(bytes, sent);
@@ -108,10 +108,10 @@ public record DataPlane(
   }
 
   /**
-   * Ends with an object that may be large, unless the client has gone: its members are written as
-   * they come.
+   * Responds with a JSON object that may be large, unless the client has disconnected. Its members
+   * are serialized directly, without a tree.
    *
-   * @param bytes about its size
+   * @param bytes its estimated size
    */
   public void object(Exchange exchange, int bytes, JsonWriter.Piece members) {
     if (exchange.open()) {
@@ -127,22 +127,22 @@ public record DataPlane(
     }
   }
 
-  /** Reads a request's body; what the consumer throws is the response. */
+  /** Reads a request's body; an exception from the consumer becomes the error response. */
   public void read(Exchange exchange, int maxBytes, Consumer<byte[]> consumer) {
     bodies.read(exchange, maxBytes, consumer);
   }
 
-  /** What a route does with the body of a POST; what it throws is the response. */
+  /** Handler for the body of a POST; an exception from it becomes the error response. */
   @FunctionalInterface
   public interface Posted {
     void handle(Principal caller, RequestKey requestKey, byte[] body);
   }
 
   /**
-   * Reads a POST of JSON.
+   * Authorizes a POST and reads its JSON body.
    *
-   * @param what the body is, such as "a batch"
-   * @throws QuorateException for what is wrong with the request's head
+   * @param what names the body in errors, such as "a batch"
+   * @throws QuorateException if the request is rejected before its body is read
    */
   public void post(
       Exchange exchange, Permission permission, String what, int maxBytes, Posted posted) {

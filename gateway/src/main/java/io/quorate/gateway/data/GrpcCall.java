@@ -4,7 +4,7 @@ import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
 import io.vertx.grpc.server.GrpcServerRequest;
 
-/** A gRPC call whose caller was verified. */
+/** A gRPC call whose caller is authenticated. */
 public record GrpcCall<Q, R>(
     DataPlane plane,
     GrpcServerRequest<Q, R> request,
@@ -12,13 +12,13 @@ public record GrpcCall<Q, R>(
     Principal caller,
     long deadlineNanos) {
 
-  /** The client's deadline when it is the shorter one. */
+  /** Returns the shorter of the client's timeout and the given one. */
   public static long timeoutNanos(GrpcServerRequest<?, ?> request, long timeoutMs) {
     long wanted = request.timeout();
     return (wanted > 0 ? Math.min(wanted, timeoutMs) : timeoutMs) * 1_000_000;
   }
 
-  /** The caller of a stream as of now, since it may outlive the token and the rights. */
+  /** Reauthorizes the caller of a stream, which may outlive its token and permissions. */
   public Principal requireStill(Permission permission) {
     DataPlane.requireUnexpired(caller);
     return plane.require(request, permission);

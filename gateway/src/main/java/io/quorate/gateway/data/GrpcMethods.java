@@ -14,14 +14,14 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Binds gRPC methods on one event loop: the caller is verified before a message is taken, and what
- * a method throws fails its call.
+ * Binds gRPC methods on one event loop. The caller is authorized before a message is read, and an
+ * exception from a method fails its call.
  */
 public final class GrpcMethods implements Handler<HttpServerRequest> {
   private final DataPlane plane;
   private final GrpcServer server;
 
-  /** While the server dispatches a call to its method: Vert.x does not pass it on. */
+  /** The HTTP response of the call being dispatched, which Vert.x does not pass to the method. */
   private @Nullable HttpServerResponse dispatched;
 
   public GrpcMethods(DataPlane plane, GrpcServer server) {
@@ -43,7 +43,7 @@ public final class GrpcMethods implements Handler<HttpServerRequest> {
     }
   }
 
-  /** What a unary method does with a message. */
+  /** Handler of a unary method. */
   @FunctionalInterface
   public interface Unary<Q, R> {
     Future<R> run(Principal caller, Q request, long deadlineNanos);
@@ -62,7 +62,7 @@ public final class GrpcMethods implements Handler<HttpServerRequest> {
                     call.reply()::fail));
   }
 
-  /** A write that was applied is not called overloaded: that would mean that it was not. */
+  /** Sends the response. Only reads are shed: OVERLOADED would mean a write was not applied. */
   private <R extends MessageLite> void end(GrpcCall<?, R> call, boolean isRead, R response) {
     int tenantId = call.caller().tenantId();
     int bytes = response.getSerializedSize();
@@ -73,7 +73,7 @@ public final class GrpcMethods implements Handler<HttpServerRequest> {
     }
   }
 
-  /** Binds a method that replies by itself, such as a stream. */
+  /** Binds a method that sends its own response, such as a stream. */
   public <Q, R> void streaming(
       Method<Q, R> method, Permission permission, BiConsumer<GrpcCall<Q, R>, Q> streaming) {
     server.callHandler(

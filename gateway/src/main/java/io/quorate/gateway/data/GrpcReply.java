@@ -50,18 +50,18 @@ public final class GrpcReply<Q, R> {
   private int ignored;
   private boolean over;
 
-  /** Completes when the caller's connection has taken what was sent last. */
+  /** Completes when the last message has been written to the connection. */
   private Future<Void> sent = Future.succeededFuture();
 
   private Runnable whenGone = () -> {};
 
-  /** Of a stream. */
+  /** Creates the reply to a streaming call. */
   public GrpcReply(GrpcServerRequest<Q, R> request) {
     this(request, null);
   }
 
   /**
-   * Of any call.
+   * Creates the reply to a unary or streaming call.
    *
    * @param http the call's HTTP response, for {@link #endUnary}
    */
@@ -72,7 +72,7 @@ public final class GrpcReply<Q, R> {
     request.errorHandler(error -> gone());
     request.exceptionHandler(failure -> gone());
     response.exceptionHandler(failure -> gone());
-    // Without this, Vert.x would end the call behind our back.
+    // Without this handler, Vert.x would end the call itself.
     request.invalidMessageHandler(this::refuse);
   }
 
@@ -85,7 +85,7 @@ public final class GrpcReply<Q, R> {
 
   private void refuse(InvalidMessageException message) {
     if (!sent.isComplete()) {
-      // Who reads nothing is not told either.
+      // A client that is not reading would never receive the error.
       cut();
     } else if (!over) {
       fail(
@@ -97,8 +97,9 @@ public final class GrpcReply<Q, R> {
   }
 
   /**
-   * Takes the one message of a call; an exception out of this fails the call. A few more are
-   * ignored, as gRPC servers do: the call was let in at the price of one.
+   * Handles the call's single request message; an exception from the handler fails the call. A few
+   * extra messages are ignored, as gRPC servers do; more cancel the call, since admission charged
+   * for only one.
    */
   public void onMessage(Consumer<Q> taker) {
     request.endHandler(
@@ -129,7 +130,7 @@ public final class GrpcReply<Q, R> {
     }
   }
 
-  /** Runs something when the caller goes before the call is answered; at once if it has already. */
+  /** Runs a task if the client disconnects before the response; at once if the call is over. */
   public void whenGone(Runnable task) {
     whenGone = task;
     if (over) {
@@ -137,7 +138,7 @@ public final class GrpcReply<Q, R> {
     }
   }
 
-  /** Whether the caller is to read first; what is written is bounded before. */
+  /** Whether the write queue is full; the caller must bound the size of each write itself. */
   public boolean isFull() {
     return !over && response.writeQueueFull();
   }
@@ -146,17 +147,17 @@ public final class GrpcReply<Q, R> {
     response.setWriteQueueMaxSize(writeQueueBytes);
   }
 
-  /** Runs something once, when the caller has read. */
+  /** Runs a task once, when the write queue has drained. */
   public void whenDrained(Runnable task) {
     Exchange.whenDrained(response, task);
   }
 
-  /** Whether the call was answered, cancelled or cut off. */
+  /** Whether the call was completed, cancelled or aborted. */
   public boolean over() {
     return over;
   }
 
-  /** Completes when the caller's connection has taken the message, or has gone. */
+  /** Sends the last message; completes when it is written or the client has disconnected. */
   public Future<Void> end(R message) {
     if (over) {
       return Future.succeededFuture();
@@ -166,8 +167,8 @@ public final class GrpcReply<Q, R> {
   }
 
   /**
-   * The same for the only message of a call, in three HTTP/2 frames. Vert.x would add an empty
-   * frame and two headers and copy the message again, which is a tenth of what a small get costs.
+   * Sends a unary response in three HTTP/2 frames. Vert.x would add an empty frame and two headers
+   * and copy the message again, which is a tenth of the cost of a small get.
    */
   Future<Void> endUnary(MessageLite message) {
     if (over) {
@@ -195,21 +196,21 @@ public final class GrpcReply<Q, R> {
     }
   }
 
-  /** Sends a message of a stream; the result tells when the caller's connection has taken it. */
+  /** Sends a stream message; completes when it has been written to the connection. */
   public Future<Void> send(R message) {
     sent = response.write(message);
     return sent;
   }
 
-  /** The same with one that is encoded. */
+  /** Sends a stream message that is already encoded. */
   public Future<Void> send(GrpcMessage message) {
     sent = response.writeMessage(message);
     return sent;
   }
 
   /**
-   * Sends a message of a stream unless the call is over. Completes when the one before has gone: so
-   * two wait at most for a caller who does not read.
+   * Sends a stream message unless the call is over. Completes when the previous message has been
+   * written, so at most two are buffered for a client that does not read.
    */
   public Future<Void> write(R message) {
     Future<Void> before = sent;
@@ -220,14 +221,14 @@ public final class GrpcReply<Q, R> {
   }
 
   /**
-   * Ends a stream with an error. Its caller is told when it has read what was sent before: the end
-   * would else stand behind that, out of reach of {@link #cut}.
+   * Fails a stream once its earlier messages have been written. Ending it sooner would queue the
+   * status behind them, where {@link #cut} could no longer abort the stream.
    */
   public void failStream(Throwable failure) {
     sent.onSuccess(read -> fail(failure));
   }
 
-  /** Drops what a stream's caller has not read, if it was not told of the end. */
+  /** Cancels the stream and drops its unsent messages, unless it has already ended. */
   public void cut() {
     if (!over) {
       response.cancel();

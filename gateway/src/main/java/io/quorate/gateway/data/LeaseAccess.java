@@ -13,10 +13,10 @@ import java.util.stream.LongStream;
 @FunctionalInterface
 public interface LeaseAccess {
 
-  /** Fails with PERMISSION_DENIED, or with what the lease's groups say. */
+  /** Fails with PERMISSION_DENIED, or with the error from reading the lease. */
   Future<Void> require(Principal caller, long leaseId, long deadlineNanos);
 
-  /** The same for all leases of a request, 0 standing for none; done at once where none asks. */
+  /** Checks all leases of a request (0 means none); immediate if the caller may use any lease. */
   default Future<Void> requireAll(Principal caller, LongStream leaseIds, long deadlineNanos) {
     if (Authorizer.mayUseAllLeases(caller)) {
       return Future.succeededFuture();

@@ -20,7 +20,7 @@ public record RequestKey(int tenantId, @Nullable String key) {
   private static final CharSequence HEADER = HttpHeaders.createOptimized("Idempotency-Key");
 
   /**
-   * Of an HTTP request.
+   * Reads the key from an HTTP request.
    *
    * @throws QuorateException INVALID_ARGUMENT
    */
@@ -38,7 +38,7 @@ public record RequestKey(int tenantId, @Nullable String key) {
   }
 
   /**
-   * Of a gRPC message's field, which is empty when there is none.
+   * Reads the key from a gRPC field, which is empty when there is none.
    *
    * @throws QuorateException INVALID_ARGUMENT
    */
@@ -53,12 +53,12 @@ public record RequestKey(int tenantId, @Nullable String key) {
     return new RequestKey(tenantId, key);
   }
 
-  /** Of a request that is one write. */
+  /** Returns the origin for a request that consists of one write. */
   public WriteOrigin only() {
     return part(0);
   }
 
-  /** Of one of several writes, told apart by numbers that are the same when it is sent again. */
+  /** Returns the origin for one of several writes; its part number must be the same on a retry. */
   public WriteOrigin part(long part) {
     String named = key;
     return named == null

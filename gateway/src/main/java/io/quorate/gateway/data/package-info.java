@@ -1,2 +1,2 @@
-/** What the HTTP routes and gRPC services for keys, leases, locks and watches share. */
+/** Code shared by the HTTP routes and gRPC services for keys, leases, locks and watches. */
 package io.quorate.gateway.data;

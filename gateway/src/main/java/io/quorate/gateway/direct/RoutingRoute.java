@@ -17,7 +17,7 @@ import io.vertx.ext.web.RoutingContext;
  * using gateways. The same holds for callers whose roles grant only some keys, since only gateways
  * check their leases. One per event loop.
  *
- * @param isTls whether storage nodes want TLS
+ * @param isTls whether storage nodes require TLS
  */
 public record RoutingRoute(Access access, CatalogSource catalogs, boolean isAllowed, boolean isTls)
     implements RouteModule {

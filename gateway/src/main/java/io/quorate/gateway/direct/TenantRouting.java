@@ -12,12 +12,12 @@ import io.vertx.core.json.JsonObject;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What a tenant may know of the routing table: nothing but where its own shards are. Pure. */
+/** A tenant's view of the routing table: only the placement of its own shards. Pure. */
 final class TenantRouting {
   private TenantRouting() {}
 
   /**
-   * A tenant's part of a catalog.
+   * Extracts a tenant's routes from a catalog.
    *
    * @throws QuorateException UNAVAILABLE for a tenant that this catalog does not have (yet)
    */

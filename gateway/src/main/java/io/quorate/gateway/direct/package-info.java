@@ -1,2 +1,2 @@
-/** Clients that go to storage nodes themselves: where their data is. */
+/** Routing information for clients that access storage nodes directly. */
 package io.quorate.gateway.direct;

@@ -37,9 +37,9 @@ public final class Bodies {
   }
 
   /**
-   * Reads the whole body; to be called while the request's head is being handled. Once it is whole
-   * the budget of its operation, in the group's queue, takes over. What the consumer throws is the
-   * response.
+   * Reads the whole body; call it while the request's headers are being handled. A complete body
+   * leaves this budget and counts against the group's queue limit instead. An exception from the
+   * consumer becomes the error response.
    *
    * @throws QuorateException when the headers announce a body that is encoded or too large
    */
@@ -63,7 +63,7 @@ public final class Bodies {
   }
 
   /**
-   * Rejects a body that is compressed, or a part of one: bodies are taken as they come.
+   * Rejects a compressed or partial body: bodies are used exactly as received.
    *
    * @throws QuorateException UNSUPPORTED_MEDIA_TYPE, or INVALID_ARGUMENT (RFC 9110 §14.5)
    */
@@ -81,7 +81,7 @@ public final class Bodies {
     try {
       return Long.parseLong(length.trim()) > maxBytes;
     } catch (NumberFormatException e) {
-      return length.trim().length() > 18; // Vert.x refuses what is no number.
+      return length.trim().length() > 18; // Vert.x rejects non-numeric lengths.
     }
   }
 
@@ -91,7 +91,7 @@ public final class Bodies {
 
   private void sweep() {
     long now = System.nanoTime();
-    // They are in the order of their deadlines.
+    // Uploads are in deadline order.
     List<Upload> overdue =
         uploads.stream().takeWhile(upload -> now - upload.deadlineNanos >= 0).toList();
     overdue.forEach(upload -> upload.refuse(invalid("timeout while reading the request body")));
@@ -143,7 +143,7 @@ public final class Bodies {
       }
     }
 
-    /** Small ones together: each by itself would take a hundred times its size. */
+    /** Merges small chunks: kept separately, each would use a hundred times its size in memory. */
     private void keep(Buffer chunk) {
       int last = chunks.size() - 1;
       if (last >= 0 && chunks.get(last).length() < LEAST_KEPT_BYTES) {

@@ -8,9 +8,9 @@ import java.util.Map;
  * Backpressure for slow clients: bounds the bytes of request bodies, responses or events that one
  * event loop buffers for them, so that a thousand slow ones don't fill the heap.
  *
- * <p>A tenant may hold as much as is still free. So one alone gets half, two get a third each, and
- * something is always left for the next (dynamic thresholds, Choudhury and Hahne, 1998). On its
- * event loop only.
+ * <p>A tenant may hold as many bytes as remain free. So a single tenant gets half, two get a third
+ * each, and some space always remains for another (dynamic thresholds, Choudhury and Hahne, 1998).
+ * On its event loop only.
  */
 public final class BufferBudget {
   private final long limitBytes;
@@ -21,7 +21,7 @@ public final class BufferBudget {
     this.limitBytes = limitBytes;
   }
 
-  /** A tenant's part; to be kept by who needs it for every write to every client. */
+  /** Returns a tenant's share; callers that need it for every write should cache it. */
   public Share of(int tenantId) {
     return shares.computeIfAbsent(tenantId, none -> new Share());
   }
@@ -30,23 +30,23 @@ public final class BufferBudget {
     return usedBytes;
   }
 
-  /** What one tenant has of it. */
+  /** One tenant's share of the budget. */
   public final class Share {
     private long bytes;
 
     private Share() {}
 
-    /** Whether {@link #reserve} would take so much now. */
+    /** Whether {@link #reserve} would succeed for this many bytes now. */
     public boolean hasRoom(long more) {
       return more <= free();
     }
 
-    /** Half of what is lacking to have as much as is free: what is taken is free no more. */
+    /** Half the gap between free and held bytes: each reserved byte also reduces the free ones. */
     private long free() {
       return (limitBytes - usedBytes - bytes) >> 1;
     }
 
-    /** Takes room if there is any. */
+    /** Reserves bytes if they are available. */
     public boolean reserve(long more) {
       boolean hasRoom = hasRoom(more);
       if (hasRoom) {
@@ -56,10 +56,10 @@ public final class BufferBudget {
     }
 
     /**
-     * Takes room for a response that may be as short as it has to: an eighth of what the tenant
-     * could have, so that there is always some for its next one.
+     * Reserves bytes for a response that can be cut to fit: an eighth of what the tenant could
+     * reserve, so that some remains for its next response.
      *
-     * @return how much; 0 when there is not even the least
+     * @return the bytes reserved; 0 if not even the minimum is available
      */
     public long reservePart(long leastBytes, long mostBytes) {
       long part = Math.min(mostBytes, Math.max(leastBytes, free() / 8));
@@ -73,7 +73,7 @@ public final class BufferBudget {
       add(-less);
     }
 
-    /** Counts bytes until they were sent, or will not be, whether there is room or not. */
+    /** Charges bytes, even beyond the limit, until their write succeeds or fails. */
     public void sending(long more, Future<?> sent) {
       add(more);
       sent.onComplete(done -> release(more));

@@ -19,11 +19,11 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One HTTP request of the hot routes and the ways to end it. On its event loop only. */
+/** One HTTP request on the hot path, with helpers to respond to it. On its event loop only. */
 public final class Exchange {
   private static final Logger log = LoggerFactory.getLogger(Exchange.class);
 
-  /** Of HTTP/2 (RFC 9113 §7). Clients take a stream that is reset with NO_ERROR for complete. */
+  /** HTTP/2 error code (RFC 9113 §7). Clients treat a stream reset with NO_ERROR as complete. */
   public static final long INTERNAL_ERROR = 2;
 
   private final HttpServerRequest request;
@@ -53,7 +53,7 @@ public final class Exchange {
     return RawQuery.parse(request.uri(), known);
   }
 
-  /** Whose request it is, once it was let in; else 0. */
+  /** Returns the caller's tenant once the request is admitted; 0 before. */
   public int tenantId() {
     return tenantId;
   }
@@ -62,13 +62,13 @@ public final class Exchange {
     tenantId = callersTenantId;
   }
 
-  /** Whether the client is still there and has no answer yet. */
+  /** Whether the client is still connected and the response has not ended. */
   public boolean open() {
     HttpServerResponse response = request.response();
     return !response.ended() && !response.closed();
   }
 
-  /** Drops the request's body as it comes, for an answer that is to come later. */
+  /** Discards the request body as it arrives, also if the response is delayed. */
   public void dropBody() {
     if (!request.isEnded() && !isDropping) {
       isDropping = true;
@@ -84,7 +84,7 @@ public final class Exchange {
     response.reset(INTERNAL_ERROR);
   }
 
-  /** Runs something once, when a client has read what was written. */
+  /** Runs a task once, when a stream's write queue has drained. */
   public static void whenDrained(WriteStream<?> stream, Runnable task) {
     stream.drainHandler(
         drained -> {
@@ -93,13 +93,13 @@ public final class Exchange {
         });
   }
 
-  /** Ends a stream whose client does not read: what is queued for it goes, and is never sent. */
+  /** Aborts a stream whose client does not read, and drops its queued data. */
   public void breakOff() {
     if (request.version() == HttpVersion.HTTP_2) {
-      // Others may share the connection.
+      // Other streams may share the connection.
       abort(request.response());
     } else if (request.connection() instanceof ConnectionBase connection) {
-      // Vert.x closes a connection when all was sent, and here that is never.
+      // Vert.x closes a connection only after flushing it, which would never finish here.
       var unused = connection.channelHandlerContext().close();
     }
   }
@@ -109,7 +109,7 @@ public final class Exchange {
     dropBody();
   }
 
-  /** Ends with an error: an operating one as it is, any other as a bug without details. */
+  /** Responds with an error: an expected one as it is, any other as internal, without details. */
   public void fail(Throwable failure) {
     QuorateException error = Problems.errorOf(failure);
     if (error != failure) {
@@ -118,7 +118,7 @@ public final class Exchange {
     problem(error.code(), error.detail(), ProblemException.membersOf(error));
   }
 
-  /** Ends a gRPC call whose message was not looked at: all that is said is in the headers. */
+  /** Rejects a gRPC call without reading its message; the response consists of headers only. */
   public void refuseCall(QuorateException error) {
     if (open()) {
       ErrorCode code = error.code();
@@ -135,33 +135,33 @@ public final class Exchange {
         new JsonObject());
   }
 
-  /** Ends without a body, unless the client has gone. */
+  /** Responds without a body, unless the client has disconnected. */
   public void end() {
     if (open()) {
       request.response().end();
     }
   }
 
-  /** Ends with 204, unless the client has gone. */
+  /** Responds with 204, unless the client has disconnected. */
   public void noContent() {
     if (open()) {
       request.response().setStatusCode(204).end();
     }
   }
 
-  /** Ends with an object, unless the client has gone. */
+  /** Responds with a JSON object, unless the client has disconnected. */
   public void json(JsonObject object) {
     if (open()) {
       json(object.toBuffer());
     }
   }
 
-  /** Ends with JSON; completes when the client has taken it. */
+  /** Responds with JSON; completes when it has been written to the connection. */
   public Future<Void> json(Buffer json) {
     return request.response().putHeader(HttpHeaders.CONTENT_TYPE, "application/json").end(json);
   }
 
-  /** The answer to OPTIONS. */
+  /** Responds to OPTIONS. */
   public void options(String allow) {
     request.response().putHeader(HttpHeaders.ALLOW, allow).setStatusCode(204).end();
   }

@@ -33,7 +33,7 @@ public final class HeadRequest extends HttpServerRequestWrapper {
                 (proxy, method, arguments) -> call(real, proxy, method, arguments));
   }
 
-  /** The request to handle in place of this one; all but HEAD over HTTP/2 as they are. */
+  /** Wraps a HEAD request over HTTP/2; returns any other request unchanged. */
   public static HttpServerRequest of(HttpServerRequest request) {
     return HttpMethod.HEAD.equals(request.method())
             && request.version() == HttpVersion.HTTP_2

@@ -13,7 +13,7 @@ public final class JsonResponse {
 
   private JsonResponse() {}
 
-  /** Sends what nobody keeps, if the client is still there. */
+  /** Sends a response that must not be cached, if the client is still connected. */
   public static void send(RoutingContext context, int status, Buffer json) {
     if (!context.response().closed()) {
       context
@@ -25,12 +25,12 @@ public final class JsonResponse {
     }
   }
 
-  /** A tag for a body that is the same until what it says changes: its hash, quoted. */
+  /** Returns a body's entity tag: its hash, quoted. */
   public static String etag(Buffer body) {
     return '"' + HexFormat.of().formatHex(Sha256.of(body.getBytes()), 0, ETAG_BYTES) + '"';
   }
 
-  /** Sends what may be kept and revalidated: 304 to a client that has it. */
+  /** Sends a cacheable response, or 304 if the client's copy is current. */
   public static void send(RoutingContext context, String cacheControl, String etag, Buffer json) {
     HttpServerResponse response = context.response();
     if (response.closed()) {

@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A streamed NDJSON response with backpressure: the next piece is read when the client has taken
- * the last, so a slow client holds one piece. A failure after the first piece can't change the
- * status; the stream is aborted, so that the client does not take a part for the whole.
+ * A streamed NDJSON response with backpressure: the next piece is read only when the write queue is
+ * not full, so a slow client holds one piece. A failure after the first piece can't change the
+ * status; the stream is aborted, so that the client does not mistake it for complete.
  *
  * <p>For one request, on its event loop.
  */
@@ -23,13 +23,13 @@ public final class LineResponse {
   private final Supplier<Future<Piece>> pieces;
   private boolean begun;
 
-  /** Some whole lines, or none. */
+  /** Zero or more complete lines. */
   public record Piece(Buffer lines, boolean isLast) {}
 
   /**
-   * A response that has not begun.
+   * Creates a response without sending anything.
    *
-   * @param pieces reads the next one; what it throws is a failure too
+   * @param pieces reads the next piece; an exception from it counts as a failure
    */
   public LineResponse(Exchange exchange, String cacheControl, Supplier<Future<Piece>> pieces) {
     this.exchange = exchange;
@@ -37,7 +37,7 @@ public final class LineResponse {
     this.pieces = pieces;
   }
 
-  /** Sends all of it. */
+  /** Streams all remaining pieces. */
   public void send() {
     Future.succeededFuture().compose(now -> pieces.get()).onComplete(this::write, this::failed);
   }

@@ -21,7 +21,7 @@ final class LingeringClose {
     discard(request, LINGER_MS);
   }
 
-  /** Nothing may hold the request when its body is over: refusals come by the ten thousand. */
+  /** Nothing may reference the request after its body ends: rejections can be very numerous. */
   static void discard(HttpServerRequest request, long lingerMs) {
     long[] dropped = new long[1];
     request.handler(
@@ -39,7 +39,7 @@ final class LingeringClose {
               .setTimer(
                   lingerMs,
                   ignored -> {
-                    // Its connection may have the next one by now.
+                    // If it has ended, the connection may be serving the next request.
                     if (!request.isEnded()) {
                       end(request);
                     }

@@ -6,7 +6,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Locale;
 
-/** Media types of requests and of the responses that they accept, in any letter case. */
+/** Case-insensitive checks of a request's Content-Type and Accept headers. */
 public final class MediaTypes {
   public static final String NDJSON = "application/x-ndjson";
 
@@ -19,9 +19,9 @@ public final class MediaTypes {
   }
 
   /**
-   * Refuses a body that does not claim to be JSON.
+   * Rejects a request whose Content-Type is not JSON.
    *
-   * @param what the body is, such as "a batch"
+   * @param what names the body in errors, such as "a batch"
    * @throws QuorateException UNSUPPORTED_MEDIA_TYPE
    */
   public static void requireJson(HttpServerRequest request, String what) {

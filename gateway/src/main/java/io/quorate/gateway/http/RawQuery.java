@@ -12,8 +12,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A query string, read strictly: names are known and stand once, values are bytes. A parameter that
- * is ignored is one that a caller wrongly relies on.
+ * A strictly parsed query string: names must be known and unique, values are bytes. Unknown
+ * parameters are rejected, since a caller would wrongly rely on an ignored one.
  */
 public record RawQuery(Map<String, byte[]> values) {
   private static final RawQuery EMPTY = new RawQuery(Map.of());
@@ -22,7 +22,7 @@ public record RawQuery(Map<String, byte[]> values) {
    * Reads the query of a request target.
    *
    * @param uri the request target, query included
-   * @throws QuorateException INVALID_ARGUMENT for a name that is unknown or stands twice
+   * @throws QuorateException INVALID_ARGUMENT for an unknown or repeated name
    */
   public static RawQuery parse(String uri, Set<String> known) {
     int mark = uri.indexOf('?');
@@ -69,7 +69,7 @@ public record RawQuery(Map<String, byte[]> values) {
       return absent;
     }
     try {
-      // parseLong also takes signs and the digits of other scripts.
+      // parseLong also accepts signs and non-ASCII digits.
       long value = text.chars().allMatch(c -> c >= '0' && c <= '9') ? Long.parseLong(text) : -1;
       if (value >= min && value <= max) {
         return value;

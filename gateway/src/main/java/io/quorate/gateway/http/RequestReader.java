@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Reads a request from path, query and body as a record, and holds it to its {@link Schema}.
- * Unknown members are rejected: one that is ignored is one that a caller wrongly relies on. Pure.
+ * Reads a request's path, query and body into a record, validated against its {@link Schema}.
+ * Unknown members are rejected, since a caller would wrongly rely on an ignored one. Pure.
  */
 public final class RequestReader {
   private static final int MAX_ITEMS = 1_000;
@@ -30,7 +30,7 @@ public final class RequestReader {
   private RequestReader() {}
 
   /**
-   * An admin request, valid.
+   * Reads and validates an admin request.
    *
    * @throws QuorateException INVALID_ARGUMENT
    */
@@ -44,7 +44,7 @@ public final class RequestReader {
   }
 
   /**
-   * A request that is all in its body, valid.
+   * Reads and validates a request that consists only of a body.
    *
    * @throws QuorateException INVALID_ARGUMENT
    */
@@ -74,7 +74,7 @@ public final class RequestReader {
       return ApiJson.MAPPER.treeToValue(request, type);
     } catch (JsonProcessingException e) {
       if (e.getCause() instanceof QuorateException invalid) {
-        throw invalid; // by a record's own constructor
+        throw invalid; // thrown by the record's constructor
       }
       throw new IllegalStateException("a valid request can't be read: " + type, e);
     }
@@ -88,7 +88,7 @@ public final class RequestReader {
     }
   }
 
-  /** A route that takes no parameters ignores them, as it always has. */
+  /** Reads the query parameters; a route that declares none ignores the query string. */
   private static ObjectNode query(List<Member> members, RoutingContext context) {
     ObjectNode values = ApiJson.MAPPER.createObjectNode();
     if (members.isEmpty()) {

@@ -1,5 +1,4 @@
 /**
- * What every HTTP route shares: request ids, bodies with bounds, queries, and how routes are
- * mounted.
+ * Code shared by all HTTP routes: request ids, bounded bodies, query parsing and route mounting.
  */
 package io.quorate.gateway.http;

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * each may return a value of the largest size and the response is buffered until it is complete.
  */
 public final class BatchExecution {
-  /** Values beyond this are not read any more; their gets are refused, and may be repeated. */
+  /** Limit on value bytes per response; further gets are rejected and can be retried. */
   private static final long MAX_ANSWER_BYTES = 16L << 20;
 
   private static final int MAX_GETS_UNDER_WAY = 64;
@@ -43,7 +43,7 @@ public final class BatchExecution {
   private int nextGet;
   private int getsUnderWay;
 
-  /** That a get has brought; before the first has, any may be the largest that there can be. */
+  /** Largest value read so far; the maximum value size until the first get returns. */
   private int largestValue = Limits.MAX_VALUE_BYTES;
 
   private boolean hasRead;
@@ -65,7 +65,7 @@ public final class BatchExecution {
     this.missing = operations.size();
   }
 
-  /** The same for a caller, whose rights are checked and whose rate limit is charged. */
+  /** Runs operations for a caller, after checking its permissions and charging its rate limit. */
   static Future<List<Object>> run(
       DataPlane plane,
       Principal caller,
@@ -86,8 +86,8 @@ public final class BatchExecution {
   /**
    * Runs operations.
    *
-   * @return one result for each, in their order: an {@link Outcome}, a {@link ReadResult}, or the
-   *     QuorateException of an operation that failed by itself
+   * @return one result per operation, in order: an {@link Outcome}, a {@link ReadResult}, or the
+   *     QuorateException of an operation that failed individually
    */
   public static Future<List<Object>> run(
       Dispatcher dispatcher,
@@ -107,7 +107,9 @@ public final class BatchExecution {
     return promise.future();
   }
 
-  /** While a large write waits for backpressure, later ones of its key would pass it. */
+  /**
+   * Sends the writes. Those after a large put to the same key wait for it, or would overtake it.
+   */
   private void write() {
     long timeoutNanos = deadlineNanos - dispatcher.timer().nanoTime();
     Map<ByteBuffer, Future<Outcome>> delaying = new HashMap<>();
@@ -137,7 +139,9 @@ public final class BatchExecution {
     }
   }
 
-  /** Else each would wait as long as the first, and be written when nobody expects it any more. */
+  /**
+   * Fails a chained write; else each would wait a full timeout and be applied unexpectedly late.
+   */
   private static QuorateException notSent() {
     return ErrorCode.UNAVAILABLE.error(
         "not sent, since an earlier write of the batch to this key failed");
@@ -160,7 +164,7 @@ public final class BatchExecution {
     }
   }
 
-  /** Whether the answer has room for another get, if all in flight bring the largest value yet. */
+  /** Whether another get fits the response if all in flight return the largest value so far. */
   private boolean mayGet() {
     return getsUnderWay == 0
         || (getsUnderWay < MAX_GETS_UNDER_WAY
@@ -180,7 +184,7 @@ public final class BatchExecution {
     readMore();
   }
 
-  /** Takes room in the response buffer, from where the answer is no small one any more. */
+  /** Reserves response buffer space once the response exceeds the small-response threshold. */
   private boolean reserve(int valueBytes) {
     long bytes = answerBytes + valueBytes;
     if (bytes > DataPlane.SMALL_RESPONSE_BYTES) {

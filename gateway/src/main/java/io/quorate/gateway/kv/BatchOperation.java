@@ -18,7 +18,7 @@ public sealed interface BatchOperation {
   byte[] key();
 
   /**
-   * Looks whether a caller may do this.
+   * Checks that the caller may perform this operation.
    *
    * @throws QuorateException PERMISSION_DENIED
    */
@@ -30,7 +30,7 @@ public sealed interface BatchOperation {
     }
   }
 
-  /** The leases that are given keys; 0 where there is none. */
+  /** Returns the lease id that each operation attaches its key to; 0 for none. */
   static LongStream leaseIds(List<BatchOperation> operations) {
     return operations.stream()
         .mapToLong(operation -> operation instanceof Put put ? put.lifetime().leaseId() : 0);
@@ -49,7 +49,7 @@ public sealed interface BatchOperation {
       return dispatcher.put(origin, condition, key, value, lifetime, deadlineNanos);
     }
 
-    /** Sends it when the caller may use its lease. */
+    /** Sends the put after checking that the caller may use its lease. */
     Future<Outcome> send(
         DataPlane plane, Principal caller, WriteOrigin origin, long deadlineNanos) {
       return lifetime.leaseId() == 0

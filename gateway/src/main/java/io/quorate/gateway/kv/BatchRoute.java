@@ -20,7 +20,7 @@ public record BatchRoute(DataPlane plane) {
   /**
    * Handles a request.
    *
-   * @throws QuorateException for what is wrong with the request's head
+   * @throws QuorateException if the request is rejected before its body is read
    */
   public void handle(Exchange exchange) {
     plane.post(

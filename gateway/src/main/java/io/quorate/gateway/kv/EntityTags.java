@@ -10,8 +10,7 @@ import java.util.regex.Pattern;
 
 /**
  * The value of an If-Match or If-None-Match header (RFC 9110 §13.1): {@code *}, or a list of entity
- * tags. Ours are {@code "<mod revision>"}; a tag of another form is somebody else's and matches no
- * record.
+ * tags. Ours are {@code "<mod revision>"}; a tag of any other form matches no record.
  *
  * @param any the value was {@code *}
  */
@@ -35,7 +34,7 @@ record EntityTags(boolean any, List<Tag> tags) {
    * Reads the values of one header.
    *
    * @param values the header's values; several headers of a name are one list
-   * @throws QuorateException INVALID_ARGUMENT when it is neither
+   * @throws QuorateException INVALID_ARGUMENT if it is neither {@code *} nor a list of tags
    */
   static EntityTags parse(String name, List<String> values) {
     String text = String.join(",", values).strip();
@@ -46,7 +45,7 @@ record EntityTags(boolean any, List<Tag> tags) {
     Matcher next = TAG.matcher(text);
     int end = 0;
     while (next.region(end, text.length()).lookingAt()) {
-      // One way to write a revision only, since "041" is another tag than "41".
+      // Only the canonical form of a revision counts: "041" and "41" are different tags.
       boolean isOurs = REVISION.matcher(next.group(2)).matches();
       tags.add(
           new Tag(next.group(1) != null, isOurs ? Long.parseLong(next.group(2)) : NO_REVISION));

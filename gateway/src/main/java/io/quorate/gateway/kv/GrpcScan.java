@@ -73,7 +73,7 @@ public final class GrpcScan {
         .onComplete(this::write, failure -> call.reply().fail(Scanner.failure(failure)));
   }
 
-  /** Of the next chunk; throws when the caller has no time, or may not read the range any more. */
+  /** Returns the next chunk's budget; throws if the deadline has passed or read access is lost. */
   private Scanner.Budget budget() {
     long now = call.plane().nanoTime();
     if (endNanos != Long.MAX_VALUE && now - endNanos >= 0) {

@@ -57,7 +57,7 @@ public record KeyUpdates(DataPlane plane) {
         });
   }
 
-  /** Validates the query before the body is read; the result makes the step from the body. */
+  /** Validates the query before the body is read; returns a function from the body to the step. */
   private static Function<byte[], TxnStep> step(Principal caller, RawQuery query, byte[] key) {
     String op = query.text("op");
     if ("increment".equals(op)) {

@@ -29,7 +29,7 @@ import io.vertx.core.json.JsonObject;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/** {@code /v1/kv/{key}}: the hot routes. */
+/** {@code /v1/kv/{key}}: single-key reads and writes, the hot path. */
 public record KvRoutes(DataPlane plane) {
   public static final String ROOT = "/v1/kv/";
 
@@ -145,7 +145,7 @@ public record KvRoutes(DataPlane plane) {
     HttpServerResponse response = exchange.response();
     if (HttpMethod.HEAD.equals(exchange.request().method())) {
       record(response, entry);
-      // The value was read for this: what HEAD tells is what GET would send.
+      // HEAD reads the value only to report the length that GET would send.
       response.headers().set(HttpHeaders.CONTENT_LENGTH, Integer.toString(entry.value().length));
       exchange.end();
       return;
@@ -170,13 +170,13 @@ public record KvRoutes(DataPlane plane) {
     response.headers().set(HttpHeaders.CONTENT_TYPE, OCTET_STREAM);
   }
 
-  /** All that a 304 tells of a record: its caller has the rest (RFC 9110 §15.4.5). */
+  /** Sets the headers that a 304 also carries; the client has the rest (RFC 9110 §15.4.5). */
   private static void tags(HttpServerResponse response, Entry entry) {
     version(response, entry.modRevision(), entry.createRevision(), entry.version());
     response.headers().set(HttpHeaders.CACHE_CONTROL, NO_CACHE);
     Entry.End end = entry.end();
     if (end.hasTtl()) {
-      // Whole seconds that are still to come: 0 in the last one.
+      // Remaining whole seconds: 0 during the last second.
       response.headers().set(EXPIRES_IN, Long.toString(end.expiresInMs() / 1_000));
     }
     if (end.leaseId() != 0) {

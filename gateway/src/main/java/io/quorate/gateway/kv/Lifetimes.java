@@ -15,9 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Times to live and leases as users write them: {@code 30s}, {@code 5m}, {@code 2h}, {@code 1d}.
- */
+/** Parses lease ids, and TTLs such as {@code 30s}, {@code 5m}, {@code 2h} or {@code 1d}. */
 public final class Lifetimes {
   private static final Pattern TTL = Pattern.compile("([0-9]{1,12})(ms|s|m|h|d)?");
   private static final Map<String, Long> UNITS_MS =
@@ -27,7 +25,7 @@ public final class Lifetimes {
   private Lifetimes() {}
 
   /**
-   * Of the texts of a query.
+   * Parses the query parameters {@code ttl} and {@code lease}.
    *
    * @throws QuorateException TTL_INVALID, LEASE_NOT_FOUND
    */
@@ -39,7 +37,7 @@ public final class Lifetimes {
   }
 
   /**
-   * A time to live; a number without a unit is of seconds.
+   * Parses a TTL; a number without a unit means seconds.
    *
    * @throws QuorateException TTL_INVALID
    */
@@ -53,7 +51,7 @@ public final class Lifetimes {
   }
 
   /**
-   * How long somebody wants to wait; written as a time to live, and 0 is a wait too.
+   * Parses a wait duration, which has the syntax of a TTL but may be 0.
    *
    * @throws QuorateException INVALID_ARGUMENT
    */
@@ -74,12 +72,12 @@ public final class Lifetimes {
     String unit = parts.group(2) == null ? "s" : parts.group(2);
     long number = Long.parseLong(parts.group(1));
     long unitMs = UNITS_MS.getOrDefault(unit, 0L);
-    // Beyond the limit a product could leave its 64 bits.
+    // Beyond the limit the product could overflow.
     return OptionalLong.of(number > Limits.MAX_TTL_MS / unitMs ? Long.MAX_VALUE : number * unitMs);
   }
 
   /**
-   * A lease's number; what is none is the number of no lease.
+   * Parses a lease id; an invalid id is reported as a lease that does not exist.
    *
    * @throws QuorateException LEASE_NOT_FOUND
    */
@@ -94,14 +92,14 @@ public final class Lifetimes {
     throw ErrorCode.LEASE_NOT_FOUND.error("invalid lease id: it must be a positive integer");
   }
 
-  /** Of a JSON member: a text, or a number of seconds. */
+  /** Reads a TTL from JSON: a string, or a number of seconds. */
   public static long ttlMs(StrictJson json) throws IOException {
     return json.isText()
         ? ttlMs(json.text("a time to live"))
         : ttlMs(Long.toString(Math.max(0, json.number("a time to live"))));
   }
 
-  /** Of a JSON member: a text, since not every reader of JSON has 63 bits, or a number. */
+  /** Reads a lease id from JSON: a number, or a string, since some parsers lack 63-bit integers. */
   public static long leaseId(StrictJson json) throws IOException {
     return leaseId(
         json.isText() ? json.text("a lease's id") : Long.toString(json.number("a lease's id")));

@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The members of one operation in the body of a batch or a transaction, whichever it is. */
+/** The JSON members of one operation of any kind in a batch or a transaction. */
 final class OperationMembers {
   private byte @Nullable [] key;
   private byte @Nullable [] value;
@@ -30,7 +30,7 @@ final class OperationMembers {
   /**
    * Reads an operation's object.
    *
-   * @param known the members that the operation has, as they are listed for people
+   * @param known the allowed members, comma-separated as shown in error messages
    */
   static OperationMembers read(StrictJson json, String known) throws IOException {
     OperationMembers members = new OperationMembers();

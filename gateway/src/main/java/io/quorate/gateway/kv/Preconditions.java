@@ -21,7 +21,7 @@ final class Preconditions {
   private static final String IF_MATCH = "If-Match";
   private static final String IF_NONE_MATCH = "If-None-Match";
 
-  /** What becomes of a GET whose record was found. */
+  /** The result of evaluating a GET's preconditions against an existing record. */
   enum Verdict {
     SEND,
     NOT_MODIFIED,
@@ -67,12 +67,12 @@ final class Preconditions {
     return Verdict.SEND;
   }
 
-  /** Refuses malformed headers of a read before it is sent anywhere. */
+  /** Rejects a read with malformed conditional headers before it is sent to a group. */
   static void checkRead(MultiMap headers) {
     ofRead(headers, EntityTags.NO_REVISION);
   }
 
-  /** Ends a request whose condition does not hold, with the revision that the key is at. */
+  /** Responds that the precondition failed, with the key's current revision. */
   static void refuse(Exchange exchange, Outcome.ConditionFailed failed) {
     String ifMatch = exchange.request().getHeader(HttpHeaders.IF_MATCH);
     boolean hasWeakTag = ifMatch != null && ifMatch.contains("W/\"");
@@ -83,7 +83,7 @@ final class Preconditions {
         new JsonObject().put("current_revision", failed.modRevision()));
   }
 
-  /** A condition that is sent nonetheless, because its answer tells the present revision. */
+  /** A condition that never holds. It is still sent, because the reply has the current revision. */
   private static Condition never() {
     return new Condition.Revisions(new long[] {EntityTags.NO_REVISION});
   }

@@ -29,16 +29,16 @@ import org.jspecify.annotations.Nullable;
 public record PrefixDeletion(DataPlane plane, int timeoutMs) {
   private static final Set<String> PARAMETERS = Set.of("prefix", "confirm");
 
-  /** How an empty prefix, which is every key of the tenant, is confirmed. */
+  /** The confirmation for an empty prefix, which matches every key of the tenant. */
   private static final String ALL = "*";
 
-  /** Shards that are worked on at the same time, which is a few steps per group. */
+  /** Shards deleted concurrently, which amounts to a few steps per group. */
   private static final int PARALLEL_SHARDS = 4;
 
   /**
    * Handles a DELETE.
    *
-   * @throws QuorateException for what is wrong with the request
+   * @throws QuorateException if the request is invalid or not authorized
    */
   public void handle(Exchange exchange) {
     Principal caller = plane.require(exchange, Permission.DATA_WRITE);
@@ -131,7 +131,7 @@ public record PrefixDeletion(DataPlane plane, int timeoutMs) {
       }
     }
 
-    /** A shard is through, or can't go on. Others that are under way are waited for. */
+    /** Records that a shard has finished or failed. The response waits for the others in flight. */
     private void ended(@Nullable Throwable cause) {
       underWay--;
       if (cause != null && (failure == null || failure.code() != ErrorCode.OUTCOME_UNKNOWN)) {

@@ -31,7 +31,7 @@ final class TxnReader {
   /**
    * Reads a whole body.
    *
-   * @throws QuorateException what is wrong, and where
+   * @throws QuorateException naming the error and its location
    */
   static Txn read(byte[] body) {
     return StrictJson.read(body, "a transaction", json -> new TxnReader().txn(json));

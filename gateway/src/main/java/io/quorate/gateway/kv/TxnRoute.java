@@ -29,7 +29,7 @@ public record TxnRoute(DataPlane plane) {
   /**
    * Handles a request.
    *
-   * @throws QuorateException for what is wrong with the request's head
+   * @throws QuorateException if the request is rejected before its body is read
    */
   public void handle(Exchange exchange) {
     plane.post(
@@ -44,7 +44,7 @@ public record TxnRoute(DataPlane plane) {
         });
   }
 
-  /** Runs a transaction of a caller who may; fails with the reason why it did nothing. */
+  /** Authorizes and runs a transaction; fails with the reason if the group rejects it. */
   static Future<Outcome.Committed> commit(
       DataPlane plane, Principal caller, RequestKey requestKey, Txn txn, long deadlineNanos) {
     Authorizer.require(caller, txn);
@@ -52,7 +52,7 @@ public record TxnRoute(DataPlane plane) {
     if (!plane.hasRoomForValue(tenantId) && txn.steps().anyMatch(TxnStep.Get.class::isInstance)) {
       throw DataPlane.noRoom();
     }
-    // Of the branch that has more of them.
+    // The rate limit is charged for the longer branch.
     int operations = Math.max(txn.success().size(), txn.failure().size());
     plane.rateLimit().more(tenantId, operations - 1);
     return plane
@@ -79,7 +79,7 @@ public record TxnRoute(DataPlane plane) {
     return bytes;
   }
 
-  /** Overloaded would mean that it was not applied. */
+  /** The error for a committed write: OVERLOADED would mean that it was not applied. */
   private static QuorateException unanswered() {
     return ErrorCode.OUTCOME_UNKNOWN.error(
         "the transaction was committed, but the response buffer has no room for what it read");
@@ -96,7 +96,7 @@ public record TxnRoute(DataPlane plane) {
           json.writeArrayFieldStart("results");
           for (int i = 0; i < steps.size(); i++) {
             json.writeStartObject();
-            // As the operation is called in the request.
+            // The operation's name as in the request.
             json.writeFieldName(steps.get(i).kind().name().toLowerCase(Locale.ROOT));
             StepResult result = committed.results().get(i);
             if (result instanceof StepResult.Got got) {

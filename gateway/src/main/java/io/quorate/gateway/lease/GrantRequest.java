@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The body of {@code POST /v1/leases}.
  *
  * @param chosenId 0 when the gateway is to choose
- * @param scope a key of the only shard that the lease is for; null for all
+ * @param scope a key whose shard the lease is restricted to; null for all shards
  */
 record GrantRequest(long ttlMs, long chosenId, byte @Nullable [] scope) {
 
@@ -48,7 +48,7 @@ record GrantRequest(long ttlMs, long chosenId, byte @Nullable [] scope) {
     return new GrantRequest(members.ttlMs, members.chosenId, members.scope);
   }
 
-  /** What is no number at all is no lease that is missing. */
+  /** A malformed id in a grant is INVALID_ARGUMENT, not LEASE_NOT_FOUND. */
   private static long chosenId(StrictJson json) throws IOException {
     try {
       return Lifetimes.leaseId(json);

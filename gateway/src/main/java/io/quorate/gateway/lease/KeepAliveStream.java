@@ -27,7 +27,7 @@ final class KeepAliveStream {
   private final DataPlane plane;
   private int underWay;
 
-  /** Completes when all so far were answered, and the caller has taken all answers but one. */
+  /** Completes when all responses so far are sent, and at most one is still buffered. */
   private Future<Void> answered = Future.succeededFuture();
 
   KeepAliveStream(

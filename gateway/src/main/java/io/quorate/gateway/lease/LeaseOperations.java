@@ -40,11 +40,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>On its event loop only.
  *
- * @param random chooses the numbers of leases; what can't be guessed
+ * @param random source of unpredictable lease ids
  */
 public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
   /**
-   * A lease over all its groups.
+   * A lease's state, merged over all its groups.
    *
    * @param state with the least time that remains in any group
    * @param keys sorted, if they were requested
@@ -52,15 +52,15 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
    */
   public record Info(LeaseState state, List<byte[]> keys, boolean moreKeys) {}
 
-  /** The page of a list. */
+  /** One page of a lease listing. */
   record Page(List<LeaseState> leases, boolean more) {}
 
   /**
    * Grants a lease.
    *
    * @param chosenId 0 when the gateway is to choose
-   * @param scope a key of the only shard that it is for; null for all
-   * @return its number
+   * @param scope a key whose shard the lease is restricted to; null for all shards
+   * @return the lease id
    */
   public Future<Long> grant(
       RequestKey requestKey,
@@ -77,8 +77,8 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
   }
 
   /**
-   * Grants a lease for one shard, or renews the one that was granted under the same request key. A
-   * remembered response would also tell of one that has ended since.
+   * Grants a lease for one shard, or renews the one granted under the same idempotency key. The
+   * grant is not deduplicated: a stored response could report a lease that has since expired.
    */
   public Future<Long> grantOrRenew(
       RequestKey requestKey, long ttlMs, byte[] scope, long deadlineNanos) {
@@ -110,7 +110,7 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
             });
   }
 
-  /** The same again for a request that is sent again: a group knows it by what it asks. */
+  /** A retry gets the same lease id, since deduplication requires an identical operation. */
   private long leaseId(RequestKey requestKey, long chosenId, byte @Nullable [] scope) {
     if (chosenId != 0) {
       return LeaseIds.checkChosen(chosenId);
@@ -125,7 +125,7 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
   /**
    * Keeps a lease alive in all its groups.
    *
-   * @return the time that it has from now on
+   * @return the renewed TTL in milliseconds
    */
   public Future<Long> keepAlive(int tenantId, long leaseId, long deadlineNanos) {
     RequestKey unnamed = new RequestKey(tenantId, null);
@@ -138,7 +138,7 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
             answers -> {
               if (answers.stream().anyMatch(LeaseOperations::isGone)) {
                 if (!answers.stream().allMatch(LeaseOperations::isGone)) {
-                  // Nobody waits for it: what it does not reach ends by itself.
+                  // Best effort: the lease expires in any group that this does not reach.
                   var unused = revoke(unnamed, leaseId, deadlineNanos);
                 }
                 throw notFound(leaseId);
@@ -151,9 +151,9 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
   }
 
   /**
-   * Ends a lease.
+   * Revokes a lease.
    *
-   * @return how many keys went with it so far
+   * @return the number of attached keys deleted so far
    */
   public Future<Long> revoke(RequestKey requestKey, long leaseId, long deadlineNanos) {
     return write(
@@ -183,7 +183,7 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
   /**
    * Reads a lease.
    *
-   * @param keys how many of its keys at most
+   * @param keys the maximum number of attached keys to return
    */
   public Future<Info> info(int tenantId, long leaseId, int keys, long deadlineNanos) {
     return ask(
@@ -199,7 +199,7 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
         .map(answers -> info(answers, keys));
   }
 
-  /** A lease, and if wanted its keys, all of which the caller may read then. */
+  /** Reads a lease and optionally its keys, all of which the caller must be allowed to read. */
   Future<Info> info(Principal caller, long leaseId, boolean withKeys, long deadlineNanos) {
     return info(caller.tenantId(), leaseId, withKeys ? Limits.MAX_LEASE_PAGE : 0, deadlineNanos)
         .map(
@@ -210,8 +210,8 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
   }
 
   /**
-   * Looks whether a caller may do to a lease what counts for all its keys. For who may write some
-   * keys only they are read first; done at once for others.
+   * Checks that a caller may perform an operation that affects all keys of a lease. If the caller
+   * may write only some keys, this reads the lease's keys first; otherwise it completes at once.
    */
   public Future<Void> requireRights(Principal caller, long leaseId, long deadlineNanos) {
     if (Authorizer.mayUseAllLeases(caller)) {
@@ -249,7 +249,7 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
     return new Info(least, keys.subList(0, count), more || keys.size() > count);
   }
 
-  /** Reads the tenant's leases in the order of their numbers. */
+  /** Lists the tenant's leases in id order. */
   Future<Page> list(int tenantId, long afterLeaseId, int limit, long deadlineNanos) {
     return ask(
             () -> eachGroup(tenantId),
@@ -262,7 +262,9 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
         .map(answers -> page(answers, limit));
   }
 
-  /** Each group's page has the first of its own, so the first of all are among them. */
+  /**
+   * Merges the groups' pages. Each has its group's lowest ids, so they include the lowest of all.
+   */
   private static Page page(List<Future<ReadResult>> answers, int limit) {
     TreeMap<Long, LeaseState> all = new TreeMap<>();
     boolean more = false;
@@ -302,8 +304,9 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
   }
 
   /**
-   * Asks in several shards at once. The answers are complete, and may have failed. Errors of the
-   * routing are no exceptions either: who renews leases from a timer expects none.
+   * Calls several shards concurrently, and returns their completed futures, failed or not. Routing
+   * errors fail the result instead of being thrown: callers that renew leases from a timer expect
+   * no exception.
    */
   private static <R> Future<List<Future<R>>> ask(
       Supplier<List<Integer>> shards, IntFunction<Future<R>> call) {

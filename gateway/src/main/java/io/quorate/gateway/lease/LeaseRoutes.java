@@ -77,7 +77,7 @@ public record LeaseRoutes(LeaseOperations leases, DataPlane plane) {
     RawQuery query = exchange.query(Set.of("limit", "page_token"));
     int limit = (int) query.number("limit", 1, Limits.MAX_LEASE_PAGE, USUAL_PAGE);
     Authorizer.requireRead(caller, NO_BOUND, NO_BOUND);
-    // The last lease of the page before: leases stand still, so their order needs no more.
+    // The token is the previous page's last lease id: ids never change, so it suffices.
     long after = query.number("page_token", 1, Long.MAX_VALUE, 0);
     leases
         .list(caller.tenantId(), after, limit, plane.deadline())

@@ -9,13 +9,13 @@ import io.quorate.proto.queue.QueueName;
 /**
  * How a lock is acquired: under which lease, with which value, and for how long to wait.
  *
- * @param requestKey names the lease that is granted for this, when it is asked for again
- * @param value of the place: what a candidate proclaims
- * @param leaseId the caller's lease; 0 for one that is granted for this
- * @param ttlMs of the latter
- * @param waitMs 0 to have it at once or not at all
- * @param keep whether the place stays in the queue when the call ends without its turn; only with a
- *     lease of the caller's, who comes again under it
+ * @param requestKey idempotency key, so that a retry gets the same implicitly granted lease
+ * @param value value of the queue entry, which a candidate proclaims
+ * @param leaseId the caller's lease; 0 to grant one implicitly for this call
+ * @param ttlMs TTL of the implicitly granted lease
+ * @param waitMs 0 to acquire at once or fail (try-lock)
+ * @param keep whether the entry stays queued when the call ends without acquiring; requires the
+ *     caller's own lease, under which it retries
  */
 record AcquireOptions(
     RequestKey requestKey,
@@ -27,7 +27,7 @@ record AcquireOptions(
     boolean keep) {
 
   /**
-   * As a user gave them.
+   * Validates the options that a user gave.
    *
    * @throws QuorateException INVALID_ARGUMENT
    */
@@ -48,7 +48,7 @@ record AcquireOptions(
     return requestKey.tenantId();
   }
 
-  /** Whether nobody but this call knows the lease. */
+  /** Whether the lease is granted implicitly for this call, rather than given by the caller. */
   boolean isOwnLease() {
     return leaseId == 0;
   }

@@ -20,10 +20,10 @@ import io.vertx.core.Future;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** What the gRPC services of locks and of elections have in common. */
+/** Code shared by the gRPC services for locks and elections. */
 record GrpcQueueCalls(Queues queues, QueueName.Kind kind, GrpcMethods methods) {
 
-  /** Binds a method that waits for the caller's turn; a call that is cancelled leaves the queue. */
+  /** Binds a blocking acquire method; a cancelled call leaves the queue. */
   <Q, R> void claims(
       Method<Q, R> method,
       BiFunction<GrpcCall<Q, R>, Q, AcquireOptions> read,
@@ -56,7 +56,7 @@ record GrpcQueueCalls(Queues queues, QueueName.Kind kind, GrpcMethods methods) {
             reply::fail);
   }
 
-  /** What a message says of the place that it wants. */
+  /** Validates a request's fields and builds its acquire options. */
   AcquireOptions options(
       GrpcCall<?, ?> call,
       ByteString name,
@@ -80,7 +80,7 @@ record GrpcQueueCalls(Queues queues, QueueName.Kind kind, GrpcMethods methods) {
         keep);
   }
 
-  /** Leaves a queue by a lease. */
+  /** Removes a lease's entry from a queue. */
   Future<Void> leave(Principal caller, ByteString name, long leaseId, String requestId) {
     QueueName queue = name(name);
     Authorizer.requireTurn(caller, queue);

@@ -10,9 +10,9 @@ import io.vertx.core.json.JsonObject;
 /** Another lease holds the lock, or leads the election. */
 final class HeldException extends ProblemException {
   /**
-   * Of a caller who would have to wait.
+   * Creates the error for a caller that would have to wait.
    *
-   * @param ahead how many places come before the caller's
+   * @param ahead the number of queue entries ahead of the caller's
    */
   HeldException(QueueName.Kind kind, Place holder, int ahead) {
     super(
@@ -25,7 +25,7 @@ final class HeldException extends ProblemException {
         new JsonObject().put("holder", QueueRoutes.json(holder)).put("ahead", ahead));
   }
 
-  /** A lease without a place in the queue. */
+  /** Returns the error for a lease that has no entry in the queue. */
   static QuorateException absent(QueueName.Kind kind, long leaseId) {
     return kind == QueueName.Kind.LOCK
         ? ErrorCode.LOCK_NOT_HELD.error(

@@ -46,7 +46,7 @@ final class LeaderStream implements WatchSink {
   private final Candidates candidates;
   private final Deque<WatchPage.Transaction> untold = new ArrayDeque<>();
 
-  /** The leader's key and its revision as they were told last; 0: there was none. */
+  /** Fencing token and mod revision of the last leader delivered; 0 if there was no leader. */
   private long toldToken;
 
   private long toldRevision;
@@ -180,7 +180,7 @@ final class LeaderStream implements WatchSink {
 
   @Override
   public void progress(Positions at) {
-    // Who leads is who led.
+    // The leader has not changed, so there is nothing to send.
   }
 
   @Override

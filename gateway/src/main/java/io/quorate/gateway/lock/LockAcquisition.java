@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
  * granted for it, and leaves the queue when it ends without the lock.
  *
  * <p>A client may retry under the same lease while the gateway still has its earlier call, whose
- * connection died unnoticed. So each call writes the key again, which keeps its place, and deletes
- * only what no later call has written.
+ * connection died unnoticed. So each call rewrites the key, which keeps its queue position, and
+ * deletes it only if no later call has written it.
  *
  * <p>On its event loop only.
  */
@@ -51,27 +51,27 @@ final class LockAcquisition {
   private long claimedRevision;
 
   /**
-   * Whether the lease may have had the lock before this call, whose end does not release it then.
+   * Whether the lease may have held the lock before this call; if so, cleanup must not release it.
    */
   private boolean mayHold;
 
-  /** Whether the place before its own is followed at the moment. */
+  /** Whether it is currently watching its predecessor. */
   private boolean isWaiting;
 
   private boolean hasWaited;
 
   private long accessCheckedAtNanos;
 
-  /** When a lease that was granted for this is kept alive next. */
+  /** When the implicitly granted lease is renewed next. */
   private long renewAtNanos;
 
   private int failures;
   private boolean over;
 
   /**
-   * A call that has not begun.
+   * Creates a call without starting it.
    *
-   * @param access throws when the caller's right has ended
+   * @param access throws when the caller is no longer authorized
    */
   LockAcquisition(AcquireOptions options, Queues queues, Runnable access) {
     this.options = options;
@@ -86,7 +86,7 @@ final class LockAcquisition {
     this.waitUntilNanos = accessCheckedAtNanos + options.waitMs() * 1_000_000;
   }
 
-  /** The caller's place, when it is the first one. */
+  /** Completes with the caller's queue entry once that is first. */
   Future<Place> future() {
     return promise.future();
   }
@@ -95,7 +95,7 @@ final class LockAcquisition {
     return options;
   }
 
-  /** Whether a retry has the same lease, though it is granted for this. */
+  /** Whether the call has an idempotency key, so that a retry gets the same implicit lease. */
   private boolean isNamed() {
     return options.requestKey().key() != null;
   }
@@ -109,8 +109,8 @@ final class LockAcquisition {
   }
 
   /**
-   * Sees whether the lease holds the lock already. Who does not wait does not stand in the way of
-   * others either.
+   * Reads the queue to see whether the lease already holds the lock. A try-lock on a held lock
+   * fails here without enqueueing, so it does not delay other waiters.
    */
   private void lookFirst() {
     queues
@@ -211,7 +211,7 @@ final class LockAcquisition {
     }
   }
 
-  /** After a wait, what is left of a lease that was granted for it is made whole again. */
+  /** Completes the acquisition; after a wait, first renews an implicit lease to its full TTL. */
   private void turn(Place own) {
     if (!options.isOwnLease() || !hasWaited) {
       complete(own);
@@ -220,7 +220,7 @@ final class LockAcquisition {
     keepAlive().onComplete(alive -> complete(own), this::giveUp);
   }
 
-  /** Its key is gone: with its lease, or somebody has released it. */
+  /** Fails the call because its key is deleted: the lease has ended, or the entry was released. */
   private void lost() {
     queues
         .leases()
@@ -233,7 +233,7 @@ final class LockAcquisition {
     return plane.nanoTime() - waitUntilNanos >= 0;
   }
 
-  /** Until the place before its own is left; all others say nothing about its turn. */
+  /** Long polls until the predecessor's key is deleted; no other entry affects its turn. */
   private void follow(Place before, long revision) {
     queues
         .awaitDeletion(tenantId, before.key(), revision)
@@ -247,7 +247,7 @@ final class LockAcquisition {
                   look();
                 }
               } else if (stopWaiting()) {
-                // The history is gone, or the shard has moved: what happened is in the queue.
+                // The history is compacted or the shard has moved: reread the queue.
                 later(this::look);
               }
             },
@@ -260,7 +260,7 @@ final class LockAcquisition {
     }
   }
 
-  /** Nothing else tells that its own place is gone, as only the one before is followed. */
+  /** Checks that its own key still exists, since the long poll covers only the predecessor. */
   private void checkOwnPlace(Place before, long revision) {
     dispatcher
         .get(tenantId, options.name().key(leaseId), 0, true, false, plane.deadline())
@@ -280,7 +280,7 @@ final class LockAcquisition {
     return wasWaiting;
   }
 
-  /** Asks again after a failure, as long as there is time. */
+  /** Retries after a retryable failure until the wait times out. */
   private void failed(Throwable failure) {
     if (isTimeUp() || !Problems.codeOf(failure).retryable()) {
       giveUp(failure);
@@ -294,10 +294,10 @@ final class LockAcquisition {
     timer.schedule(timer.backoffMs(failures++), step);
   }
 
-  /** Called now and then, rather than by timers that would outlive it. */
+  /** Called periodically, instead of per-call timers that would outlive the call. */
   void tick(long nowNanos) {
     if (isTimeUp() && stopWaiting()) {
-      look(); // It may be its turn since a moment.
+      look(); // It may have just become first.
     }
     if (nowNanos - accessCheckedAtNanos >= ACCESS_NANOS) {
       accessCheckedAtNanos = nowNanos;
@@ -331,7 +331,7 @@ final class LockAcquisition {
             });
   }
 
-  /** The caller has gone, or did not get the answer. */
+  /** Cleans up after a caller that disconnected or did not receive the response. */
   void gone() {
     boolean isUnanswered = !over || promise.future().succeeded();
     finish();
@@ -340,12 +340,12 @@ final class LockAcquisition {
     }
   }
 
-  /** The gateway shuts down. */
+  /** Fails the call because the gateway is shutting down. */
   void close() {
     giveUp(ErrorCode.UNAVAILABLE.error("this gateway is shutting down; retry at another one"));
   }
 
-  /** Ends without its turn: first the place is given up, then the caller told. */
+  /** Ends without the lock: first leaves the queue, then fails the call. */
   private void giveUp(Throwable why) {
     if (over) {
       return;
@@ -354,8 +354,8 @@ final class LockAcquisition {
     leave(true)
         .onComplete(
             left -> promise.fail(why),
-            // A lease that nobody knows ends by itself; of another one the place may still be
-            // there.
+            // An implicit lease expires with its key. Under the caller's lease the key may remain,
+            // so the cleanup failure is reported.
             failure -> promise.fail(options.isOwnLease() ? why : failure));
   }
 
@@ -365,10 +365,10 @@ final class LockAcquisition {
   }
 
   /**
-   * Takes back what this call has made.
+   * Undoes this call's writes: revokes its implicit lease, or deletes its key.
    *
-   * @param isAnswered false: the caller has gone, and its retry may use the same lease by now,
-   *     which is left to expire then
+   * @param isAnswered false if the caller has disconnected; a lease that its retry may be using by
+   *     now is then left to expire
    */
   private Future<?> leave(boolean isAnswered) {
     if (leaseId == 0 || options.keep() || mayHold) {

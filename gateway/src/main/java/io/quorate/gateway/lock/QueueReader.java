@@ -15,9 +15,7 @@ import java.util.List;
 
 /** Reads whole queues, linearizable and at one revision. On one event loop. */
 record QueueReader(Dispatcher dispatcher) {
-  /**
-   * More keys than that are no queue that can be worked with: whoever makes one more is refused.
-   */
+  /** Maximum queue length: longer queues are impractical, so further entries are rejected. */
   static final int MAX_PLACES = 10_000;
 
   private static final long BYTES = 8L << 20;
@@ -29,7 +27,7 @@ record QueueReader(Dispatcher dispatcher) {
    */
   record Snapshot(long revision, Queue queue) {}
 
-  /** Reads until the deadline, over changes of leaders and moves of shards. */
+  /** Reads a queue, retrying across leader changes and shard moves until the deadline. */
   Future<Snapshot> read(int tenantId, QueueName name, long deadlineNanos) {
     ScanRange range = ScanRange.ofPrefix(name.prefix(), true, false);
     return dispatcher.retryStale(
@@ -39,7 +37,7 @@ record QueueReader(Dispatcher dispatcher) {
           return rest(scanner, new ArrayList<>(), deadlineNanos)
               .map(
                   entries -> {
-                    // One tag, one shard, one group.
+                    // The keys share a hash tag, so they are in one shard and one group.
                     long revision = scanner.revisions().values().iterator().next();
                     return new Snapshot(revision, Queue.of(name, entries));
                   })
@@ -47,7 +45,7 @@ record QueueReader(Dispatcher dispatcher) {
         });
   }
 
-  /** Compaction overtook a reader of several pages: the next one begins at a newer revision. */
+  /** Makes a compaction during a multi-page read retryable: the retry reads a newer revision. */
   private static Future<Snapshot> compacted(Throwable failure) {
     return Future.failedFuture(
         failure instanceof QuorateException error && error.code() == ErrorCode.REVISION_COMPACTED

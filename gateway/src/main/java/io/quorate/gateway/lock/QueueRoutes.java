@@ -24,7 +24,7 @@ import java.util.Set;
  * {@code /v1/locks/{name}} and {@code /v1/elections/{name}}: the routes of one kind of queue. A
  * POST that waits for its turn is a long poll.
  *
- * @param root of the paths, which end with a name
+ * @param root the path prefix before the name
  */
 public record QueueRoutes(DataPlane plane, Queues queues, QueueName.Kind kind, String root) {
   private static final Set<String> CLAIM_PARAMETERS = Set.of("ttl", "lease", "wait", "keep");
@@ -88,7 +88,7 @@ public record QueueRoutes(DataPlane plane, Queues queues, QueueName.Kind kind, S
         .onComplete(led -> exchange.json(election(name, led)), exchange::fail);
   }
 
-  /** The name that a raw path ends with, as keys are read from paths. */
+  /** Decodes the name at the end of the raw path, in the same way as a key. */
   private QueueName name(Exchange exchange) {
     String path = exchange.request().path();
     return new QueueName(kind, PercentDecoder.decode(path, root.length(), path.length()));
@@ -102,7 +102,7 @@ public record QueueRoutes(DataPlane plane, Queues queues, QueueName.Kind kind, S
     return Lifetimes.leaseId(lease);
   }
 
-  /** What a POST wants, but for the value. The caller may have it. */
+  /** Parses and authorizes the options of a POST, except for the value. */
   private AcquireOptions options(Exchange exchange, Principal caller) {
     RawQuery query = exchange.query(CLAIM_PARAMETERS);
     String ttl = query.text("ttl");
@@ -120,7 +120,7 @@ public record QueueRoutes(DataPlane plane, Queues queues, QueueName.Kind kind, S
         query.flag("keep"));
   }
 
-  /** Waits for the caller's turn, and answers. */
+  /** Waits until the caller is first in the queue, then responds. */
   private void claim(Exchange exchange, Principal caller, AcquireOptions options) {
     queues
         .claim(caller, options, () -> plane.requireStill(caller, exchange, Permission.DATA_WRITE))
@@ -129,7 +129,7 @@ public record QueueRoutes(DataPlane plane, Queues queues, QueueName.Kind kind, S
 
   private static void answer(Exchange exchange, AcquireOptions options, LockAcquisition claim) {
     if (!exchange.open()) {
-      claim.gone(); // the caller went while its lease was looked at
+      claim.gone(); // the client disconnected while its lease was being checked
       return;
     }
     exchange.response().closeHandler(closed -> gone(exchange, claim));
@@ -147,7 +147,7 @@ public record QueueRoutes(DataPlane plane, Queues queues, QueueName.Kind kind, S
             exchange::fail);
   }
 
-  /** A stream of HTTP/2 is closed after its answer too. */
+  /** Ignores a close after the response has ended, which every HTTP/2 stream reports. */
   private static void gone(Exchange exchange, LockAcquisition claim) {
     if (!exchange.response().ended()) {
       claim.gone();

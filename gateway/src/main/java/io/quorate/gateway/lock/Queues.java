@@ -45,10 +45,10 @@ import org.jspecify.annotations.Nullable;
  * its event loop only.
  */
 public final class Queues {
-  /** Calls of one tenant that may be under way on an event loop, waiting ones mostly. */
+  /** Limit on one tenant's acquisitions in flight on an event loop; most of them are waiting. */
   static final int MAX_TENANT_CLAIMS = 5_000;
 
-  /** As long as proxies leave a connection alone on which nothing happens. */
+  /** Longest wait of one call: about the idle timeout of proxies. */
   private static final long MAX_WAIT_MS = 60_000;
 
   /** Waiters that a response lists; the others are only counted. */
@@ -71,10 +71,10 @@ public final class Queues {
   private boolean closed;
 
   /**
-   * For one event loop.
+   * Creates the instance for one event loop.
    *
-   * @param random what can't be guessed
-   * @param idleMs after which the gateway closes a connection on which nothing happens
+   * @param random source of unpredictable numbers
+   * @param idleMs the gateway's idle timeout for connections
    */
   public Queues(
       DataPlane plane,
@@ -101,15 +101,15 @@ public final class Queues {
     }
   }
 
-  /** For how long one call may wait; who waits longer comes again under the same lease. */
+  /** Longest wait of one call; to wait longer, a client retries under the same lease. */
   long maxWaitMs() {
     return maxWaitMs;
   }
 
   /**
-   * Takes a place in a queue and waits for its turn, if the caller may use the lease.
+   * Enqueues the caller and waits until it is first, if it may use the lease.
    *
-   * @param still verifies the caller anew
+   * @param still reauthenticates the caller
    */
   Future<LockAcquisition> claim(
       Principal caller, AcquireOptions options, Supplier<Principal> still) {
@@ -150,7 +150,7 @@ public final class Queues {
     }
   }
 
-  /** Gives a lease's place up, whether it was its turn or not. */
+  /** Removes a lease's entry from the queue, whether it is the holder or a waiter. */
   Future<Void> leave(RequestKey requestKey, QueueName name, long leaseId) {
     return dispatcher()
         .delete(requestKey.only(), Condition.ALWAYS, name.key(leaseId), plane.deadline())
@@ -167,10 +167,10 @@ public final class Queues {
   }
 
   /**
-   * Gives the leader another value. It leads until its key is gone, whoever waits behind it, so
-   * what has to hold is only that the key is still the one that was seen to be first.
+   * Updates the leader's value. A leader stays leader until its key is deleted, so the write only
+   * checks that the key is still the one that was read as first.
    *
-   * @return the place, with the revision that it has since
+   * @return the leader's entry and its new mod revision
    */
   Future<Leadership> proclaim(RequestKey requestKey, QueueName name, long leaseId, byte[] value) {
     return read(requestKey.tenantId(), name)
@@ -245,7 +245,7 @@ public final class Queues {
             });
   }
 
-  /** A place that was there at a revision, with the value that it had. */
+  /** Reads the value that a queue entry had at a revision. */
   Future<Place> withValue(int tenantId, Place place, long revision) {
     return dispatcher()
         .get(tenantId, place.key(), revision, false, false, plane.deadline())
@@ -258,7 +258,7 @@ public final class Queues {
             });
   }
 
-  /** Waits until a key is deleted after a revision, or for a while: then there are no changes. */
+  /** Long polls for a key's deletion after a revision; returns no changes on timeout. */
   Future<ReadResult> awaitDeletion(int tenantId, byte[] key, long revision) {
     WatchedKeys watched = WatchedKeys.ofKey(tenantId, key, DELETIONS);
     int waitMs = LEAST_POLL_MS + dispatcher().timer().random(LEAST_POLL_MS);
@@ -274,7 +274,7 @@ public final class Queues {
             });
   }
 
-  /** What a group refused of a write under a lease. */
+  /** Maps a group's rejection of a write under a lease to an error. */
   static QuorateException refusal(Outcome outcome, long leaseId) {
     QuorateException error = Refusals.of(outcome);
     return error.code() == ErrorCode.LEASE_NOT_FOUND
@@ -294,7 +294,7 @@ public final class Queues {
     return leases.revoke(new RequestKey(tenantId, nonce), leaseId, plane.deadline());
   }
 
-  /** A write that this gateway may send again until it is answered. */
+  /** Returns an origin with a random request id, so that this gateway can resend the write. */
   WriteOrigin once(int tenantId) {
     return new WriteOrigin(tenantId, new RequestId(random.getAsLong(), random.getAsLong()));
   }
@@ -315,7 +315,7 @@ public final class Queues {
     return hub;
   }
 
-  /** A gateway that shuts down lets those who wait go on elsewhere. */
+  /** Fails all waiting calls on shutdown, so that their clients retry at another gateway. */
   public void close() {
     closed = true;
     List.copyOf(claims).forEach(LockAcquisition::close);

@@ -1,2 +1,2 @@
-/** Locks and elections: leases that wait for their turn in queues of keys. */
+/** Locks and elections: FIFO queues of keys that are attached to leases. */
 package io.quorate.gateway.lock;

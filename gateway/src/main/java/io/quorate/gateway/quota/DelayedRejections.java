@@ -10,7 +10,7 @@ import io.quorate.gateway.batch.LoopTimer;
  * <p>On its event loop only.
  */
 final class DelayedRejections {
-  /** More are told at once: they are held in memory. */
+  /** Limit on delayed rejections, which are held in memory; further ones are sent at once. */
   static final int MOST = 4_000;
 
   private static final int LEAST_MS = 80;
@@ -22,7 +22,7 @@ final class DelayedRejections {
     this.timer = timer;
   }
 
-  /** Runs a refusal later, or now if too many wait. */
+  /** Sends a rejection after a delay, or at once if too many are pending. */
   void add(Runnable refusal) {
     if (waiting >= MOST) {
       refusal.run();

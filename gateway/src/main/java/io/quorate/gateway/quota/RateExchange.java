@@ -31,7 +31,7 @@ public final class RateExchange {
   private int underWay;
   private boolean isHeard = true;
 
-  /** Begins, on the event loop that calls. */
+  /** Starts the periodic reports on the calling event loop. */
   public RateExchange(Vertx vertx, TenantMeters meters, CatalogClient catalog) {
     this.vertx = vertx;
     this.meters = meters;
@@ -39,7 +39,7 @@ public final class RateExchange {
     this.timer = vertx.setPeriodic(EVERY_MS, ignored -> tick());
   }
 
-  /** To be called before the way to the catalog is closed. */
+  /** Stops the reports; call it before closing the catalog client. */
   public void close() {
     vertx.cancelTimer(timer);
   }

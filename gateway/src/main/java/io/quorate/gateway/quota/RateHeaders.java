@@ -13,7 +13,7 @@ final class RateHeaders {
 
   private RateHeaders() {}
 
-  /** Tells of both limits, where there are any. */
+  /** Sets the headers for the request and byte limits, whichever are configured. */
   static void set(MultiMap headers, TenantMeter meter, long nowNanos) {
     RateLimits limits = meter.limits();
     StringBuilder policy = new StringBuilder();

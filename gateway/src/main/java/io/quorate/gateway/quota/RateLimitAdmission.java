@@ -40,9 +40,9 @@ public final class RateLimitAdmission {
   }
 
   /**
-   * Nobody is in.
+   * Creates the admission control of one event loop.
    *
-   * @param tenantConnections that one tenant may have here, whatever its limit
+   * @param tenantConnections most connections of one tenant at this gateway, whatever its quota
    */
   public RateLimitAdmission(
       TenantMeters meters,
@@ -57,7 +57,7 @@ public final class RateLimitAdmission {
     this.late = new DelayedRejections(timer);
   }
 
-  /** A request that was let in. */
+  /** An admitted request. */
   public final class Visit {
     private final TenantMeter tenant;
     private final RouteClass kind;
@@ -70,7 +70,7 @@ public final class RateLimitAdmission {
       this.request = request;
     }
 
-    /** The answer has ended, or its client is gone. To be called once. */
+    /** Records that the response has ended or the client has disconnected. Call it once. */
     public void over(long nowNanos) {
       if (kind == RouteClass.WATCH) {
         tenant.unwatch();
@@ -90,9 +90,9 @@ public final class RateLimitAdmission {
   }
 
   /**
-   * Lets a request in that is not {@link #isFree free}, or refuses it, now or a moment later.
+   * Admits a request that is not {@link #isFree exempt}, or rejects it, possibly after a delay.
    *
-   * @return null when it is refused
+   * @return null if it is rejected
    */
   public @Nullable Visit enter(Exchange exchange, RouteClass route, String path, long nowNanos) {
     RouteClass kind = kindOf(route, path);
@@ -116,14 +116,14 @@ public final class RateLimitAdmission {
     if (refusal != null) {
       tenant.rejected();
       if (refusal.code() == ErrorCode.RATE_LIMITED) {
-        // Why it was refused, not what has come back by the time that it is told.
+        // Set the headers now: the buckets refill before the delayed rejection is sent.
         setRates(exchange, tenant, nowNanos);
         exchange.dropBody();
         late.add(() -> refuse(exchange, isCall, refusal));
       } else {
         refuse(exchange, isCall, refusal);
         if (refusal.code() == ErrorCode.TOO_MANY_CONNECTIONS) {
-          // Or it would have the connection all the same.
+          // Otherwise the tenant would keep the excess connection.
           var unused = request.connection().shutdown();
         }
       }
@@ -141,12 +141,12 @@ public final class RateLimitAdmission {
     return visit;
   }
 
-  /** Whether a request is none that a tenant's limits are for. */
+  /** Whether a request is exempt from tenants' limits. */
   public static boolean isFree(RouteClass route, HttpServerRequest request) {
     return kindOf(route, "") == null || HttpMethod.OPTIONS.equals(request.method());
   }
 
-  /** What a request counts as; null for what no tenant's limits are for, such as signing in. */
+  /** Returns the class that a request is metered as; null if it is exempt, as a sign-in is. */
   private static @Nullable RouteClass kindOf(RouteClass route, String path) {
     return switch (route) {
       case AUTH, ADMIN, EVENTS, UI, OTHER -> null;
@@ -190,7 +190,7 @@ public final class RateLimitAdmission {
     return null;
   }
 
-  /** A connection belongs to who used it last: proxies have many tenants on one. */
+  /** Counts a connection against the tenant that used it last: proxies share connections. */
   private boolean connect(HttpConnection connection, TenantMeter tenant) {
     Connected known = connections.get(connection);
     if (known == null || known.tenant == tenant) {
@@ -206,7 +206,7 @@ public final class RateLimitAdmission {
     return true;
   }
 
-  /** A client has connected. */
+  /** Registers a new client connection. */
   public void opened(HttpConnection connection) {
     connections.put(connection, new Connected());
   }
@@ -218,7 +218,7 @@ public final class RateLimitAdmission {
     }
   }
 
-  /** Counts what streams have sent; to be called several times a second. */
+  /** Charges the bytes that streams have sent; call it several times a second. */
   public void chargeStreams() {
     long nowNanos = System.nanoTime();
     streams.forEach(stream -> stream.charge(0, nowNanos));

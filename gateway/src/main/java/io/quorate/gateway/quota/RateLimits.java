@@ -11,7 +11,7 @@ public record RateLimits(
     long requestsPerSecond, long bytesPerSecond, int connections, int watches) {
   public static final RateLimits NONE = new RateLimits(0, 0, 0, 0);
 
-  /** These, where the tenant has none of its own. */
+  /** Returns these defaults, overridden by the limits that the tenant's quota sets. */
   public RateLimits with(RateQuota own) {
     return new RateLimits(
         own.getRequestsPerSecond() == 0 ? requestsPerSecond : own.getRequestsPerSecond(),

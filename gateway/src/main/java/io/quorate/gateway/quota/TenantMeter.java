@@ -26,7 +26,7 @@ final class TenantMeter {
   private final AtomicInteger watches = new AtomicInteger();
   private final Map<RouteClass, LongAdder> served = new EnumMap<>(RouteClass.class);
 
-  /** Operations beyond the one that each request is. */
+  /** Operations of batches and streams beyond the one that each request counts as. */
   private final LongAdder more = new LongAdder();
 
   private final LongAdder rejected = new LongAdder();
@@ -36,7 +36,7 @@ final class TenantMeter {
   private volatile int connectionsElsewhere;
   private volatile int watchesElsewhere;
 
-  // Of the thread that tells.
+  // Used only by the thread that reports demand.
   private double requestsPart;
   private double bytesPart;
   private long toldOperations;
@@ -46,9 +46,9 @@ final class TenantMeter {
   private boolean wasActive = true;
 
   /**
-   * Nothing counted, no limits.
+   * Creates a meter with zero counts and no limits.
    *
-   * @param part of the limits, until it is told of one
+   * @param part this gateway's fraction of the limits until it is assigned a share
    */
   TenantMeter(int tenantId, double part, long nowNanos) {
     this.tenantId = tenantId;
@@ -74,7 +74,7 @@ final class TenantMeter {
     return bytes;
   }
 
-  /** A request was let in. */
+  /** Counts an admitted request. */
   void served(RouteClass kind) {
     Objects.requireNonNull(served.get(kind)).increment();
   }
@@ -83,13 +83,13 @@ final class TenantMeter {
     rejected.increment();
   }
 
-  /** A request turned out to be as many as one and so many more. */
+  /** Charges a request's additional operations, beyond the one charged on admission. */
   void more(int requestsMore, long nowNanos) {
     more.add(requestsMore);
     requests.charge(requestsMore, nowNanos);
   }
 
-  /** Bodies that came and went. */
+  /** Charges the bytes of request and response bodies. */
   void transferred(long in, long out, long nowNanos) {
     bytesIn.add(in);
     bytesOut.add(out);
@@ -97,9 +97,9 @@ final class TenantMeter {
   }
 
   /**
-   * Counts a connection in, unless there are too many.
+   * Counts a new connection; returns false if the limit is reached.
    *
-   * @param mostHere of one tenant, whatever its limit
+   * @param mostHere limit per tenant at this gateway, whatever the tenant's quota
    */
   boolean connect(int mostHere) {
     int most = limits.connections();
@@ -111,7 +111,7 @@ final class TenantMeter {
     connections.decrementAndGet();
   }
 
-  /** Counts a watch in, unless there are too many. */
+  /** Counts a new watch; returns false if the limit is reached. */
   boolean watch() {
     int most = limits.watches();
     return enter(watches, most == 0 ? Integer.MAX_VALUE : most - watchesElsewhere);
@@ -135,7 +135,7 @@ final class TenantMeter {
     bytes.limit(newLimits.bytesPerSecond() * bytesPart);
   }
 
-  /** What was wanted since this was asked last; null when there is nothing new to tell. */
+  /** Returns the demand since the last call; null if there is nothing new to report. */
   @Nullable TenantDemand demand(double seconds, long nowNanos) {
     TrafficCounts counts = counts();
     long operationsNow =
@@ -146,7 +146,7 @@ final class TenantMeter {
     toldOperations = operationsNow;
     toldBytes = bytesNow;
     boolean isActive = wanted > 0 || moved > 0 || connections.get() > 0 || watches.get() > 0;
-    // That it is over is told too.
+    // The transition to idle is reported too.
     boolean isNews = isActive || wasActive || nowNanos - toldAtNanos > TELL_IDLE_NANOS;
     wasActive = isActive;
     if (isActive) {
@@ -190,7 +190,7 @@ final class TenantMeter {
     return Objects.requireNonNull(served.get(kind)).sum();
   }
 
-  /** Learns this gateway's part of the limits that were told with the demand. */
+  /** Applies this gateway's share of the limits that were reported with the demand. */
   void share(TenantShare share, TenantDemand told) {
     connectionsElsewhere = share.getConnectionsElsewhere();
     watchesElsewhere = share.getWatchesElsewhere();

@@ -30,7 +30,7 @@ public final class TenantMeters {
   private long toldAtNanos = System.nanoTime();
 
   /**
-   * No tenants yet.
+   * Creates an empty set of meters.
    *
    * @param defaults for tenants without limits of their own
    */
@@ -50,14 +50,14 @@ public final class TenantMeters {
     return meter;
   }
 
-  /** A request of a tenant turned out to be as many as one and so many more. */
+  /** Charges a request's additional operations, beyond the one charged on admission. */
   public void more(int tenantId, int requests) {
     if (requests > 0) {
       of(tenantId).more(requests, System.nanoTime());
     }
   }
 
-  /** Whether a tenant's streams go on: not while it has to pay for what they sent. */
+  /** Whether a tenant's streams may send more: not while its byte bucket is in debt. */
   public boolean mayReceive(int tenantId) {
     TenantMeter meter = meters.get(tenantId);
     return meter == null
@@ -65,7 +65,7 @@ public final class TenantMeters {
         || meter.bytes().hasAny(System.nanoTime());
   }
 
-  /** What each tenant wants, after learning what it may by the newest catalog. */
+  /** Loads the limits from the newest catalog, then returns each tenant's demand. */
   List<TenantDemand> demands() {
     long now = System.nanoTime();
     double seconds = Math.max(1e-3, (now - toldAtNanos) / 1e9);
@@ -82,13 +82,13 @@ public final class TenantMeters {
     return demands;
   }
 
-  /** Takes up limits that have changed. */
+  /** Applies the limits of the catalog if it has changed. */
   private void learn() {
     CatalogView view;
     try {
       view = catalogs.current();
     } catch (QuorateException e) {
-      return; // Nobody is served yet.
+      return; // No catalog yet, so no request is served.
     }
     if (view.getRevision() == learnedRevision) {
       return;
@@ -104,10 +104,10 @@ public final class TenantMeters {
     meters.forEach((tenantId, meter) -> meter.limit(limits.getOrDefault(tenantId, defaults)));
   }
 
-  /** Takes up the parts that came for some of the demands, in their order. */
+  /** Applies the shares in a reply, which are in the order of the reported demands. */
   void shares(List<TenantDemand> told, ShareReply reply) {
     if (reply.getGateways() == 0) {
-      return; // Whoever leads the catalog has to hear from all first.
+      return; // The catalog's leader is still collecting reports from the gateways.
     }
     gateways = reply.getGateways();
     for (int i = 0; i < Math.min(told.size(), reply.getTenantsCount()); i++) {

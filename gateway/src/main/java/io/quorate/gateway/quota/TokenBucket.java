@@ -21,7 +21,7 @@ final class TokenBucket {
   /** 0: no limit. */
   private volatile double nanosPerToken;
 
-  /** A full one without a limit. */
+  /** Creates a full bucket without a limit. */
   TokenBucket(long nowNanos) {
     this.fullAt = new AtomicLong(nowNanos);
   }
@@ -35,12 +35,12 @@ final class TokenBucket {
     nanosPerToken = perSecond == 0 ? 0 : 1e9 / perSecond;
   }
 
-  /** Whether anything is left. */
+  /** Whether any tokens are left. */
   boolean hasAny(long nowNanos) {
     return nanosPerToken == 0 || fullAt.get() - nowNanos < BURST_NANOS;
   }
 
-  /** Takes tokens if anything is left. */
+  /** Takes tokens unless the bucket is empty; it may go into debt. */
   boolean take(long tokens, long nowNanos) {
     double each = nanosPerToken;
     if (each == 0) {
@@ -58,7 +58,7 @@ final class TokenBucket {
     return true;
   }
 
-  /** Takes tokens for what has happened, whatever is left. */
+  /** Charges tokens for work already done, even if the bucket is empty. */
   void charge(long tokens, long nowNanos) {
     double each = nanosPerToken;
     if (each == 0 || tokens == 0) {
@@ -84,7 +84,7 @@ final class TokenBucket {
     return nanosPerToken != 0 && fullAt.get() - nowNanos > BURST_NANOS / 5 * 4;
   }
 
-  /** Until something is left, in whole seconds, at least one. */
+  /** Returns the time until tokens are available, in whole seconds and at least 1. */
   long secondsToWait(long nowNanos) {
     long wait = fullAt.get() - nowNanos - BURST_NANOS;
     return Math.max(1, (wait + TimeUnit.SECONDS.toNanos(1) - 1) / TimeUnit.SECONDS.toNanos(1));

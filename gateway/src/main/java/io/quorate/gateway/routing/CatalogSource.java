@@ -20,8 +20,8 @@ public interface CatalogSource {
   /**
    * The tenant that a caller names, or else its own.
    *
-   * @throws QuorateException NOT_FOUND for one that does not exist, or that is not the caller's and
-   *     it is no staff: the two are the same to it
+   * @throws QuorateException NOT_FOUND if it does not exist, or if a caller that is not staff names
+   *     another tenant; the caller can't distinguish the two cases
    */
   default TenantRecord tenantOf(Principal caller, @Nullable String named) {
     String name = named == null ? caller.tenant() : named;
@@ -32,6 +32,6 @@ public interface CatalogSource {
         .orElseThrow(() -> ErrorCode.NOT_FOUND.error("there is no such tenant"));
   }
 
-  /** Tells that the caller met a stale epoch or an unknown leader: look for a newer one soon. */
+  /** Reports a stale epoch or an unknown leader, which triggers a catalog refresh. */
   void suspectStale();
 }

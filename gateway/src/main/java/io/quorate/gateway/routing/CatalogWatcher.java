@@ -40,14 +40,14 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
   private static final int MAX_BACKOFF_MS = 2_000;
 
   /**
-   * A node has this long to accept the stream and to send the first catalog. Doubled each time that
-   * all nodes were tried: on a busy machine, new connections only add to the load.
+   * Timeout for a node to accept the stream and send the first catalog. It doubles after each round
+   * over all nodes: on a busy machine, new connections only add to the load.
    */
   private static final int CONNECT_TIMEOUT_MS = 1_000;
 
   private static final int MAX_TIMEOUT_DOUBLINGS = 4;
 
-  /** Suspicions that arrive faster than this are one. */
+  /** Minimum interval between reconnects caused by a suspected stale catalog. */
   private static final long SUSPICION_NANOS = 250_000_000;
 
   private static final long MAX_CATALOG_BYTES = 64L << 20;
@@ -62,7 +62,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
   private volatile @Nullable Published published;
   private volatile boolean streaming;
 
-  // On the event loop only from here on.
+  // The fields below are used on the event loop only.
   private @Nullable Attempt attempt;
   private long timer = -1;
   private int failures;
@@ -70,7 +70,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
   private long suspectedAtNanos;
   private boolean closed;
 
-  /** Takes over the caller's event loop, or a new one. */
+  /** Binds to the caller's event loop, or to a new one. */
   public CatalogWatcher(Vertx vertx, UpstreamOptions options, List<HostPort> seeds) {
     this.seeds = seeds;
     this.services = new ServiceRecords(vertx);
@@ -95,12 +95,12 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
     return require().table();
   }
 
-  /** Whether a catalog was received, which is what serving needs. */
+  /** Whether a catalog has been received, which is required to serve requests. */
   public boolean loaded() {
     return published != null;
   }
 
-  /** Whether a node is telling us of changes at the moment. */
+  /** Whether a catalog stream to a node is currently open. */
   public boolean streaming() {
     return streaming;
   }
@@ -118,7 +118,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
         });
   }
 
-  /** Ends the stream, and completes when nothing of this will run any more. */
+  /** Closes the stream; completes when no more of this watcher's code will run. */
   public Future<Void> close() {
     Promise<Void> done = Promise.promise();
     context.runOnContext(
@@ -142,7 +142,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
     stop();
     List<HostPort> candidates = candidates();
     if (candidates.isEmpty()) {
-      connectLater(MIN_BACKOFF_MS); // Their names are being looked up.
+      connectLater(MIN_BACKOFF_MS); // The seeds are still being resolved.
       return;
     }
     HostPort address = candidates.get(Math.floorMod(next++, candidates.size()));
@@ -156,7 +156,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
     timer = context.owner().setTimer(delayMs, ignored -> connect());
   }
 
-  /** Ends the attempt that is under way, or the pause before the next one. */
+  /** Cancels the current attempt, or the backoff before the next one. */
   private void stop() {
     context.owner().cancelTimer(timer);
     streaming = false;
@@ -167,7 +167,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
     }
   }
 
-  /** A stream from one node, until it ends or another one is wanted. */
+  /** One stream from one node, until it ends or is superseded. */
   private final class Attempt {
     private final HostPort address;
     private @Nullable GrpcClientRequest<WatchCatalogRequest, CatalogView> stream;
@@ -182,7 +182,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
           .setTimer(
               timeoutMs,
               ignored -> {
-                // A node that says nothing must not keep a gateway from starting.
+                // An unresponsive node must not block the gateway's startup.
                 if (!streaming || published == null) {
                   lost("no catalog within " + timeoutMs + " ms");
                 }

@@ -9,6 +9,6 @@ public interface CurrentRouting {
    */
   RoutingTable table();
 
-  /** Tells that the caller met a stale epoch: look for a newer catalog soon. */
+  /** Reports a stale epoch, which triggers a catalog refresh. */
   void suspectStale();
 }

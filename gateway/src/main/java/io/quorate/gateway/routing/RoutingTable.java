@@ -16,11 +16,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One catalog's routing, laid out for look-ups: tenant and shard to group, group to replicas, node
- * to address. Immutable; a new catalog makes a new table.
+ * One catalog's routes, indexed for look-ups: tenant and shard to group, group to replicas, node to
+ * address. Immutable; each new catalog yields a new table.
  *
- * <p>A catalog that contradicts itself (two groups for a shard, a group that is not there) is
- * refused as a whole: half of it would send writes astray.
+ * <p>An inconsistent catalog (two groups for a shard, an unknown group) is rejected as a whole:
+ * using part of it would misroute writes.
  */
 public final class RoutingTable {
   private final long epoch;
@@ -28,7 +28,7 @@ public final class RoutingTable {
   private final Map<String, GroupRoute> groups = new HashMap<>();
   private final Map<Integer, TenantRoute> tenants = new HashMap<>();
 
-  /** Tenants that have data, and are not served. */
+  /** Tenants that are not served: suspended, scheduled for removal or removed. */
   private final Set<Integer> suspended = new HashSet<>();
 
   private RoutingTable(long epoch) {
@@ -36,9 +36,9 @@ public final class RoutingTable {
   }
 
   /**
-   * Lays a catalog out.
+   * Builds the table from a catalog.
    *
-   * @throws IllegalArgumentException when the catalog contradicts itself
+   * @throws IllegalArgumentException if the catalog is inconsistent
    */
   public static RoutingTable of(CatalogView view) {
     RoutingTable table = new RoutingTable(view.getEpoch());
@@ -83,7 +83,7 @@ public final class RoutingTable {
   }
 
   /**
-   * Where a tenant's shards are.
+   * Returns the routes of a tenant's shards.
    *
    * @throws QuorateException TENANT_SUSPENDED, or UNAVAILABLE for a tenant that this catalog does
    *     not have (yet)
@@ -99,7 +99,7 @@ public final class RoutingTable {
   }
 
   /**
-   * For those who were let in before, and go on.
+   * Checks that a tenant is not suspended, for streams and waits that were admitted earlier.
    *
    * @throws QuorateException TENANT_SUSPENDED
    */

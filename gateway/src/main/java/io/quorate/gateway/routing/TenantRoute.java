@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Where one tenant's shards live. Immutable. */
+/** The mapping of one tenant's shards to groups. Immutable. */
 public final class TenantRoute {
   private final int tenantId;
   private final long epoch;
@@ -17,14 +17,14 @@ public final class TenantRoute {
   private final List<GroupShards> groups;
 
   /**
-   * A group's part of the tenant.
+   * The tenant's shards in one group.
    *
    * @param shards ascending
    */
   public record GroupShards(GroupRoute group, int[] shards) {}
 
   /**
-   * Takes the array over.
+   * Creates the route and takes ownership of the array.
    *
    * @param epoch the newest epoch among the tenant's shard ranges
    * @param groupOfShard indexed by shard; null where the catalog names no group
@@ -40,7 +40,7 @@ public final class TenantRoute {
     return groupOfShard.length;
   }
 
-  /** Changes when, and only when, one of this tenant's shards gets another group. */
+  /** The routing epoch, which changes exactly when one of this tenant's shards changes groups. */
   public long epoch() {
     return epoch;
   }
@@ -68,8 +68,8 @@ public final class TenantRoute {
   }
 
   /**
-   * The groups that may hold keys of a range, each with the shards that may: all, unless the bounds
-   * show that it is one shard.
+   * Returns the groups and shards that may hold keys of a range: all of them, unless the bounds
+   * confine the range to one shard.
    *
    * @param end exclusive; empty: no end
    */

@@ -1,2 +1,2 @@
-/** From a key to its shard, group and leader, by the catalog. */
+/** Routing of a key to its shard, group and leader, based on the catalog. */
 package io.quorate.gateway.routing;

@@ -22,18 +22,18 @@ final class GroupCursor {
   private int next;
 
   /**
-   * Before the first row.
+   * Creates a cursor before the first row.
    *
-   * @param pinnedRevision of an earlier page, or -1 for a scan that begins
-   * @param ageMs how far back the scan begins; 0: at the present
+   * @param pinnedRevision the revision of an earlier page, or -1 for a new scan
+   * @param ageMs how far in the past a new scan reads; 0 for the latest revision
    */
   GroupCursor(GroupShards part, ScanRange range, long pinnedRevision, long ageMs) {
     this.part = part;
     this.rest = range;
     this.pinned = pinnedRevision >= 0;
     this.revision = pinned ? pinnedRevision : -ageMs;
-    // Revision 0 is a group's before its first write. It can't be asked for, and has no rows.
-    // A new scan fetches nonetheless, even for an empty range: the reply pins the revision.
+    // A group is at revision 0 before its first write; that can't be requested and has no rows. A
+    // new scan always fetches, even for an empty range: the reply pins the revision.
     this.more = !pinned || (revision > 0 && !range.empty());
   }
 

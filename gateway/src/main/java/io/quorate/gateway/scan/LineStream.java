@@ -12,7 +12,7 @@ final class LineStream {
   private static final int CHUNK_ROWS = 512;
   private static final long CHUNK_BYTES = 256 << 10;
 
-  /** Ends the page with a token, so that a scan that nobody reads does not go on for ever. */
+  /** After this time the page ends with a token, so that an unread scan does not run forever. */
   private static final long STREAM_NANOS = 30_000_000_000L;
 
   private final Scanner scanner;
@@ -22,7 +22,7 @@ final class LineStream {
   private int left;
 
   /**
-   * A page that has not begun.
+   * Creates the stream without reading anything.
    *
    * @param access throws when the client may not read the range any more
    */

@@ -14,22 +14,22 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a scan goes on, as its client carries it: base64url without padding of
+ * The continuation token of a scan, held by the client: base64url without padding of
  *
  * <pre>
  * version:u8=1 tenant:varint routeEpoch:varint fingerprint:i64 lastKey:bytes
  * count:varint (group:string revision:varint){count} checksum:i64
  * </pre>
  *
- * The checksum is XXH64 of all bytes before it: it finds damage, not forgery. A forged token reads
- * nothing that its bearer may not read: the tenant is compared with that of the access token, and
- * the key must be of the range that was asked for and granted.
+ * The checksum is XXH64 of all bytes before it: it detects corruption, not forgery. A forged token
+ * grants no access: its tenant must match the access token's, and its key must be within the
+ * requested and authorized range.
  *
  * @param routeEpoch of the tenant's shards when the scan began; the group revisions mean nothing
  *     for shards that have moved since
  * @param fingerprint of the range, so that a token continues only its own scan
  * @param lastKey the last key that was sent
- * @param revisions group to the revision that the whole scan is of
+ * @param revisions for each group, the revision that the whole scan reads at
  */
 record PageToken(
     int tenantId,
@@ -55,8 +55,8 @@ record PageToken(
   /**
    * Reads a token.
    *
-   * @throws QuorateException PAGE_TOKEN_INVALID for whatever {@link #encode} did not make for this
-   *     tenant and range
+   * @throws QuorateException PAGE_TOKEN_INVALID unless {@link #encode} produced it for this tenant
+   *     and range
    */
   static PageToken decode(String text, int tenantId, long fingerprint) {
     PageToken token = parse(text);
@@ -70,8 +70,8 @@ record PageToken(
   }
 
   /**
-   * Looks whether the scan can have come to where it is to go on. A forged token could lead out of
-   * the range, of which alone it is known that the caller may read it.
+   * Checks that the token's last key is within the range. The caller is authorized only for that
+   * range, and a forged token could point outside it.
    *
    * @throws QuorateException PAGE_TOKEN_INVALID
    */

@@ -11,7 +11,7 @@ import io.quorate.proto.op.Limits;
 import java.util.Arrays;
 
 /**
- * What a scan reads.
+ * The key range and options of a scan.
  *
  * @param start inclusive
  * @param end exclusive; empty: no end
@@ -21,14 +21,16 @@ public record ScanRange(byte[] start, byte[] end, boolean keysOnly, boolean reve
   private static final byte[] NO_BOUND = {};
 
   public ScanRange {
-    // The successor of the longest key, where a page goes on, is one byte longer.
+    // A page may resume at the successor of the longest key, which is one byte longer.
     if (start.length > Limits.MAX_KEY_BYTES + 1 || end.length > Limits.MAX_KEY_BYTES) {
       throw ErrorCode.KEY_TOO_LONG.error(
           "a range's bound has more than " + Limits.MAX_KEY_BYTES + " bytes");
     }
   }
 
-  /** Of the parameters {@code prefix}, or {@code start} and {@code end}; without them all keys. */
+  /**
+   * Parses {@code prefix}, or {@code start} and {@code end}; without them the range is all keys.
+   */
   public static ScanRange of(RawQuery query, boolean keysOnly, boolean reverse) {
     byte[] prefix = query.bytes("prefix");
     byte[] start = query.bytes("start");
@@ -47,7 +49,7 @@ public record ScanRange(byte[] start, byte[] end, boolean keysOnly, boolean reve
     return new ScanRange(prefix, KeyPrefix.end(prefix), keysOnly, reverse);
   }
 
-  /** The range without what comes up to and including a key, in this range's direction. */
+  /** Returns the rest of the range after a key, in scan direction. */
   ScanRange after(byte[] key) {
     return reverse
         ? new ScanRange(start, key, keysOnly, true)
@@ -63,7 +65,7 @@ public record ScanRange(byte[] start, byte[] end, boolean keysOnly, boolean reve
     return end.length > 0 && Arrays.compareUnsigned(start, end) >= 0;
   }
 
-  /** Tells ranges apart in page tokens. */
+  /** A hash that identifies the range in page tokens. */
   long fingerprint() {
     ByteWriter bytes = new ByteWriter(start.length + end.length + 16);
     bytes.u8((keysOnly ? 1 : 0) | (reverse ? 2 : 0)).bytes(start).bytes(end);

@@ -36,7 +36,9 @@ public final class ScanRoute {
   private static final Set<String> PARAMETERS =
       Set.of("prefix", "start", "end", "limit", "keys_only", "reverse", "page_token", "before");
 
-  /** A page ends after the row that reaches what there is room for, or when it took this long. */
+  /**
+   * A page ends with the row that fills its buffer reservation, at most this size, or on timeout.
+   */
   private static final long MOST_PAGE_BYTES = 4L << 20;
 
   private static final long LEAST_PAGE_BYTES = 64L << 10;
@@ -53,7 +55,7 @@ public final class ScanRoute {
     this.plane = plane;
   }
 
-  /** One request: what was asked for and until when. */
+  /** One page request and its deadline. */
   private record Page(
       Exchange exchange,
       int tenantId,
@@ -66,7 +68,7 @@ public final class ScanRoute {
   /**
    * Handles a GET or HEAD.
    *
-   * @throws QuorateException for what is wrong with the request
+   * @throws QuorateException if the request is invalid or not authorized
    */
   public void handle(Exchange exchange) {
     Principal caller = plane.require(exchange, Permission.DATA_READ);
@@ -106,7 +108,7 @@ public final class ScanRoute {
       waitForRoom(page);
       return;
     }
-    // The first page can begin again when a shard moves; the others are of revisions of a group.
+    // Only the first page can restart after a shard move; later ones are pinned to revisions.
     boolean isFirst = page.token() == null;
     plane
         .dispatcher()
@@ -123,7 +125,7 @@ public final class ScanRoute {
         .compose(chunk -> send(page, scanner, chunk));
   }
 
-  /** Most pages are read within milliseconds. One timer for all: there may be many. */
+  /** Queues a page until buffer space frees up, usually in milliseconds. All share one timer. */
   private void waitForRoom(Page page) {
     if (plane.nanoTime() - page.deadlineNanos() >= 0 || waiting.size() >= MOST_WAITING) {
       throw ErrorCode.OVERLOADED.error("too many scans in progress at this gateway; retry later");
@@ -134,7 +136,7 @@ public final class ScanRoute {
     }
   }
 
-  /** In their order; those for whom there is none come back. */
+  /** Retries the queued pages in order; those that still get no buffer space are requeued. */
   private void lookForRoom() {
     List<Page> pages = List.copyOf(waiting);
     waiting.clear();
@@ -147,7 +149,7 @@ public final class ScanRoute {
     }
   }
 
-  /** Completes when the client has taken it, or has gone. */
+  /** Sends a page; completes when it is written or the client has disconnected. */
   private static Future<Void> send(Page page, Scanner scanner, Scanner.Chunk chunk) {
     Exchange exchange = page.exchange();
     if (!exchange.open()) {

@@ -34,7 +34,7 @@ public final class Scanner {
   private static final int MIN_FETCH_BYTES = 64 << 10;
   private static final int MAX_FETCH_BYTES = 1 << 20;
 
-  /** Fetches in a row that may bring nothing although there is more. */
+  /** Limit on consecutive fetches that return no rows but report more. */
   private static final int MAX_EMPTY_FETCHES = 16;
 
   private final Dispatcher dispatcher;
@@ -52,22 +52,22 @@ public final class Scanner {
   /**
    * Rows in order.
    *
-   * @param more whether the scan is not at its end
+   * @param more whether the scan has not reached its end
    */
   public record Chunk(List<Entry> rows, boolean more) {}
 
   /**
-   * How much one chunk may take.
+   * Limits for one chunk.
    *
-   * @param deadlineNanos after which no more is fetched when there is something to send
+   * @param deadlineNanos after this, a chunk that has rows is returned without further fetches
    */
   public record Budget(int rows, long bytes, long deadlineNanos, long fetchTimeoutNanos) {}
 
   /**
-   * A scan, or the rest of one.
+   * Starts or resumes a scan.
    *
    * @param token where an earlier page ended, or null
-   * @param ageMs how far back a scan without a token begins; 0: at the present
+   * @param ageMs how far in the past a scan without a token reads; 0 for the latest revision
    * @throws QuorateException REVISION_COMPACTED when shards have moved since that page,
    *     PAGE_TOKEN_INVALID
    */
@@ -78,7 +78,7 @@ public final class Scanner {
       boolean stale,
       @Nullable PageToken token,
       long ageMs) {
-    // Of an empty range only the revisions are read; its bounds may be the wrong way round.
+    // An empty range is read only for its revisions; its bounds may be inverted.
     ScanRange range =
         asked.empty()
             ? new ScanRange(asked.start(), asked.start(), asked.keysOnly(), asked.reverse())
@@ -97,7 +97,7 @@ public final class Scanner {
     this.stale = stale;
     this.order = range.reverse() ? (a, b) -> Arrays.compareUnsigned(b, a) : Arrays::compareUnsigned;
     ScanRange rest = token == null ? range : range.after(token.lastKey());
-    // By the whole range: a page's rest may be narrower, and its token names the groups of all.
+    // Route by the whole range: the rest may be narrower, but the token lists all its groups.
     for (TenantRoute.GroupShards part : tenant.groups(range.start(), range.end())) {
       cursors.add(new GroupCursor(part, rest, pinned(token, part.group().groupId()), ageMs));
     }
@@ -107,17 +107,17 @@ public final class Scanner {
     }
   }
 
-  /** A scan from its beginning; streams use it. */
+  /** Starts a scan at the beginning of its range; used by streams. */
   public static Scanner begin(Dispatcher dispatcher, int tenantId, ScanRange range, boolean stale) {
     return new Scanner(dispatcher, tenantId, range, stale, null, 0);
   }
 
   /**
-   * The rest of a scan.
+   * Resumes a scan.
    *
-   * @param token that {@link #pageToken} gave
-   * @throws QuorateException PAGE_TOKEN_INVALID when it is not of this scan, REVISION_COMPACTED
-   *     when shards have moved since
+   * @param token a result of {@link #pageToken}
+   * @throws QuorateException PAGE_TOKEN_INVALID if it belongs to another scan, REVISION_COMPACTED
+   *     if shards have moved since
    */
   public static Scanner resume(
       Dispatcher dispatcher, int tenantId, ScanRange range, boolean stale, String token) {
@@ -130,7 +130,7 @@ public final class Scanner {
         "shards have moved since this scan started; start it again without page_token");
   }
 
-  /** What a failure means to who reads a stream, whose first rows can't be read again. */
+  /** Maps a stale route to REVISION_COMPACTED, for a scan that has sent rows and can't restart. */
   public static Throwable failure(Throwable failure) {
     return Problems.codeOf(failure) == ErrorCode.STALE_EPOCH ? moved() : failure;
   }
@@ -154,7 +154,7 @@ public final class Scanner {
     return revisions;
   }
 
-  /** Continues after the last row that was given out, of which there must be one. */
+  /** Returns the token that resumes after the last returned row, which must exist. */
   public String pageToken() {
     byte[] last = lastKey;
     if (last == null) {
@@ -174,7 +174,7 @@ public final class Scanner {
     return revision;
   }
 
-  /** The making of one chunk: fetch what is missing, take in order, and again. */
+  /** Builds one chunk: fetches for the empty cursors, merges in key order, and repeats. */
   private final class Run {
     private final Budget budget;
     private final Promise<Chunk> promise = Promise.promise();

@@ -11,12 +11,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pings an HTTP/2 connection for as long as it lives, and closes it when nothing arrives for two
- * intervals after a ping: a node that was stopped, or that the network swallowed, does not reset
- * its connections, and its callers would wait for the full timeout.
+ * Keep-alive pings for an HTTP/2 connection: closes it when nothing arrives for two intervals after
+ * a ping. A stopped or partitioned node does not reset its connections, so its callers would wait
+ * for the full timeout.
  *
- * <p>An acknowledgement queues behind large responses, so any bytes count; and behind large
- * requests, or on a busy machine, it takes long, so a node has several times what it took lately.
+ * <p>An acknowledgement queues behind large responses, so any received bytes count as liveness.
+ * Pings are slow behind large requests or on a busy machine, so the timeout grows to several times
+ * the recent round-trip time.
  *
  * <p>On the connection's event loop.
  */
@@ -29,7 +30,7 @@ public final class ConnectionProbe {
   private long arrivedAtNanos;
   private long tickedAtNanos;
 
-  /** The slowest of the recent pings; earlier ones count less and less. */
+  /** Decaying maximum of recent ping round-trip times. */
   private long slowestNanos;
 
   private boolean waiting;
@@ -40,7 +41,7 @@ public final class ConnectionProbe {
     this.intervalNanos = intervalMs * 1_000_000L;
   }
 
-  /** Begins, unless the connection, which may have had other streams, is probed already. */
+  /** Starts probing, unless an earlier stream on the connection already did. */
   public static void start(Vertx vertx, HttpConnection connection, int intervalMs) {
     ConnectionProbe probe = new ConnectionProbe(connection, intervalMs);
     if (connection instanceof ConnectionBase base) {
@@ -68,7 +69,7 @@ public final class ConnectionProbe {
 
   void tick(long nowNanos) {
     if (nowNanos - tickedAtNanos >= 2 * intervalNanos) {
-      // A pause of this event loop: what the node has sent meanwhile may not be read yet.
+      // This event loop was paused: data that the node sent meanwhile may still be unread.
       arrivedAtNanos = nowNanos;
     }
     tickedAtNanos = nowNanos;
@@ -77,7 +78,7 @@ public final class ConnectionProbe {
     } else if (!closing
         && nowNanos - askedAtNanos >= patienceNanos()
         && nowNanos - arrivedAtNanos >= patienceNanos()) {
-      // Once: closing takes its time when nobody answers.
+      // Close only once: closing is slow when the peer does not respond.
       closing = true;
       log.warn("ping timed out, closing connection node={}", connection.remoteAddress());
       connection.close();
@@ -96,7 +97,7 @@ public final class ConnectionProbe {
         .onComplete(
             ignored -> {
               waiting = false;
-              // It has just arrived.
+              // The last arrival is the acknowledgement.
               slowestNanos = Math.max(arrivedAtNanos - askedAtNanos, slowestNanos / 8 * 7);
             },
             failure -> log.debug("ping of {} failed", connection.remoteAddress(), failure));

@@ -16,15 +16,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Data frames to storage nodes over one stream per node, where that is open and suits them; by
- * unary calls where not.
+ * Multiplexes data frames over one stream per storage node, and falls back to unary calls when the
+ * stream is not open or not suitable.
  *
- * <p>A unary call costs a gateway and a node as much as the frame that it carries: its headers, its
- * stream's life, its trailers. But its bytes share the connection fairly with those of other calls,
- * while on a stream a large answer makes the others wait. So large frames go alone, and so do, for
- * a while, those to a node that has answered with a large one. And a stream that is not open is
- * never waited for: the unary call knows best what a node that can't be reached means. Watches,
- * which are many and wait for long, go by the stream or fail.
+ * <p>A unary call's headers, stream setup and trailers cost both sides as much as its frame. But
+ * unary calls share the connection fairly, while on a stream a large response causes head-of-line
+ * blocking. So large frames use unary calls, and so do, for a while, frames to a node that has sent
+ * a large response. A frame never waits for a stream to open: the unary call classifies the failure
+ * of an unreachable node best. Watches, which are many and long-lived, use the stream or fail.
  *
  * <p>One instance per event loop, used on it only.
  */
@@ -34,7 +33,7 @@ public final class DataStreams implements NodeClient {
   private static final int LARGE_ANSWER_BYTES = 256 << 10;
   private static final int CALLS_AFTER_LARGE = 16;
 
-  /** An answer of the largest values, several of which may come in one message. */
+  /** Fits a response with values of the maximum size; a message may carry several responses. */
   private static final long MAX_MESSAGE_BYTES = 97L << 20;
 
   private final NodeClient unary;
@@ -44,7 +43,7 @@ public final class DataStreams implements NodeClient {
   private final GrpcClient client;
   private final Map<String, NodeStream> nodes = new HashMap<>();
 
-  /** To be made on the event loop that will use it. */
+  /** Must be called on the event loop that will use the instance. */
   public DataStreams(
       Vertx vertx, UpstreamOptions options, NodeDirectory directory, NodeClient unary) {
     this.unary = unary;
@@ -62,7 +61,7 @@ public final class DataStreams implements NodeClient {
     if (kind == null || address == null) {
       return unary.call(nodeId, method, request, timeoutMs);
     }
-    // Both methods' types are buffers, and only they have a kind.
+    // Only the data methods have a kind, and their requests and responses are buffers.
     @SuppressWarnings("unchecked")
     Future<R> answer = (Future<R>) frame(nodeId, address, kind, (Buffer) request, timeoutMs);
     return answer;

@@ -15,19 +15,19 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Unary gRPC calls, straight on Vert.x's HTTP/2 client.
+ * Unary gRPC calls, directly on Vert.x's HTTP/2 client.
  *
- * <p>Vert.x's GrpcClient is not used here, because a failure must tell whether the request can have
+ * <p>Vert.x's GrpcClient is not used here, because a failure must show whether the request may have
  * reached the node: only a call that never got a stream, or whose stream the node refused unread,
- * is UNAVAILABLE; every other loss is OUTCOME_UNKNOWN. It also spares two stream adapters per call.
+ * is UNAVAILABLE; every other loss is OUTCOME_UNKNOWN. It also saves two stream adapters per call.
  *
- * <p>Dead nodes are told from slow ones by {@link ConnectionProbe}: a call may be slow up to its
- * own timeout, but a connection that answers no ping is closed, and its calls fail at once.
+ * <p>{@link ConnectionProbe} distinguishes dead nodes from slow ones: a call may be slow up to its
+ * own timeout, but a connection whose pings time out is closed, and its calls fail at once.
  *
  * <p>One instance per event loop, used on it only.
  */
 public final class GrpcNodeClient implements NodeClient {
-  /** Calls that wait for a connection; more mean that a node is stuck. */
+  /** Limit on calls waiting for a connection; more mean that a node is stuck. */
   private static final int MAX_WAITING_CALLS = 1_024;
 
   private final HttpClient client;
@@ -37,7 +37,7 @@ public final class GrpcNodeClient implements NodeClient {
   /** Vert.x resolves the peer from these; kept per node and method since they never change. */
   private final Map<HostPort, Map<Method<?, ?>, RequestOptions>> requests = new HashMap<>();
 
-  /** To be made on the event loop that will use it. */
+  /** Must be called on the event loop that will use the instance. */
   public GrpcNodeClient(Vertx vertx, UpstreamOptions options, NodeDirectory directory) {
     this.options = options;
     this.directory = directory;
@@ -58,8 +58,8 @@ public final class GrpcNodeClient implements NodeClient {
       return Future.failedFuture(
           ErrorCode.UNAVAILABLE.error("node " + nodeId + " is not in the catalog"));
     }
-    // A stopped process still accepts connections in its kernel, so the connect timeout alone is
-    // not enough: no stream within two of them is no connection.
+    // The kernel still accepts connections for a stopped process, so the connect timeout is not
+    // enough: without a stream after twice that timeout, the node counts as unreachable.
     long openMs = Math.min(timeoutMs, 2L * options.connectTimeoutMs());
     long deadlineNanos = System.nanoTime() + timeoutMs * 1_000_000;
     Future<HttpClientRequest> opening = client.request(requestOptions(address, method));

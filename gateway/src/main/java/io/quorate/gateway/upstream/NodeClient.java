@@ -10,15 +10,15 @@ import io.vertx.core.Future;
 public interface NodeClient {
 
   /**
-   * A unary call.
+   * Makes a unary call.
    *
    * @param nodeId a node of the catalog
    * @return fails with a QuorateException: UNAVAILABLE when the request was certainly not sent,
-   *     else OUTCOME_UNKNOWN; or the error that the node answered
+   *     else OUTCOME_UNKNOWN; or the error that the node returned
    */
   <Q, R> Future<R> call(String nodeId, Method<Q, R> method, Q request, long timeoutMs);
 
-  /** The same for a call whose answer is large, and must not keep those to others waiting. */
+  /** Makes a call whose response is large and must not delay the responses to other calls. */
   default <Q, R> Future<R> callAside(
       String nodeId, Method<Q, R> method, Q request, long timeoutMs) {
     return call(nodeId, method, request, timeoutMs);

@@ -3,9 +3,9 @@ package io.quorate.gateway.upstream;
 import io.quorate.proto.config.HostPort;
 import org.jspecify.annotations.Nullable;
 
-/** Finds a node's present address. */
+/** Resolves a node's current address. */
 @FunctionalInterface
 public interface NodeDirectory {
-  /** Null for a node that the catalog does not have. */
+  /** Returns the address; null for a node that is not in the catalog. */
   @Nullable HostPort addressOf(String nodeId);
 }

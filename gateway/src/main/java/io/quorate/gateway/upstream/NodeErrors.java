@@ -12,10 +12,10 @@ final class NodeErrors {
   private NodeErrors() {}
 
   /**
-   * A call's error.
+   * Returns the error of a failed call.
    *
-   * @param status the gRPC status number, null when the answer had none
-   * @param code our own code from the trailer {@code quorate-code}, which says more than the status
+   * @param status the gRPC status number, null if the response had none
+   * @param code our own code from the trailer {@code quorate-code}, more specific than the status
    */
   static QuorateException of(
       String nodeId, @Nullable String status, @Nullable String code, @Nullable String message) {
@@ -25,7 +25,7 @@ final class NodeErrors {
             .findFirst()
             .orElseGet(() -> byStatus(status == null ? "" : status));
     String detail = message == null ? known.title() : decoded(message);
-    // A rejection is the cluster's, whichever node it comes from; a fault is that node's.
+    // A rejection applies to the whole cluster; a fault is specific to a node, so name the node.
     boolean isRejection = code != null && known.httpStatus() < 500;
     return known.error(isRejection ? detail : "node " + nodeId + ": " + detail);
   }
@@ -40,11 +40,11 @@ final class NodeErrors {
     }
   }
 
-  /** Without our code it is the gRPC library that speaks: certain only where it never called us. */
+  /** Maps a status from the gRPC library. The outcome is known only if our handler never ran. */
   private static ErrorCode byStatus(String status) {
     return switch (status) {
       case "5" -> ErrorCode.NOT_FOUND;
-      // The node does not know the method, or not our key: nothing was done.
+      // Unknown method or rejected cluster key: nothing was applied.
       case "7", "12", "16" -> ErrorCode.UNAVAILABLE;
       default -> ErrorCode.OUTCOME_UNKNOWN;
     };

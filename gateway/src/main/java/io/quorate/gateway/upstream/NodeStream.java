@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Maintains the stream to one node: opens it on demand, and again after a backoff when it has
- * ended. A stream that takes no more calls stays until its calls have their replies.
+ * ended. A stream that accepts no more calls is drained until its pending calls complete.
  *
  * <p>On its event loop only.
  */
@@ -37,13 +37,13 @@ final class NodeStream {
   private @Nullable UpstreamDataStream stream;
   private int pauseMs = FIRST_PAUSE_MS;
 
-  /** So many of the next calls of each kind go without the stream. */
+  /** For each kind, how many of the next calls bypass the stream. */
   private final Map<DataFrame, Integer> spared = new EnumMap<>(DataFrame.class);
 
-  /** When the stream was asked for; it must be open soon after. */
+  /** When the stream was requested; the handshake must complete soon after. */
   private long openedNanos;
 
-  /** An attempt is under way, or a pause. */
+  /** Whether a connection attempt or a backoff is in progress. */
   private boolean opening;
 
   private boolean closed;
@@ -65,7 +65,7 @@ final class NodeStream {
     return address;
   }
 
-  /** The stream for a call, or null when the call should go without it. */
+  /** Returns the stream for a call, or null if the call should bypass it. */
   @Nullable UpstreamDataStream streamFor(DataFrame kind, boolean isLarge) {
     UpstreamDataStream open = stream;
     if (open == null) {
@@ -84,7 +84,7 @@ final class NodeStream {
     return open;
   }
 
-  /** So many of the next calls of a kind go without the stream. */
+  /** Makes the next calls of a kind bypass the stream. */
   void spare(DataFrame kind, int calls) {
     spared.put(kind, calls);
   }
@@ -94,7 +94,7 @@ final class NodeStream {
       return;
     }
     opening = true;
-    // Not in the context of the request that happens to need it first: the stream outlives that.
+    // Not in the context of the request that triggers it: the stream outlives that request.
     context.runOnContext(ignored -> connect());
   }
 
@@ -146,7 +146,7 @@ final class NodeStream {
     ending.removeIf(UpstreamDataStream::idle);
   }
 
-  /** Calls under way end as unknown. */
+  /** Closes all streams; calls in flight fail with an unknown outcome. */
   void close(String reason) {
     closed = true;
     UpstreamDataStream open = stream;

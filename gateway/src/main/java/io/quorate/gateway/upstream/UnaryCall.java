@@ -22,15 +22,15 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call on its stream. Only an answer, or HTTP/2's REFUSED_STREAM ("not processed", RFC 9113
- * §8.7), is certain. On its event loop only.
+ * One unary call on its own HTTP/2 stream. Its outcome is known only from a response or from
+ * REFUSED_STREAM ("not processed", RFC 9113 §8.7). On its event loop only.
  */
 record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
   private static final CharSequence TE = HttpHeaders.createOptimized("te");
   private static final CharSequence TIMES = HttpHeaders.createOptimized(DataFrame.TIMES_HEADER);
   private static final CharSequence TRAILERS = HttpHeaders.createOptimized("trailers");
 
-  /** So that a node does not go on for a caller that has given up. */
+  /** Propagates the deadline, so that a node stops working for a caller that has timed out. */
   private static final CharSequence TIMEOUT = HttpHeaders.createOptimized("grpc-timeout");
 
   private static final int REFUSED_STREAM = 7;
@@ -39,10 +39,10 @@ record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
   /** Flag byte and length before a message. */
   private static final int PREFIX_BYTES = 5;
 
-  /** A full read batch of the largest values; nodes are trusted, their memory is not ours. */
+  /** Fits a full read batch of the largest values. Nodes are trusted, but our memory is bounded. */
   private static final int MAX_ANSWER_BYTES = 96 << 20;
 
-  /** Ends a stream that came too late to be used. */
+  /** Cancels a stream that opened too late to be used. */
   static void abandon(HttpClientRequest request) {
     request.exceptionHandler(ignored -> {}); // Reset before anything was sent.
     request.reset(CANCEL);
@@ -54,7 +54,7 @@ record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
     request.putHeader(TE, TRAILERS);
     request.putHeader(TIMES, "1");
     request.putHeader(TIMEOUT, timeoutMs + "m");
-    request.exceptionHandler(ignored -> {}); // It fails the response too.
+    request.exceptionHandler(ignored -> {}); // The response future reports the failure too.
     request.end(frame(message));
     return request
         .response()
@@ -87,9 +87,7 @@ record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
     return whole.future().map(body -> decoded(response, body));
   }
 
-  /**
-   * With room for all that the message says it has: a large one would be copied again and again.
-   */
+  /** Preallocates the length that the prefix declares, to avoid recopying a large message. */
   private static Buffer begun(Buffer first) {
     long length = first.length() < PREFIX_BYTES ? 0 : PREFIX_BYTES + first.getUnsignedInt(1);
     return length <= first.length()
@@ -119,7 +117,9 @@ record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
     }
   }
 
-  /** A call that failed without a message has its status among the headers. */
+  /**
+   * Reads a trailer, or else the header: a trailers-only response has its status in the headers.
+   */
   private static @Nullable String either(HttpClientResponse response, String name) {
     String trailer = response.getTrailer(name);
     return trailer == null ? response.getHeader(name) : trailer;

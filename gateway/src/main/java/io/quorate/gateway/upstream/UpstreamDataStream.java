@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * One open {@code Data/Exchange} stream to a node, and the calls on it. Backpressure: it is not
  * {@link #ready} while its write queue is full.
  *
- * <p>A call is certainly not sent before {@link #greeted}, and certainly not processed when the
- * node has named an earlier one as its last. Otherwise its outcome is unknown without a reply.
+ * <p>No call is sent before {@link #greeted}, and a call was certainly not processed if the node
+ * has named an earlier one as its last. Otherwise a call without a reply has an unknown outcome.
  *
  * <p>On its event loop only.
  */
@@ -46,10 +46,10 @@ final class UpstreamDataStream {
   private record Call(Promise<Buffer> promise, long deadlineNanos) {}
 
   /**
-   * A stream that is not open yet.
+   * Creates the stream without opening it.
    *
-   * @param soon runs something after what the event loop is handling now
-   * @param onClosed told once and why, when no more calls can be made
+   * @param soon runs a task after the current event loop task
+   * @param onClosed notified once, with the reason, when no more calls can be made
    */
   UpstreamDataStream(
       String nodeId,
@@ -62,7 +62,7 @@ final class UpstreamDataStream {
     this.onClosed = onClosed;
   }
 
-  /** Sends the hello. What fails at once ends the stream before this returns. */
+  /** Starts the handshake. An immediate failure closes the stream before this returns. */
   void open() {
     request.setWriteQueueMaxSize(WRITE_QUEUE_BYTES);
     request.exceptionHandler(this::failed);
@@ -75,12 +75,12 @@ final class UpstreamDataStream {
     return greeted && !closed && !request.writeQueueFull();
   }
 
-  /** Whether the node has answered our hello. */
+  /** Whether the node has completed the handshake. */
   boolean greeted() {
     return greeted;
   }
 
-  /** Whether no call waits for an answer. */
+  /** Whether no call is in flight. */
   boolean idle() {
     return calls.isEmpty();
   }
@@ -91,7 +91,7 @@ final class UpstreamDataStream {
     payload.getBytes(0, payload.length(), frame, CallFrames.HEADER_BYTES);
     Promise<Buffer> promise = Promise.promise();
     calls.put(id, new Call(promise, deadlineNanos));
-    // What several batchers send at the same time leaves as one message.
+    // Frames that several batchers send at the same time are coalesced into one message.
     if (unsent.isEmpty()) {
       soon.accept(this::flush);
     }
@@ -127,7 +127,7 @@ final class UpstreamDataStream {
     switch (DataFrame.byNumber(kind)) {
       case REPLY -> {
         Call call = calls.remove(id);
-        if (call != null) { // Else it was given up.
+        if (call != null) { // Else the call has already failed.
           call.promise().complete(Buffer.buffer(length).appendBytes(bytes, offset, length));
         }
       }
@@ -142,7 +142,7 @@ final class UpstreamDataStream {
         (id, call) -> id > last, ErrorCode.UNAVAILABLE, "node " + nodeId + " takes no more calls");
   }
 
-  /** Ends calls whose time is over; what the node still answers is then dropped. */
+  /** Fails the calls whose deadline has passed; late replies to them are dropped. */
   void sweep(long nowNanos) {
     failIf(
         (id, call) -> nowNanos - call.deadlineNanos() >= 0,
@@ -150,7 +150,7 @@ final class UpstreamDataStream {
         "node " + nodeId + " did not respond in time");
   }
 
-  /** Nothing more can be sent; calls under way may still be answered. */
+  /** Stops accepting calls; those in flight may still get replies. */
   private void close(String reason) {
     if (!closed) {
       closed = true;
@@ -158,7 +158,7 @@ final class UpstreamDataStream {
     }
   }
 
-  /** Ends it from our side. */
+  /** Cancels the stream from our side. */
   void cancel(String reason) {
     lost(reason);
     try {
@@ -181,7 +181,7 @@ final class UpstreamDataStream {
   }
 
   private void failIf(BiPredicate<Long, Call> choice, ErrorCode code, String detail) {
-    // In the order of the calls, so that what is sent again keeps it.
+    // Fail in call order, so that retries keep that order.
     List<Map.Entry<Long, Call>> failed =
         calls.entrySet().stream()
             .filter(call -> choice.test(call.getKey(), call.getValue()))

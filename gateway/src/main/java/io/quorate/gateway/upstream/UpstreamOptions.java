@@ -13,10 +13,10 @@ import java.util.Optional;
  * How to reach storage nodes.
  *
  * @param clusterKey the credential of the cluster's own processes, sent with every call
- * @param tls the gateway's own certificate, which nodes demand, and the authority of theirs
- * @param connectTimeoutMs after which a node that takes no connection counts as down
- * @param pingIntervalMs how often each connection is probed; one probe without an answer for two
- *     intervals closes it, and with it fails what was sent over it
+ * @param tls the gateway's client certificate, which nodes require, and the CA of the nodes
+ * @param connectTimeoutMs after which a node that accepts no connection counts as down
+ * @param pingIntervalMs how often each connection is probed; a ping without a response for two
+ *     intervals closes it and fails its calls in flight
  */
 public record UpstreamOptions(
     String clusterKey, Optional<LiveCredentials> tls, int connectTimeoutMs, int pingIntervalMs) {
@@ -27,7 +27,7 @@ public record UpstreamOptions(
   private static final int STREAM_WINDOW_BYTES = 4 << 20;
   private static final int CONNECTION_WINDOW_BYTES = 16 << 20;
 
-  /** For large messages in one piece: several are joined in a buffer that grows. */
+  /** Fits a large message into one frame: several frames are joined in a growing buffer. */
   private static final int MAX_HTTP_FRAME_BYTES = 2 << 20;
 
   public HttpClientOptions toHttpClientOptions() {

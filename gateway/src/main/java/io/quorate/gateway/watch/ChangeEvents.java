@@ -20,8 +20,8 @@ import java.io.IOException;
  *   data: {"group":"g1","revision":120,"changes":[{"type":"put","key":"a","value":"1",…}]}
  * </pre>
  *
- * and {@code progress}, {@code resync} and {@code ended} of the same form. The id is what the
- * client has when it has read the event: it resumes by the last one.
+ * and {@code progress}, {@code resync} and {@code ended} of the same form. The id is the client's
+ * position after the event; it resumes from the last id that it received.
  */
 final class ChangeEvents {
   private ChangeEvents() {}

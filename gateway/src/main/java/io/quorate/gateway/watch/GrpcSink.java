@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A watch as a gRPC stream; what goes to many is serialized once.
+ * A watch as a gRPC stream; a page for many watchers is serialized once.
  *
- * @param reply by which alone it is ended
+ * @param reply the only way by which the stream is ended
  */
 record GrpcSink(GrpcReply<WatchRequest, WatchResponse> reply, BufferBudget.Share queued)
     implements WatchSink {

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 final class HistoryReads {
   private static final Logger log = LoggerFactory.getLogger(HistoryReads.class);
 
-  /** What an answer may hold of keys and values. */
+  /** Limit on the bytes of keys and values in one response. */
   static final int PAGE_BYTES = 64 << 10;
 
   private final Dispatcher dispatcher;
@@ -40,14 +40,14 @@ final class HistoryReads {
 
   private record Asker(GroupShards share, long after, Promise<Answer> promise) {}
 
-  /** What a group answered, as pages for those who asked. */
+  /** A group's response, converted to pages for the watchers that requested it. */
   static final class Answer {
     private final long after;
     private final ReadResult result;
     private @Nullable WatchPage made;
 
     /**
-     * An answer.
+     * Wraps a read result.
      *
      * @param after the revision after which it begins
      */
@@ -60,16 +60,16 @@ final class HistoryReads {
       return result;
     }
 
-    /** Whether it says something about what came after a revision. */
+    /** Whether the response covers the changes that follow a revision. */
     private boolean isFor(long revision) {
       return after == revision
           || (result instanceof ReadResult.Changed changed && changed.upTo() >= revision);
     }
 
     /**
-     * What it has for a watcher; the same page for those who are in the same place.
+     * Returns the page for a watcher; watchers at the same position share one page.
      *
-     * @param part of the group among the watcher's
+     * @param part the group's index in the watcher's positions
      */
     WatchPage page(int part, ReadResult.Changed changed, Positions own) {
       WatchPage last = made;
@@ -88,7 +88,7 @@ final class HistoryReads {
     this.timeoutNanos = timeoutNanos;
   }
 
-  /** Reads what came after a revision, or more. */
+  /** Reads the changes after a revision; the response may start earlier. */
   Future<Answer> read(WatchedKeys keys, GroupShards share, long after) {
     long epoch = dispatcher.routing().table().epoch();
     Source source =
@@ -135,7 +135,7 @@ final class HistoryReads {
         });
   }
 
-  /** Some at a time, as {@link WatcherBatch} does, and for the same reason. */
+  /** Completes the requests in batches, like {@link WatcherBatch}, not to block the event loop. */
   private void answer(
       Source source, List<Asker> askers, @Nullable Answer answer, @Nullable Throwable failure) {
     int now = Math.min(WatcherBatch.SIZE, askers.size());
@@ -146,7 +146,7 @@ final class HistoryReads {
         } else if (answer.isFor(asker.after())) {
           asker.promise().tryComplete(answer);
         } else {
-          // What began before did not come so far: another of those would not either.
+          // The shared read ended before this position, as another would: read from here exactly.
           join(source, asker, true);
         }
       } catch (RuntimeException e) {

@@ -1,7 +1,7 @@
 package io.quorate.gateway.watch;
 
 /**
- * Spaces a broadcast's notifications, from how long the last one took.
+ * Throttles a broadcast's notifications, based on how long the last one took.
  *
  * <p>Notifying a batch costs much the same however many changes there are, so fewer notifications
  * cost less, and each adds latency. While all batches together are cheap there is no delay; else a

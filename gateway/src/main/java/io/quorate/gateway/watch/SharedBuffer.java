@@ -21,7 +21,7 @@ final class SharedBuffer {
   private @Nullable Buffer onHeap;
   private @Nullable Buffer forSockets;
 
-  /** Made when they are asked for first. */
+  /** Returns the bytes, encoding them on first use. */
   Buffer get(Supplier<Buffer> encoder) {
     Buffer shared = forSockets;
     if (shared != null) {
@@ -37,7 +37,7 @@ final class SharedBuffer {
     try {
       copy = BufferInternal.buffer(direct(first));
     } catch (OutOfMemoryError e) {
-      // Of the memory outside the heap, which has a limit of its own: it goes on more dearly.
+      // Direct memory has its own limit; fall back to the slower heap buffer.
       log.warn("direct memory exhausted, using the heap bytes={}", first.length());
     }
     forSockets = copy;

@@ -13,7 +13,7 @@ import io.vertx.core.http.HttpServerResponse;
 
 /** A watch as a stream of server-sent events; a full write queue is its backpressure. */
 final class SseSink implements WatchSink {
-  /** What is written to a connection before its client has to read. */
+  /** Bytes queued on a connection before backpressure applies. */
   private static final int WRITE_QUEUE_BYTES = 64 << 10;
 
   private final Exchange exchange;
@@ -21,7 +21,7 @@ final class SseSink implements WatchSink {
   private final BufferBudget.Share queued;
   private Future<Void> end = Future.succeededFuture();
 
-  /** A stream that has not begun. */
+  /** Creates the sink without starting the response. */
   SseSink(Exchange exchange, BufferBudget.Share queued) {
     this.exchange = exchange;
     this.response = exchange.response();
@@ -46,7 +46,7 @@ final class SseSink implements WatchSink {
     }
     response.closeHandler(closed -> whenGone.run());
     response.exceptionHandler(broken -> whenGone.run());
-    // So that a client knows from where on it gets changes, and can resume from there.
+    // Sends the start position, so that the client can resume from it.
     write(ChangeEvents.progress(at));
   }
 
@@ -67,7 +67,7 @@ final class SseSink implements WatchSink {
     }
   }
 
-  /** Whether another attempt with the same token would end the same. */
+  /** Whether the error is about authorization, so that a retry with the same token fails too. */
   private static boolean isOfRights(ErrorCode code) {
     return switch (code) {
       case TOKEN_EXPIRED, UNAUTHENTICATED, PERMISSION_DENIED, TENANT_SUSPENDED -> true;
@@ -77,7 +77,7 @@ final class SseSink implements WatchSink {
 
   @Override
   public void cut() {
-    // Who has read the end may have asked for something else on the same connection.
+    // A client that has received the end may be reusing the connection for another request.
     if (!end.isComplete()) {
       exchange.breakOff();
     }

@@ -20,18 +20,18 @@ import java.util.List;
  * <p>Each group has one long poll pending. The expensive part is writing to many clients, and a
  * write costs much the same however many changes it carries. So watchers are notified in {@link
  * WatcherBatch}es, round-robin, each with all changes since its last notification, and {@link
- * NotifyThrottle} spaces the notifications by their cost. While a batch has much that it has not
- * received, groups are not polled.
+ * NotifyThrottle} spaces the notifications by their cost. While a batch has a large backlog, groups
+ * are not polled.
  *
  * <p>On its event loop only.
  */
 final class WatchBroadcast {
   private static final int PAGE_BYTES = 256 << 10;
 
-  /** From which on groups are not asked for more. */
+  /** Backlog at which polling of the groups pauses. */
   static final long MAX_PENDING_BYTES = 256 << 10;
 
-  /** What a change takes besides its key and values. */
+  /** Estimated overhead of a change besides its key and values. */
   private static final int CHANGE_BYTES = 128;
 
   private static final int MIN_WAIT_MS = 15_000;
@@ -45,7 +45,7 @@ final class WatchBroadcast {
   /** Round-robin: the first one has waited longest, and none is ahead of those behind it. */
   private final Deque<WatcherBatch> batches = new ArrayDeque<>();
 
-  /** The position after all that groups have told. */
+  /** The position after all changes received from the groups. */
   private Positions at;
 
   private NotifyThrottle throttle = NotifyThrottle.START;
@@ -67,7 +67,7 @@ final class WatchBroadcast {
   }
 
   /**
-   * A broadcast that goes on where its first watcher is.
+   * Creates a broadcast that starts at its first watcher's position.
    *
    * @param whenUnused runs when the last watcher has left; the broadcast has ended then
    */
@@ -95,13 +95,13 @@ final class WatchBroadcast {
     return at;
   }
 
-  /** What the batch has that waits longest, and so the most. */
+  /** Returns the largest backlog: that of the batch that has waited longest. */
   long pendingBytes() {
     WatcherBatch first = batches.peekFirst();
     return first == null ? 0 : first.pendingBytes();
   }
 
-  /** Adds a watcher to a batch, of which it may be ahead. */
+  /** Adds a watcher to a batch; the watcher may be ahead of the batch's position. */
   WatcherBatch join(Watcher watcher) {
     WatcherBatch batch = batches.stream().filter(WatcherBatch::hasRoom).findFirst().orElse(null);
     if (batch == null) {
@@ -112,7 +112,7 @@ final class WatchBroadcast {
     return batch;
   }
 
-  /** A watcher has left a batch. */
+  /** Called when a watcher has left a batch. */
   void left(WatcherBatch batch) {
     if (!batch.isEmpty()) {
       return;
@@ -122,7 +122,7 @@ final class WatchBroadcast {
       closed = true;
       whenUnused.run();
     }
-    pollWaiting(); // It may have been the only one that had so much pending.
+    pollWaiting(); // It may have been the only batch with a large backlog.
   }
 
   private void poll(Part part) {
@@ -144,7 +144,7 @@ final class WatchBroadcast {
         .schedule(dispatcher.timer().backoffMs(part.failures++), () -> pollAgain(part));
   }
 
-  /** After a failure the group may be elsewhere. */
+  /** Polls again with a fresh route, since the group may have moved. */
   private void pollAgain(Part part) {
     if (closed) {
       return;
@@ -218,7 +218,7 @@ final class WatchBroadcast {
     long begun = dispatcher.timer().nanoTime();
     batch.deliver();
     pollWaiting();
-    // HTTP/2 connections are flushed after this task: that is most of what a turn costs there.
+    // HTTP/2 connections are flushed after this task, which is most of the cost: include it.
     dispatcher.timer().soon(() -> pause(dispatcher.timer().nanoTime() - begun));
   }
 
@@ -231,7 +231,7 @@ final class WatchBroadcast {
     }
   }
 
-  /** By a timer even without a pause, so that sockets are read in between. */
+  /** Schedules the next notification, by a timer even without a pause so that sockets are read. */
   private void pause(long tookNanos) {
     throttle = NotifyThrottle.after(tookNanos, batches.size());
     WatcherBatch next = batches.peekFirst();
@@ -247,7 +247,7 @@ final class WatchBroadcast {
     notifyNext();
   }
 
-  /** The keys are in other shards or groups than they were. */
+  /** Ends all watches because their keys have moved to other shards or groups. */
   void endAll() {
     endAll(
         ErrorCode.STALE_EPOCH.error(

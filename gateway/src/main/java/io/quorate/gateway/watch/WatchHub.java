@@ -51,11 +51,11 @@ public final class WatchHub {
   private int countedBehind;
 
   /**
-   * Without watches.
+   * Creates a hub without watches.
    *
-   * @param budget of what is sent to watching clients, and they have not read
-   * @param mayReceive whether a tenant's rate limit lets its watchers get anything at the moment
-   * @param idleTimeoutMs after which a connection over HTTP/1.1 ends on which nothing is sent
+   * @param budget bounds the bytes sent to watching clients and not yet read
+   * @param mayReceive whether a tenant's rate limit currently allows sending to its watchers
+   * @param idleTimeoutMs the idle timeout of HTTP/1.1 connections
    */
   public WatchHub(
       Dispatcher dispatcher,
@@ -76,20 +76,20 @@ public final class WatchHub {
 
   /** Where a watch begins. */
   public sealed interface Start {
-    /** With the changes that come after all that was acknowledged before. */
+    /** Starts after all writes that were acknowledged before the watch opened. */
     record Now() implements Start {}
 
-    /** After the changes that came with this token. */
+    /** Resumes after the changes that were delivered with this token. */
     record Resume(String token) implements Start {}
 
-    /** With this revision, where one group has all the keys. */
+    /** Starts at this revision, inclusive; one group must hold all the keys. */
     record FromRevision(long revision) implements Start {}
   }
 
   /**
-   * Opens a watch; the sink is begun when it is clear that the watch can begin.
+   * Opens a watch; the sink is started only once the watch is known to be able to start.
    *
-   * @param access called now and then: throws when the client may not read these keys any more
+   * @param access called periodically; throws when the client may not read these keys any more
    * @return fails with a QuorateException, and then the sink was not touched
    */
   public Future<Void> open(WatchedKeys keys, Start start, Runnable access, WatchSink sink) {
@@ -116,7 +116,7 @@ public final class WatchHub {
     }
   }
 
-  /** Reads each group's part, and begins when all were answered. */
+  /** Reads from each group, and starts the watch when all have responded. */
   private Future<Void> attempt(Opening opening) {
     RoutingTable table = dispatcher.routing().table();
     List<GroupShards> shares = opening.keys().parts(table);
@@ -160,7 +160,7 @@ public final class WatchHub {
     return Future.succeededFuture();
   }
 
-  /** Where a watch begins that wants nothing of what was. */
+  /** Wraps the first read of a watch that starts now, without history. */
   private static HistoryReads.Answer present(ReadResult result) {
     return new HistoryReads.Answer(
         result instanceof ReadResult.Changed changed ? changed.upTo() : 0, result);
@@ -170,7 +170,7 @@ public final class WatchHub {
     return history;
   }
 
-  /** What was sent to watching clients and not read, by tenant. */
+  /** Returns the per-tenant budget of bytes sent to watching clients and not yet read. */
   public BufferBudget budget() {
     return budget;
   }
@@ -180,7 +180,7 @@ public final class WatchHub {
     return budget.of(tenantId).hasRoom(0) && mayReceive.test(tenantId);
   }
 
-  /** Lets a watcher go on when there is room for its tenant. */
+  /** Resumes a watcher once its tenant has buffer space and is within its rate limit. */
   void whenRoom(Watcher watcher) {
     withoutRoom.computeIfAbsent(watcher.keys().tenantId(), none -> new ArrayList<>()).add(watcher);
     lookSoon();
@@ -197,7 +197,7 @@ public final class WatchHub {
     isLooking = false;
     for (int tenantId : List.copyOf(withoutRoom.keySet())) {
       if (hasRoom(tenantId)) {
-        // Those for whom there is none after all come back here.
+        // Watchers that are throttled again are requeued.
         requireNonNull(withoutRoom.remove(tenantId)).forEach(Watcher::goOn);
       }
     }
@@ -212,7 +212,7 @@ public final class WatchHub {
     return broadcast == null || !broadcast.isOf(watcher.shares()) ? null : broadcast.at();
   }
 
-  /** Takes a watcher to the broadcast of its keys, which it has reached. */
+  /** Adds a watcher that has caught up to the broadcast of its keys, creating it if necessary. */
   WatcherBatch join(Watcher watcher) {
     WatchedKeys keys = watcher.keys();
     WatchBroadcast present = broadcasts.get(keys);
@@ -220,7 +220,7 @@ public final class WatchHub {
       return present.join(watcher);
     }
     if (present != null) {
-      // Shards have moved. Who is with it would find out a little later.
+      // Shards have moved. The old broadcast's watchers would end soon anyway.
       present.endAll();
     }
     WatchBroadcast fresh =
@@ -238,7 +238,7 @@ public final class WatchHub {
     }
   }
 
-  /** A gateway that shuts down waits for what is open: streams would keep it waiting. */
+  /** Ends all watches on shutdown, which would otherwise wait for these open streams. */
   public void close() {
     QuorateException why =
         ErrorCode.UNAVAILABLE.error("this gateway is shutting down; resume at another one");
@@ -265,7 +265,7 @@ public final class WatchHub {
     countedBehind = behind;
   }
 
-  /** After which a silent watch sends its progress. */
+  /** Idle time after which a watch sends a progress notification. */
   long heartbeatNanos() {
     return heartbeatNanos;
   }

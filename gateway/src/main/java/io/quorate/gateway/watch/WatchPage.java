@@ -21,11 +21,11 @@ public final class WatchPage {
   private final SharedBuffer events = new SharedBuffer();
   private @Nullable List<Buffer> messages;
 
-  /** The newest part of it that somebody wanted: many may have come at the same place. */
+  /** Cache of the last suffix requested, since many watchers may be at the same position. */
   private @Nullable WatchPage rest;
 
   /**
-   * All that one revision did.
+   * All changes of one revision.
    *
    * @param part the index of its group in the positions
    * @param at the position of a watcher that has received it
@@ -62,7 +62,7 @@ public final class WatchPage {
     return new WatchPage(before, before.with(part, changed.upTo()), transactions);
   }
 
-  /** Pages that follow each other, one at least, as one. */
+  /** Concatenates one or more consecutive pages. */
   static WatchPage joined(List<WatchPage> pages) {
     if (pages.size() == 1) {
       return pages.get(0);
@@ -72,7 +72,7 @@ public final class WatchPage {
     return new WatchPage(pages.get(0).before, pages.get(pages.size() - 1).after, transactions);
   }
 
-  /** The same for a watcher at another position. */
+  /** Returns the part of this page that a watcher at another position has not received. */
   WatchPage seenFrom(Positions own) {
     WatchPage made = rest;
     if (made == null || !made.before.equalTo(own)) {
@@ -111,12 +111,12 @@ public final class WatchPage {
     return transactions;
   }
 
-  /** As server-sent events, made once. */
+  /** Returns the page as server-sent events, encoded once. */
   Buffer events(Function<WatchPage, Buffer> encoder) {
     return events.get(() -> encoder.apply(this));
   }
 
-  /** As gRPC messages, encoded once. They are on the heap, since they are copied behind a head. */
+  /** Returns the page as gRPC messages, encoded once. On the heap, since framing copies them. */
   List<Buffer> messages(Function<WatchPage, List<Buffer>> encoder) {
     List<Buffer> made = messages;
     if (made == null) {

@@ -24,7 +24,7 @@ public record WatchRoute(DataPlane plane, WatchHub hub) {
   /**
    * Handles GET and HEAD.
    *
-   * @throws QuorateException for what is wrong with it
+   * @throws QuorateException if the request is invalid or not authorized
    */
   public void handle(Exchange exchange) {
     Principal caller = plane.require(exchange, Permission.DATA_READ);
@@ -65,7 +65,7 @@ public record WatchRoute(DataPlane plane, WatchHub hub) {
     };
   }
 
-  /** A browser that reconnects sends the same address again, and where it was. */
+  /** Last-Event-ID overrides the query: a reconnecting browser sends it with the original URL. */
   private static WatchHub.Start start(HttpServerRequest request, RawQuery query) {
     String last = request.getHeader(LAST_EVENT_ID);
     String after = query.text("after");

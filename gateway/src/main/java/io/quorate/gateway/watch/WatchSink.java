@@ -8,28 +8,28 @@ public interface WatchSink {
   /**
    * Begins the stream.
    *
-   * @param whenGone runs when the client has gone, at once if it has already
+   * @param whenGone runs when the client disconnects, at once if it already has
    */
   void begin(Positions at, Runnable whenGone);
 
   void changes(WatchPage page);
 
-  /** There were no other changes up to here; also a heartbeat. */
+  /** Sends a progress notification: no other changes up to this position. Also a heartbeat. */
   void progress(Positions at);
 
   /**
-   * Ends the stream, with a way to go on where there is one.
+   * Ends the stream with an error, and with a resume position where possible.
    *
    * @param at the position that the client has reached
    */
   void end(QuorateException why, Positions at);
 
-  /** Drops what a client has not read of a stream that was ended, and with it the end. */
+  /** Aborts a stream that was ended, dropping what the client has not read, including the end. */
   void cut();
 
-  /** Whether the client is to read first. */
+  /** Whether backpressure applies: the client must read before more is sent. */
   boolean isFull();
 
-  /** Runs something once, when the client has read. */
+  /** Runs a task once, when the write queue has drained. */
   void whenDrained(Runnable task);
 }

@@ -9,8 +9,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What is watched: a key or a range of a tenant's, and which changes of it. Equal ones share a
- * broadcast.
+ * The target of a watch: a tenant's key or range, and a filter on its changes. Equal targets share
+ * a broadcast.
  *
  * @param end exclusive; empty: no end
  */
@@ -23,7 +23,7 @@ public record WatchedKeys(int tenantId, byte[] start, byte[] end, ChangeFilter f
     return new WatchedKeys(tenantId, prefix, KeyPrefix.end(prefix), filter);
   }
 
-  /** The groups that may hold such keys, each with the shards that may. */
+  /** Returns the groups and shards that may hold these keys. */
   public List<GroupShards> parts(RoutingTable table) {
     return table.tenant(tenantId).groups(start, end);
   }

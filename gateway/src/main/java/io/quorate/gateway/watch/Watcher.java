@@ -43,7 +43,7 @@ final class Watcher {
   private final Dispatcher dispatcher;
   private final boolean[] caughtUp;
 
-  /** How far the client is; null while it is where its batch is. */
+  /** The client's position; null while it equals the position of its batch. */
   private @Nullable Positions own;
 
   private @Nullable WatcherBatch batch;
@@ -52,7 +52,7 @@ final class Watcher {
   private long sentNanos;
   private long checkedNanos;
 
-  /** Since when the client reads nothing. */
+  /** When the client stopped reading. */
   private OptionalLong stalledNanos = OptionalLong.empty();
 
   private int failures;
@@ -90,7 +90,7 @@ final class Watcher {
     return batch == null && !ended;
   }
 
-  /** How far the client is. */
+  /** Returns the position up to which changes were sent to the client. */
   Positions position() {
     Positions mine = own;
     if (mine != null) {
@@ -103,7 +103,7 @@ final class Watcher {
     return shared.at();
   }
 
-  /** Begins with what was read when it was opened. */
+  /** Starts the watch with the history that was read when it was opened. */
   void start(List<HistoryReads.Answer> first) {
     guard(() -> begin(first));
   }
@@ -116,14 +116,14 @@ final class Watcher {
     catchUp();
   }
 
-  /** Tells of changes if there is room for them; else they are read again when there is. */
+  /** Sends changes unless backpressure applies; in that case they are read again later. */
   private void deliver(int part, HistoryReads.Answer answer) {
     if (!(answer.result() instanceof ReadResult.Changed changed)) {
       end(WatchErrors.of(shares.get(part).group().groupId(), answer.result()));
       return;
     }
     if (sink.isFull() || !hub.hasRoom(keys.tenantId())) {
-      // Many may have waited for it, and those before have taken the room that there was.
+      // Other watchers that shared this read may have used up the buffer budget.
       return;
     }
     caughtUp[part] = !isFull(changed);
@@ -134,7 +134,7 @@ final class Watcher {
     own = page.after();
   }
 
-  /** Whether an answer ended for its size, so that there is more. */
+  /** Whether a response may have been cut at a size limit, so that more changes may follow. */
   private static boolean isFull(ReadResult.Changed changed) {
     return changed.bytes() >= HistoryReads.PAGE_BYTES / 2
         || changed.changes().size() >= Limits.MAX_CHANGES / 2;
@@ -145,7 +145,7 @@ final class Watcher {
     sink.changes(page);
   }
 
-  /** What comes to all of its batch. */
+  /** Handles a page that is broadcast to its batch. */
   void take(WatchPage page) {
     guard(() -> follow(page));
   }
@@ -183,7 +183,9 @@ final class Watcher {
     catchUp();
   }
 
-  /** Goes through the history until it is where the broadcast is, or where the groups are. */
+  /**
+   * Reads the history until it reaches the broadcast, or without one the groups' latest changes.
+   */
   private void catchUp() {
     if (ended || waiting) {
       return;
@@ -208,7 +210,7 @@ final class Watcher {
     }
   }
 
-  /** There is room again for what its client has not taken. */
+  /** Resumes catching up after backpressure, a backoff or a read. */
   void goOn() {
     waiting = false;
     guard(this::catchUp);
@@ -246,7 +248,7 @@ final class Watcher {
     goOn();
   }
 
-  /** Now and then: a sign of life, and a look at what the client does and may. */
+  /** Called periodically: rechecks authorization, sends heartbeats and detects a stalled client. */
   void tick(long nowNanos) {
     guard(() -> look(nowNanos));
   }
@@ -292,11 +294,11 @@ final class Watcher {
 
   private void end(QuorateException why, Positions delivered) {
     sink.end(why, delivered);
-    // Who does not read does not see the end either.
+    // A client that is not reading never receives the end, so abort the stream later.
     dispatcher.timer().schedule(CUT_NANOS / 1_000_000, sink::cut);
   }
 
-  /** A bug ends this watch, and is no trouble of the others on its event loop. */
+  /** Runs a step; a bug ends only this watch, not the others on its event loop. */
   private void guard(Runnable step) {
     try {
       step.run();
@@ -308,7 +310,7 @@ final class Watcher {
     }
   }
 
-  /** The client has gone. Idempotent. */
+  /** Removes the watcher after its client has disconnected. Idempotent. */
   void gone() {
     WatcherBatch left = batch;
     if (left != null) {

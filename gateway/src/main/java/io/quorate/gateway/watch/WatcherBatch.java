@@ -12,7 +12,7 @@ import java.util.Set;
  * the event loop, and with it the writes that these watchers wait for. On its event loop only.
  */
 final class WatcherBatch {
-  /** About a millisecond's writes. */
+  /** Writing to this many watchers takes about a millisecond. */
   static final int SIZE = 64;
 
   private final WatchBroadcast broadcast;
@@ -22,7 +22,7 @@ final class WatcherBatch {
   private Positions at;
 
   /**
-   * Without watchers.
+   * Creates an empty batch.
    *
    * @param at the position of the watchers that join it
    */
@@ -36,7 +36,7 @@ final class WatcherBatch {
     return at;
   }
 
-  /** About what the pages take that they have not received. */
+  /** Estimated size of the pages that its watchers have not received. */
   long pendingBytes() {
     return pendingBytes;
   }
@@ -69,7 +69,7 @@ final class WatcherBatch {
     }
   }
 
-  /** Tells them all that is pending. */
+  /** Delivers all pending pages to its watchers. */
   void deliver() {
     WatchPage page = WatchPage.joined(pending);
     pending.clear();
