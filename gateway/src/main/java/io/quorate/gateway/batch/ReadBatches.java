@@ -16,8 +16,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches of reads, which are safe to retry. A frame of gets is short enough that its reply can
- * hold the largest value for each; a scan has a frame of its own.
+ * Batches of reads, which are safe to retry. Gets whose values do not fit into the reply are resent
+ * in a later frame; a scan has a frame of its own.
  */
 enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
   GETS(false, false, 64, 4),
