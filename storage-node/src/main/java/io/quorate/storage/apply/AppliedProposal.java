@@ -5,9 +5,9 @@ import io.quorate.storage.command.LogEntry;
 import io.quorate.storage.raft.RaftReplica.Proposal;
 import java.util.List;
 
-/** A proposal that the state machine answers: the only kind that is proposed to a group. */
+/** A proposal that receives its results from the state machine; groups accept no other kind. */
 public interface AppliedProposal extends Proposal {
-  /** What the entry's bytes decode to, which spares the leader the decoding. */
+  /** The decoded entry, so that the leader need not decode its own proposal. */
   LogEntry entry();
 
   /**

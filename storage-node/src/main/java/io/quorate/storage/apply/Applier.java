@@ -23,12 +23,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what each command does to a store, and does it.
+ * Applies commands to a store.
  *
- * <p>Deterministic: results and state follow from the store and the log alone; no clock, thread or
- * order of a hash table has a part in it. What a client can cause is a refusal, the same on every
- * replica; an exception means a broken invariant. Every change takes the next revision, one for all
- * keys that it changes. On the apply thread; the caller publishes.
+ * <p>Deterministic: results and state depend only on the store and the log, never on a clock, a
+ * thread or hash table order. Bad client input causes a rejection, the same on every replica; an
+ * exception means a broken invariant. Every change takes the next revision, shared by all keys that
+ * it changes. Runs on the apply thread; the caller publishes.
  */
 final class Applier {
   private final MvccStore store;
@@ -46,9 +46,9 @@ final class Applier {
   private int readBudgetBytes;
 
   /**
-   * Goes on where the store stands.
+   * Resumes from the store's position.
    *
-   * @param usage what tenants have in the store
+   * @param usage the tenants' storage usage in the store
    * @param changed called for each key of a tenant that is written or deleted
    */
   Applier(MvccStore store, UsageCounts usage, Consumer<byte[]> changed) {
@@ -66,7 +66,7 @@ final class Applier {
     this.stampMs = position.stampMs();
   }
 
-  /** Where the state stands, unpublished writes included. */
+  /** The current position, unpublished writes included. */
   Position position() {
     return new Position(
         appliedIndex,
@@ -86,14 +86,12 @@ final class Applier {
     return ownership;
   }
 
-  /**
-   * The group's time at which something ends next, {@link ExpirationIndex#NEVER} when nothing does.
-   */
+  /** The group time of the next expiration, {@link ExpirationIndex#NEVER} when there is none. */
   long nextEndMs() {
     return Math.min(writer.ends().firstMs(), leases.firstMs());
   }
 
-  /** How many a tenant has. From any thread. */
+  /** The number of leases that a tenant has. For any thread. */
   int leases(int tenantId) {
     return leases.count(tenantId);
   }
@@ -149,7 +147,7 @@ final class Applier {
     return apply(operation, false);
   }
 
-  /** Whether it is the retry of an idempotent write that was applied. For any thread. */
+  /** Whether the operation is a retry of an applied idempotent write. For any thread. */
   boolean hasApplied(Operation operation) {
     return operation instanceof Operation.Once once && requests.has(once.requestId());
   }
@@ -187,8 +185,8 @@ final class Applier {
   }
 
   /**
-   * Checked again here, although the leader checks at its door: what is in the log must not depend
-   * on which version of the software let it in.
+   * Validates an operation again, although the leader did on arrival: the result of applying the
+   * log must not depend on the software version that accepted the operation.
    */
   private static @Nullable ErrorCode invalid(Operation operation) {
     if (operation.tenantId() == StoreKeys.OWN_TENANT) {
@@ -287,7 +285,7 @@ final class Applier {
     if (Arrays.compareUnsigned(start, end) >= 0) {
       return new Outcome.Deleted(revision, 0, false);
     }
-    // One more than may be deleted tells whether any are left.
+    // Fetch one key more than the limit, to detect whether any remain.
     List<byte[]> keys = store.latestKeys(start, end, range.limit() + 1);
     int count = Math.min(keys.size(), range.limit());
     if (count > 0) {

@@ -3,10 +3,10 @@ package io.quorate.storage.apply;
 /**
  * A replica's state checksum at a checkpoint entry.
  *
- * @param index the entry's
+ * @param index the log index of the checkpoint entry
  * @param checksum of the whole state, {@link StateChecksum#ofState}
- * @param revision the state's
- * @param comparedRevision the newest revision at which a note was compared so far, -1 before any;
- *     equal to {@code revision} once everything written so far was compared
+ * @param revision the state's revision at that entry
+ * @param comparedRevision the newest revision whose checksum was compared with the leader's, -1
+ *     before the first comparison; equal to {@code revision} once all writes so far were compared
  */
 public record Checkpoint(long index, long checksum, long revision, long comparedRevision) {}

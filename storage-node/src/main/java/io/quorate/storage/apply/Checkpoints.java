@@ -9,12 +9,11 @@ import org.jspecify.annotations.Nullable;
  * This replica's checksums at the last checkpoints, compared with the leader's to detect
  * divergence.
  *
- * <p>Notes are in memory only, on purpose: after a restart or an installed snapshot a replica
- * compares what it noted since, and is silent about what it never computed itself. On the apply
- * thread.
+ * <p>Checksums are deliberately kept in memory only: after a restart or an installed snapshot a
+ * replica compares only those it has computed since. Runs on the apply thread.
  */
 final class Checkpoints {
-  /** More than one, since a new leader may carry a note older than the newest. */
+  /** More than one, since a new leader may send the checksum of an older checkpoint. */
   static final int KEPT = 16;
 
   private final Deque<Checkpoint> notes = new ArrayDeque<>();
@@ -23,7 +22,7 @@ final class Checkpoints {
     return notes.peekLast();
   }
 
-  /** Compares, then notes the present state. */
+  /** Compares the leader's previous checksum with ours, then records the current one. */
   void apply(Command.Checkpoint command, long index, long revision, long stateChecksum) {
     Checkpoint last = notes.peekLast();
     long comparedRevision = last == null ? -1 : last.comparedRevision();
@@ -36,7 +35,7 @@ final class Checkpoints {
       }
     }
     if (last != null && last.index() == index) {
-      // Of two in one entry a leader carries the later on: its state is the one at that index.
+      // Two checkpoints in one entry: keep the later, since the leader sends that one next.
       notes.removeLast();
     } else if (notes.size() == KEPT) {
       notes.removeFirst();

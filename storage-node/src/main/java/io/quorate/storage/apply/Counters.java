@@ -2,13 +2,13 @@ package io.quorate.storage.apply;
 
 import java.nio.charset.StandardCharsets;
 
-/** Counters are decimal integers of 64 bits with sign, as text: what everybody can read. */
+/** Counter values: signed 64-bit integers as decimal text, so that any client can read them. */
 final class Counters {
   private static final int LONGEST = Long.toString(Long.MIN_VALUE).length();
 
   private Counters() {}
 
-  /** Reads what {@link #write} wrote, or a person: leading zeros are no harm. */
+  /** Parses a counter; accepts leading zeros, which a user may have written. */
   static long read(byte[] value) {
     if (value.length > LONGEST) {
       throw new NumberFormatException("too long");

@@ -27,13 +27,12 @@ import org.jspecify.annotations.Nullable;
  * Records expire after ten minutes. Above its capacity the table evicts the oldest record of the
  * tenant with the most bytes, so that no tenant shortens the retention of others.
  *
- * <p>The group's time jumps when a leader's clock does, which would expire everything at once. So
- * the table's own time advances by a second at most from one entry with requests to the next: it
- * may run slower than the clocks, never faster. On the apply thread, but for {@link
- * #has(RequestId)}.
+ * <p>The table keeps its own time, so that a jump in group time cannot expire everything at once.
+ * That time advances by at most a second from one entry with requests to the next: it may run
+ * slower than the clocks, never faster. Runs on the apply thread, except {@link #has(RequestId)}.
  */
 final class DeduplicationTable {
-  /** A record beyond this is followed by another one of the same entry. */
+  /** Size at which an entry's requests are split into another record. */
   private static final int ROW_BYTES = 256 << 10;
 
   private static final long MAX_STEP_MS = 1_000;
@@ -51,7 +50,7 @@ final class DeduplicationTable {
           Comparator.comparingLong((Tenant tenant) -> -tenant.bytes)
               .thenComparingInt(tenant -> tenant.id));
 
-  /** All rows by age. */
+  /** All rows, oldest first. */
   private final Map<RequestRow.Key, Row> rows = new LinkedHashMap<>();
 
   /** Requests of the entry that is being applied, by tenant. */
@@ -61,7 +60,7 @@ final class DeduplicationTable {
   private @Nullable Row newest;
   private long bytes;
 
-  /** A request's row and its number in it. */
+  /** A request's row and its index in that row. */
   private record Place(RequestRow.Key row, int number) {}
 
   private record Row(
@@ -88,7 +87,7 @@ final class DeduplicationTable {
     load();
   }
 
-  /** In the order in which they were written, though the store has them by tenant. */
+  /** Indexes the records in write order; the store sorts them by tenant. */
   private void load() {
     List<Row> found = new ArrayList<>();
     StoreKeys.forEachOwn(
@@ -120,7 +119,7 @@ final class DeduplicationTable {
     return places.containsKey(requestId);
   }
 
-  /** A request that was applied before; null when the table does not have it. */
+  /** The applied request with this id; null when the table does not have it. */
   @Nullable AppliedRequest find(int tenantId, RequestId requestId) {
     AppliedRequest fresh = addedById.get(requestId);
     if (fresh != null) {
@@ -219,14 +218,14 @@ final class DeduplicationTable {
       tenant = tenants.get(tenantId);
     }
     if (count > 0) {
-      // The last record tells the time, and a start knows only those that are there.
+      // The newest row holds the table's time, and a restart sees only the remaining rows.
       newest = null;
       rows.values().forEach(row -> newest = row);
     }
     return count;
   }
 
-  /** Whether a tenant has requests here, those of the present entry included. */
+  /** Whether a tenant has requests here, those of the current entry included. */
   boolean has(int tenantId) {
     return tenants.containsKey(tenantId) || added.containsKey(tenantId);
   }
@@ -241,7 +240,10 @@ final class DeduplicationTable {
     }
   }
 
-  /** The present entry's rows stay: they carry the time, and a revision writes a key once. */
+  /**
+   * Never evicts the current entry's rows: they hold the table's time, and a key is written only
+   * once per revision.
+   */
   private void evict(long index, long revision) {
     while (bytes > capacityBytes) {
       Row oldestOfMost = byBytes.first().rows.getFirst();

@@ -2,7 +2,7 @@ package io.quorate.storage.apply;
 
 import java.util.Locale;
 
-/** This replica's state is not what the leader's was at the same index; it must stop serving. */
+/** This replica's state differs from the leader's at the same index; it must stop serving. */
 public final class DivergenceException extends RuntimeException {
   public DivergenceException(long index, long ours, long leaders) {
     super(

@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Secondary index of keys by expiration time, and by lease: rows in the store.
+ * Secondary index of keys by expiration time and by lease, kept as rows in the store.
  *
  * <p>{@link KeyWriter} updates it with every write of a key, so that a row exists exactly while its
  * key has that expiration. The engine keeps the nodes of removed rows in its tree, and iterating
@@ -34,7 +34,7 @@ final class ExpirationIndex {
   private final MvccStore store;
   private final KeyWriter writer;
 
-  /** No row has an earlier time; one has this time, unless {@link #isStale}. */
+  /** Lower bound of the rows' times; exact unless {@link #isStale}. */
   private long firstMs;
 
   private boolean isStale = true;
@@ -44,7 +44,7 @@ final class ExpirationIndex {
     this.writer = writer;
   }
 
-  /** A tenant's key was changed; null: it is absent. */
+  /** Updates the index for a change of a tenant's key; a null version means absent. */
   void changed(byte[] storeKey, @Nullable Version before, @Nullable Version after, long revision) {
     long was = before == null ? 0 : before.expiresAtMs();
     long is = after == null ? 0 : after.expiresAtMs();

@@ -24,35 +24,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One group's state on one replica: drives an {@link Applier} with what Raft commits, publishes
- * each run at once, and hands out views to readers.
+ * The Raft state machine of one replica: passes committed entries to an {@link Applier}, publishes
+ * each batch atomically, and provides views to readers.
  *
- * <p>A replica that may not have the state that the log says must not answer anybody. So the first
- * throwable of any kind is final: the store is left as it is, without the mark of a clean close, no
- * more entries are applied, and no more views are given. The engine calls on its apply thread;
- * {@link #view}, {@link #position} and {@link #failure} are for any thread.
+ * <p>A replica whose state may not match the log must not serve requests. So the first throwable of
+ * any kind is fatal: the store gets no clean-shutdown marker, no more entries are applied, and no
+ * more views are opened. The Raft engine calls it on the apply thread; {@link #view},
+ * {@link #position} and {@link #failure} are for any thread.
  */
 public final class GroupStateMachine implements StateMachine, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GroupStateMachine.class);
   private static final long CLOSE_TIMEOUT_MS = 30_000;
 
-  /** Follows a state machine; calls come on the apply thread and must not block or throw. */
+  /** Receives state machine events on the apply thread; must not block or throw. */
   public interface Listener {
-    /** A key of a tenant was written or deleted; published with the present run. */
+    /** A tenant's key was written or deleted; the change is published with the current batch. */
     default void changed(byte[] storeKey) {}
 
     /** Everything up to this position is visible to readers now. */
     default void published(Position position) {}
 
     /**
-     * This replica leads. A new listener is notified too, on its thread; it may be notified twice
-     * of one term.
+     * This replica became leader. A listener added later is notified too, on the thread that adds
+     * it; it may be notified twice for one term.
      *
      * @param stampMs the group's time as of the last entry before that term
      */
     default void leaderStarted(long term, long stampMs) {}
 
-    /** This replica leads no more. */
+    /** This replica lost leadership. */
     default void leaderStopped() {}
 
     default void failed(Throwable error) {}
@@ -66,17 +66,17 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   private volatile @Nullable Throwable failure;
   private volatile boolean closed;
 
-  // Guarded by leadershipLock, as is telling the listener of it.
+  // Guarded by leadershipLock, which is also held while notifying the listener.
   private @Nullable Leadership leadership;
   private final Object leadershipLock = new Object();
 
-  // Of the apply thread, but for opening and for counting leases.
+  // Used by the apply thread; other threads only create it, count leases and detect retries.
   private volatile Applier applier;
   private volatile Published published;
 
   private record Leadership(long term, long stampMs) {}
 
-  /** What readers see. The position's store is kept open by whoever acquires the handle. */
+  /** The state visible to readers. Acquiring the handle keeps its store open. */
   private record Published(
       StoreHandle handle,
       Position position,
@@ -99,10 +99,10 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   }
 
   /**
-   * Opens what a clean close left in the directory, or an empty state; blocks.
+   * Opens the store that a clean shutdown left in the directory, or an empty one; blocks.
    *
-   * @param directory the replica's own, for its stores
-   * @param background runs the writing of snapshots, and what stores do by the way
+   * @param directory holds this replica's stores
+   * @param background writes snapshots and runs the stores' background work
    */
   public static GroupStateMachine open(
       String groupId, Path directory, MvccStores stores, SnapshotFiles files, Executor background) {
@@ -112,7 +112,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     return new GroupStateMachine(groupId, opener, snapshots, background, opener.open());
   }
 
-  /** Sets the one listener; it is notified at once when the replica failed before. */
+  /** Sets the only listener; notifies it at once if the replica has already failed. */
   public void listen(Listener newListener) {
     synchronized (leadershipLock) {
       listener = newListener;
@@ -131,24 +131,22 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     return published.position();
   }
 
-  /** The group's time at which something ends next; Long.MAX_VALUE when nothing does. */
+  /** The group time of the next expiration; Long.MAX_VALUE when there is none. */
   public long nextEndMs() {
     return published.nextEndMs();
   }
 
-  /**
-   * What this replica noted at the last checkpoint since it was opened; null when there was none.
-   */
+  /** This replica's last checkpoint since it was opened; null when there was none. */
   public @Nullable Checkpoint lastCheckpoint() {
     return published.lastCheckpoint();
   }
 
-  /** Why the replica serves no more; null while it does. */
+  /** Why the replica stopped serving; null while it serves. */
   public @Nullable Throwable failure() {
     return failure;
   }
 
-  /** What a tenant has in this group, as of the last entry that was applied. */
+  /** A tenant's storage usage in this group, as of the last applied entry. */
   public Usage usage(int tenantId) {
     return published.handle().usage().of(tenantId);
   }
@@ -158,17 +156,17 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     return applier.leases(tenantId);
   }
 
-  /** Whether it is the retry of an idempotent write that was applied. */
+  /** Whether the operation is a retry of an applied idempotent write. */
   public boolean hasApplied(Operation operation) {
     return applier.hasApplied(operation);
   }
 
-  /** As {@link #usage}, of all tenants that have keys here. */
+  /** The {@link #usage} of every tenant that has keys in this group. */
   public SortedMap<Integer, Usage> usageByTenant() {
     return published.handle().usage().byTenant();
   }
 
-  /** Bytes that the state takes, 0 when it is not open. */
+  /** The store's size in bytes, 0 when it is not open. */
   public long sizeBytes() {
     StoreHandle handle = published.handle();
     if (failure != null || !handle.acquire()) {
@@ -182,8 +180,8 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   }
 
   /**
-   * Lets the store give unused space back to the disk, in the background; what it does there ends
-   * when the store is closed. For any thread.
+   * Reclaims the store's unused disk space in the background; closing the store cancels the work.
+   * For any thread.
    */
   public void reclaimSpace() {
     StoreHandle handle = published.handle();
@@ -250,7 +248,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   private void applyEntry(EntryRun run, List<Answer> answers) {
     Proposal proposal = run.proposal();
     if (run.index() <= applier.appliedIndex()) {
-      // Replayed after a start with a trusted store; nobody of this process has proposed it.
+      // Replayed after a restart with a trusted store; this process did not propose it.
       if (proposal != null) {
         proposal.lost("the entry was applied before");
       }
@@ -273,7 +271,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     try {
       answer.proposal().applied(answer.results());
     } catch (RuntimeException e) {
-      // The state is right; a caller that waits for this result runs into its own timeout.
+      // The state is correct; a caller that waits for this result times out.
       LOG.error("group {}: a response was not delivered", groupId, e);
     }
   }
@@ -365,7 +363,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
   @Override
   public void leaderStarted(long term) {
-    // Nothing in the state depends on who leads, but the leader's clock begins at the state's time.
+    // The state does not depend on leadership, but the leader's clock starts at the state's time.
     synchronized (leadershipLock) {
       long stampMs = published.position().stampMs();
       leadership = new Leadership(term, stampMs);
@@ -375,7 +373,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
   @Override
   public void leaderStopped() {
-    // The replica answers what is under way as lost.
+    // The Raft replica reports in-flight proposals as lost.
     synchronized (leadershipLock) {
       leadership = null;
       listener.leaderStopped();
@@ -387,7 +385,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     fail(error);
   }
 
-  /** Ends this replica's service for good. Idempotent, for any thread: the first error counts. */
+  /** Stops this replica permanently. Idempotent, for any thread: the first error is kept. */
   public void fail(Throwable error) {
     synchronized (this) {
       if (failure != null) {
@@ -407,8 +405,8 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   }
 
   /**
-   * Closes the store, cleanly unless the replica failed; after the Raft replica was closed. Waits
-   * for readers.
+   * Closes the store, cleanly unless the replica failed. Call it after closing the Raft replica.
+   * Waits for readers.
    */
   @Override
   public void close() {
@@ -417,7 +415,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     }
     closed = true;
     StoreHandle handle = published.handle();
-    // A clean close would mark files as trusted that may hold half of a run.
+    // After a failure, a clean close would mark files as trusted that may hold a partial batch.
     boolean isSound = failure == null;
     handle.retire(() -> end(handle, isSound));
     try {

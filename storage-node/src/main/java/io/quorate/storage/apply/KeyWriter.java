@@ -22,7 +22,7 @@ final class KeyWriter {
   /**
    * Writes to a store.
    *
-   * @param usage what tenants have in it
+   * @param usage the tenants' storage usage in the store
    * @param changed called for each key of a tenant that is written or deleted
    */
   KeyWriter(MvccStore store, UsageCounts usage, Consumer<byte[]> changed) {
@@ -46,7 +46,7 @@ final class KeyWriter {
     return hash.ofState(position);
   }
 
-  /** The present version, unpublished writes included; null when the key is absent. */
+  /** The current version, unpublished writes included; null when the key is absent. */
   @Nullable Version present(byte[] storeKey) {
     Version latest = store.latest(storeKey);
     return latest == null || latest.isDeleted() ? null : latest;
@@ -56,13 +56,13 @@ final class KeyWriter {
     return ends;
   }
 
-  /** Writes a key that does not end, at a revision at which it was not written yet. */
+  /** Writes a key without TTL or lease; the key must not have been written at this revision. */
   void put(byte[] storeKey, byte[] value, long revision) {
     Version previous = present(storeKey);
     write(storeKey, previous, next(previous, 0, 0, value, revision));
   }
 
-  /** The version after another one, which is null when the key is absent. */
+  /** The version that follows {@code previous}, which is null when the key is absent. */
   static Version next(
       @Nullable Version previous, long expiresAtMs, long leaseId, byte[] value, long revision) {
     return previous == null
@@ -91,7 +91,7 @@ final class KeyWriter {
     tell(storeKey, previous, next);
   }
 
-  /** Deletes a key that is present. */
+  /** Deletes a key, which must exist. */
   void delete(byte[] storeKey, long revision) {
     Version previous = present(storeKey);
     if (previous == null) {

@@ -8,8 +8,7 @@ import io.quorate.proto.op.LeaseKey;
 import java.util.Arrays;
 
 /**
- * A lease as it stands in the store, and the keys that are attached to it, each in a row of its
- * own:
+ * The stored form of a lease. The lease and each key attached to it have one row each:
  *
  * <pre>
  * of a lease = tenant:i32 lease:i64            (of tenant 0, shard {@link StoreKeys#LEASES})
@@ -18,8 +17,9 @@ import java.util.Arrays;
  * its value  = format:u8=1
  * </pre>
  *
- * @param expiresAtMs the group's time at which it ends if nobody keeps it alive
- * @param ending it has ended, with more keys than one step deletes: the rest is to follow
+ * @param expiresAtMs the group time at which the lease expires without a keep-alive
+ * @param ending the lease was revoked or has expired, and further steps must delete its remaining
+ *     keys
  */
 public record LeaseRow(int tenantId, long leaseId, long ttlMs, long expiresAtMs, boolean ending) {
   static final byte[] KEY_ROW_VALUE = {1};
@@ -28,7 +28,7 @@ public record LeaseRow(int tenantId, long leaseId, long ttlMs, long expiresAtMs,
   private static final int NAME_BYTES = 12;
   private static final int KEY_ROW_PREFIX_BYTES = StoreKeys.PREFIX_BYTES + NAME_BYTES;
 
-  /** The same lease, to end at another time. */
+  /** A copy with a new expiration time. */
   LeaseRow until(long newExpiresAtMs) {
     return new LeaseRow(tenantId, leaseId, ttlMs, newExpiresAtMs, false);
   }
@@ -42,12 +42,12 @@ public record LeaseRow(int tenantId, long leaseId, long ttlMs, long expiresAtMs,
     return out.u8(FORMAT).i64(ttlMs).i64(expiresAtMs).u8(ending ? 1 : 0).toByteArray();
   }
 
-  /** Where a tenant's lease stands. */
+  /** The store key of a tenant's lease. */
   public static byte[] storeKey(int tenantId, long leaseId) {
     return StoreKeys.of(StoreKeys.OWN_TENANT, StoreKeys.LEASES, name(tenantId, leaseId));
   }
 
-  /** Where a tenant's leases end. */
+  /** The exclusive end of the key range of a tenant's leases. */
   public static byte[] endOf(int tenantId) {
     byte[] tenant = new ByteWriter(4).i32(tenantId).toByteArray();
     return KeyPrefix.end(StoreKeys.of(StoreKeys.OWN_TENANT, StoreKeys.LEASES, tenant));
@@ -56,7 +56,7 @@ public record LeaseRow(int tenantId, long leaseId, long ttlMs, long expiresAtMs,
   /**
    * Reads a record that this group wrote.
    *
-   * @throws MalformedException when it is none: then the state is not what it was
+   * @throws MalformedException when the record is invalid, which means that the state is corrupt
    */
   public static LeaseRow read(byte[] storeKey, byte[] value) {
     ByteReader name = new ByteReader(StoreKeys.keyOf(storeKey));
@@ -71,7 +71,7 @@ public record LeaseRow(int tenantId, long leaseId, long ttlMs, long expiresAtMs,
     return row;
   }
 
-  /** The row of an attached key, or, with a prefix of a key's place, where its rows begin. */
+  /** The row key of an attached key; with a prefix of shard and key, the start of such rows. */
   static byte[] keyRow(int tenantId, long leaseId, byte[] shardAndKey) {
     byte[] name = name(tenantId, leaseId);
     byte[] row = Arrays.copyOf(name, NAME_BYTES + shardAndKey.length);
@@ -79,7 +79,7 @@ public record LeaseRow(int tenantId, long leaseId, long ttlMs, long expiresAtMs,
     return StoreKeys.of(StoreKeys.OWN_TENANT, StoreKeys.LEASE_KEYS, row);
   }
 
-  /** Where the rows of a lease's keys begin that come behind this one. */
+  /** The start of the range of a lease's key rows that follow {@code after}. */
   public static byte[] keyRowsAfter(int tenantId, long leaseId, LeaseKey after) {
     byte[] place = StoreKeys.of(tenantId, after.shard(), after.key());
     byte[] behind = Arrays.copyOf(place, place.length + 1);
@@ -94,7 +94,7 @@ public record LeaseRow(int tenantId, long leaseId, long ttlMs, long expiresAtMs,
     return KeyPrefix.end(keyRows(tenantId, leaseId));
   }
 
-  /** The key that a row is of. */
+  /** The attached key that a row refers to. */
   public static LeaseKey keyOf(byte[] keyRow) {
     int high = keyRow[KEY_ROW_PREFIX_BYTES] & 0xFF;
     int low = keyRow[KEY_ROW_PREFIX_BYTES + 1] & 0xFF;

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A group's leases: one record each in the store, ordered by expiration time in memory.
  *
- * <p>Keep-alives are the most frequent of all operations and must cost one small write. So the
- * order is not persistent: it is rebuilt from the records at start.
+ * <p>Keep-alives are the most frequent operation and must cost one small write. So the order is not
+ * persisted: it is rebuilt from the records at start.
  *
  * <p>Revocation and expiry delete a lease's keys at the same revision, up to a bound. A lease with
  * more keys is <i>ending</i>: no longer visible, while further steps delete the rest. On the apply
@@ -36,7 +36,7 @@ final class LeaseTable {
   /** By tenant; read by any thread. */
   private final Map<Integer, Integer> counts = new ConcurrentHashMap<>();
 
-  /** What is ending comes first, since its time is over. */
+  /** Leases by expiration time; ending leases come first, since they are already due. */
   private final TreeSet<LeaseRow> byEnd =
       new TreeSet<>(
           Comparator.comparingLong(LeaseTable::endOf)
@@ -49,7 +49,7 @@ final class LeaseTable {
     }
   }
 
-  /** What an expiry came to. */
+  /** The numbers of leases and keys that one expiry step processed. */
   record Ended(int leases, int keys) {}
 
   LeaseTable(MvccStore store, KeyWriter writer) {
@@ -57,9 +57,9 @@ final class LeaseTable {
   }
 
   /**
-   * Leases with a bound of their own.
+   * Creates a table with a custom lease limit.
    *
-   * @param capacity of each tenant
+   * @param capacity the maximum number of leases per tenant
    */
   LeaseTable(MvccStore store, KeyWriter writer, int capacity) {
     this.store = store;
@@ -75,20 +75,17 @@ final class LeaseTable {
     return lease.ending() ? 0 : lease.expiresAtMs();
   }
 
-  /** How many a tenant has. From any thread. */
+  /** The number of leases that a tenant has. For any thread. */
   int count(int tenantId) {
     return counts.getOrDefault(tenantId, 0);
   }
 
-  /**
-   * The time at which the next lease is to be ended, {@link ExpirationIndex#NEVER} when there is
-   * none.
-   */
+  /** The time at which the next lease expires, {@link ExpirationIndex#NEVER} when there is none. */
   long firstMs() {
     return byEnd.isEmpty() ? ExpirationIndex.NEVER : endOf(byEnd.first());
   }
 
-  /** Whether a key of that shard can have that lifetime; null when it can. */
+  /** Why a key of that shard cannot have that lifetime; null when it can. */
   @Nullable ErrorCode refusal(int tenantId, int shard, Lifetime lifetime) {
     long leaseId = lifetime.leaseId();
     boolean isFit =
@@ -102,9 +99,9 @@ final class LeaseTable {
   }
 
   /**
-   * Does what is asked of a lease. Anything but a refusal takes the revision.
+   * Grants, renews or revokes a lease. Every outcome but a rejection consumes the revision.
    *
-   * @param revision the next one
+   * @param revision the next revision
    */
   Outcome apply(Operation.OfLease operation, long stampMs, long revision) {
     LeaseRow lease = live(operation.tenantId(), operation.leaseId());
@@ -135,17 +132,17 @@ final class LeaseTable {
     return begin(lease, stampMs, revision);
   }
 
-  /** Gives it its whole time from now on. */
+  /** Restarts the lease's TTL. */
   private Outcome begin(LeaseRow lease, long stampMs, long revision) {
     write(lease.until(stampMs + lease.ttlMs()), revision);
     return new Outcome.Leased(revision, lease.ttlMs());
   }
 
   /**
-   * Ends leases whose time is over, and goes on with those that are ending. The first one is done
-   * as far as a step goes whatever it takes.
+   * Expires due leases and continues with ending ones. The first lease always gets a full deletion
+   * step, whatever the limit.
    *
-   * @param limit of leases, and of keys before the last lease
+   * @param limit the maximum number of leases; no further lease is started after this many keys
    */
   Ended expire(long upToMs, int limit, long revision) {
     int ended = 0;
@@ -155,14 +152,14 @@ final class LeaseTable {
       keys += end(lease, revision);
       ended++;
       if (leases.containsKey(Name.of(lease))) {
-        // Its keys are more than a step: the next one goes on with it, at another revision.
+        // The lease has more keys than one step deletes; the next step continues at a new revision.
         break;
       }
     }
     return new Ended(ended, keys);
   }
 
-  /** Ends leases of a tenant that has no keys any more; gives how many. */
+  /** Removes up to {@code limit} leases of a tenant that has no keys left; returns how many. */
   int endAll(int tenantId, int limit, long revision) {
     List<LeaseRow> ended =
         byEnd.stream().filter(lease -> lease.tenantId() == tenantId).limit(limit).toList();
@@ -170,11 +167,11 @@ final class LeaseTable {
     return ended.size();
   }
 
-  /** Deletes the lease's keys, and the lease with the last of them. */
+  /** Deletes one step of the lease's keys, and the lease itself with the last of them. */
   private int end(LeaseRow lease, long revision) {
     byte[] start = LeaseRow.keyRows(lease.tenantId(), lease.leaseId());
     byte[] end = LeaseRow.endOfKeyRows(lease.tenantId(), lease.leaseId());
-    // One more than may be deleted tells whether any are left.
+    // Fetch one row more than the limit, to detect whether any remain.
     List<KeyVersion> rows = store.latest(start, end, Limits.MAX_DELETE_STEP + 1);
     int count = Math.min(rows.size(), Limits.MAX_DELETE_STEP);
     for (KeyVersion row : rows.subList(0, count)) {

@@ -6,37 +6,37 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Which shards the group owns, and since which epoch of the routing table. Immutable: changes are
- * rare and look-ups happen with each operation, on all threads.
+ * Which shards the group owns, and since which routing epoch. Immutable: changes are rare, and
+ * every operation looks it up, on any thread.
  */
 public record Ownership(Map<Integer, long[]> epochs) {
-  /** How far a tenant's removal from the group has come. It never comes back. */
+  /** Progress of a tenant's removal from the group. A removal is irreversible. */
   public enum Removal {
     NONE,
     UNDER_WAY,
     DONE
   }
 
-  /** What stands for the shards of a tenant that is removed; compared as objects. */
+  /** Sentinels that replace the epochs of a removed tenant; compared by identity. */
   private static final long[] REMOVING = {};
 
   private static final long[] REMOVED = {};
 
-  // Per tenant and shard: 0 never heard of, n owned since epoch n, -n given away at epoch n.
+  // Per tenant and shard: 0 never assigned, n owned since epoch n, -n released at epoch n.
 
-  /** Whether the group owns the shard, and did already when {@code epoch} was current. */
+  /** Whether the group owns the shard, and already owned it at {@code epoch}. */
   public boolean owns(int tenantId, int shard, long epoch) {
     long since = epochOf(tenantId, shard);
     return since > 0 && epoch >= since;
   }
 
-  /** Whether the assignment is news for that shard. */
+  /** Whether the assignment has a newer epoch than the shard, and the tenant is not removed. */
   boolean isChangedBy(AssignShards assign, int shard) {
     return removal(assign.tenantId()) == Removal.NONE
         && assign.epoch() > Math.abs(epochOf(assign.tenantId(), shard));
   }
 
-  /** After the assignment; shards that know a newer epoch, or the same, keep what they have. */
+  /** A copy with the assignment applied; shards with the same or a newer epoch are unchanged. */
   Ownership with(AssignShards assign) {
     long[] before = epochs.get(assign.tenantId());
     int length = Math.max(before == null ? 0 : before.length, assign.lastShard() + 1);
@@ -56,7 +56,7 @@ public record Ownership(Map<Integer, long[]> epochs) {
     return shards == REMOVED ? Removal.DONE : shards == REMOVING ? Removal.UNDER_WAY : Removal.NONE;
   }
 
-  /** Without any shard of a tenant, for good. */
+  /** A copy in which the tenant is permanently removed and has no shards. */
   Ownership without(int tenantId, boolean done) {
     Map<Integer, long[]> changed = new HashMap<>(epochs);
     changed.put(tenantId, removed(done));

@@ -11,14 +11,14 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Ownership as it stands in the store, one record per shard under the group's own tenant:
+ * The stored form of shard ownership, one record per shard under the internal tenant 0:
  *
  * <pre>
  * key   = tenant:i32 shard:i32
  * value = format:u8=1 owned:u8 epoch:i64
  * </pre>
  *
- * and, in their place, one for each tenant who was removed from the group:
+ * A single tombstone replaces the records of a tenant that was removed from the group:
  *
  * <pre>
  * key   = tenant:i32
@@ -46,7 +46,7 @@ final class OwnershipRecords {
     return new ByteWriter(2).u8(1).u8(done ? 1 : 0).toByteArray();
   }
 
-  /** What all the records of a store say; on the apply thread. */
+  /** Loads the ownership from a store's records; on the apply thread. */
   static Ownership read(MvccStore store) {
     // Descending, so that a tenant's highest shard comes first and sizes its array.
     Deque<KeyVersion> records = new ArrayDeque<>();

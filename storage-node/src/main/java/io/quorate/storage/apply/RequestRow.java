@@ -33,7 +33,7 @@ record RequestRow(Key key, long stampMs, long steadyMs, List<AppliedRequest> req
   }
 
   /**
-   * Where it stands.
+   * Identifies a row.
    *
    * @param index of the log entry
    * @param part from 0, when an entry's writes are too many for one row
@@ -66,13 +66,13 @@ record RequestRow(Key key, long stampMs, long steadyMs, List<AppliedRequest> req
       return outcome;
     }
 
-    /** About what it takes in the row and in the index of it. */
+    /** Approximate size in the row and in the in-memory index. */
     int bytes() {
       return OVERHEAD_BYTES + encodedOutcome.length;
     }
   }
 
-  /** About what it takes in state and memory. */
+  /** Approximate size in the store and in memory. */
   int bytes() {
     return requests.stream().mapToInt(AppliedRequest::bytes).sum();
   }
@@ -90,7 +90,7 @@ record RequestRow(Key key, long stampMs, long steadyMs, List<AppliedRequest> req
   /**
    * Reads a record that this group wrote.
    *
-   * @throws MalformedException when it is none: then the state is not what it was
+   * @throws MalformedException when the record is invalid, which means that the state is corrupt
    */
   static RequestRow read(byte[] storeKey, byte[] value) {
     ByteBuffer name = ByteBuffer.wrap(StoreKeys.keyOf(storeKey));

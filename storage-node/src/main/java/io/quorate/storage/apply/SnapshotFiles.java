@@ -7,7 +7,7 @@ import io.quorate.storage.snapshot.SnapshotDamagedException;
 import java.nio.file.Path;
 import java.util.Iterator;
 
-/** The files of a snapshot, as the state machine needs them. Methods may block. */
+/** Reads and writes snapshot files for the state machine. Methods may block. */
 public interface SnapshotFiles {
   /** Writes the view into the directory; files and directory are synced when this returns. */
   void write(PinnedView view, Path directory);
@@ -15,7 +15,7 @@ public interface SnapshotFiles {
   /**
    * Opens the snapshot in a directory.
    *
-   * @throws SnapshotDamagedException when it is not whole
+   * @throws SnapshotDamagedException when the snapshot is incomplete or corrupt
    */
   Contents open(Path directory);
 

@@ -31,7 +31,7 @@ record SnapshotTransfer(SnapshotFiles files, Executor background) {
         close(view, whenClosed);
       }
     } catch (Throwable e) {
-      // A snapshot that was not made costs a longer log. The state itself is not in doubt.
+      // A failed snapshot only delays log truncation. The state itself is intact.
       done.failed(e);
       return;
     }
@@ -46,7 +46,7 @@ record SnapshotTransfer(SnapshotFiles files, Executor background) {
     }
   }
 
-  /** Fails unless the snapshot is whole. */
+  /** Throws if the snapshot is incomplete or corrupt. */
   void verify(Path directory) {
     files.open(directory).close();
   }

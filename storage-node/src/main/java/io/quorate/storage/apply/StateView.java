@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state as of one published position, with the ownership of then. It keeps its store open until
- * it is closed, so it is for one request, not for keeping.
+ * A read view of the state and shard ownership at one published position. It keeps its store open
+ * until it is closed, so hold it for one request only.
  *
  * @param handle acquired for this view, which releases it
  */

@@ -18,7 +18,7 @@ record StoreDirectories(Path parent) {
   private static final String PREFIX = "store-";
   private static final Pattern NAME = Pattern.compile(PREFIX + "[0-9]{1,18}");
 
-  /** Those that exist, newest first. */
+  /** The existing store directories, newest first. */
   List<Path> newestFirst() {
     try {
       Files.createDirectories(parent);
@@ -33,7 +33,7 @@ record StoreDirectories(Path parent) {
     }
   }
 
-  /** The name for one that is newer than all that exist. */
+  /** The path for a new store, numbered above all existing ones. */
   Path next() {
     List<Path> existing = newestFirst();
     return parent.resolve(PREFIX + (existing.isEmpty() ? 1 : number(existing.get(0)) + 1));

@@ -14,7 +14,7 @@ final class StoreHandle {
   private final MvccStore store;
   private final Path directory;
   private final UsageCounts usage;
-  // One for the state machine until it retires the store, and one for each user; 0 is final.
+  // One reference for the state machine until it retires the store, one per reader; 0 is final.
   private final AtomicInteger users = new AtomicInteger(1);
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile Runnable whenUnused = () -> {};
@@ -52,13 +52,13 @@ final class StoreHandle {
     }
   }
 
-  /** Lets nobody in who comes later than the last user; then runs the action. To be called once. */
+  /** Drops the state machine's reference; the last release runs the action. Call it once. */
   void retire(Runnable action) {
     whenUnused = action;
     release();
   }
 
-  /** Waits for a retired store's action; false when users are still in it after that time. */
+  /** Waits until a retired store's action has run; false on timeout. */
   boolean awaitUnused(long timeoutMs) throws InterruptedException {
     return closed.await(timeoutMs, TimeUnit.MILLISECONDS);
   }

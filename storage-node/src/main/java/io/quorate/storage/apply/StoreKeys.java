@@ -12,12 +12,12 @@ import java.util.function.Consumer;
 
 /**
  * The layout of a group's keys: {@code tenant:u32 shard:u16 key}, big-endian, so that a shard is a
- * prefix and a tenant's shards stand together.
+ * prefix and a tenant's shards are adjacent.
  *
- * <p>Tenant 0 is the group's own. Its shard 0 holds the keys of transactions (the catalog, in group
- * {@code meta}), its shard 1 one record per shard that the group owns or owned, its shard 2 the
- * answers to requests that may come again. Its shard 3 has keys by the times at which they end, its
- * shard 4 leases, its shard 5 the keys that are attached to them.
+ * <p>Tenant 0 holds the group's internal ("own") records. Its shard 0 has the keys of internal
+ * transactions (the catalog, in group {@code meta}), shard 1 one record per shard that the group
+ * owns or owned, shard 2 the deduplication table, shard 3 the expiration index, shard 4 leases, and
+ * shard 5 the keys that are attached to leases.
  */
 public final class StoreKeys {
   public static final int PREFIX_BYTES = 6;
@@ -41,7 +41,7 @@ public final class StoreKeys {
 
   private StoreKeys() {}
 
-  /** Where a tenant's key stands in the store; with an empty key, where the shard begins. */
+  /** The store key of a tenant's key; with an empty key, the start of the shard. */
   public static byte[] of(int tenantId, int shard, byte[] key) {
     byte[] storeKey = new byte[PREFIX_BYTES + key.length];
     INT.set(storeKey, 0, tenantId);
@@ -50,7 +50,7 @@ public final class StoreKeys {
     return storeKey;
   }
 
-  /** Where a tenant's keys begin: a prefix of all of them. */
+  /** The prefix of all store keys of a tenant. */
   static byte[] of(int tenantId) {
     byte[] prefix = new byte[Integer.BYTES];
     INT.set(prefix, 0, tenantId);
@@ -58,8 +58,7 @@ public final class StoreKeys {
   }
 
   /**
-   * The end of a range of keys of a shard: exclusive, and the shard's end when {@code end} is
-   * empty.
+   * The exclusive end of a key range in a shard; the end of the shard when {@code end} is empty.
    */
   public static byte[] endOf(int tenantId, int shard, byte[] end) {
     return end.length == 0 ? KeyPrefix.end(of(tenantId, shard, NO_END)) : of(tenantId, shard, end);
@@ -69,7 +68,7 @@ public final class StoreKeys {
     return of(OWN_TENANT, OWN_KEYS, key);
   }
 
-  /** Passes on the group's own records of one kind, ascending; on the apply thread. */
+  /** Visits the internal records of one kind in ascending order; on the apply thread. */
   static void forEachOwn(MvccStore store, int kind, Consumer<KeyVersion> sink) {
     byte[] start = of(OWN_TENANT, kind, NO_END);
     byte[] end = endOf(OWN_TENANT, kind, NO_END);
@@ -83,7 +82,7 @@ public final class StoreKeys {
     } while (step.size() == READ_STEP);
   }
 
-  /** Whether a key is one of the group's own and not of a tenant. */
+  /** Whether a key is internal to the group rather than a tenant's. */
   static boolean isOwn(byte[] storeKey) {
     return tenantOf(storeKey) == OWN_TENANT;
   }
@@ -92,17 +91,17 @@ public final class StoreKeys {
     return (int) INT.get(storeKey, 0);
   }
 
-  /** Shard and key. */
+  /** The store key without its tenant: shard and key. */
   static byte[] withoutTenant(byte[] storeKey) {
     return Arrays.copyOfRange(storeKey, Integer.BYTES, storeKey.length);
   }
 
-  /** Where the keys of all tenants begin. */
+  /** The start of the key range of all tenants. */
   public static byte[] startOfTenants() {
     return of(OWN_TENANT + 1);
   }
 
-  /** Above the keys of all tenants. */
+  /** The exclusive end of the key range of all tenants. */
   public static byte[] endOfTenants() {
     return of(-1);
   }

@@ -14,8 +14,8 @@ record StoreOpener(MvccStores stores, StoreDirectories directories, UsageFile us
   private static final Logger LOG = LoggerFactory.getLogger(StoreOpener.class);
 
   /**
-   * The newest store that can be trusted, or an empty one. Others are removed: an older one that
-   * was replaced by a snapshot is of no use, even when it was closed cleanly.
+   * Opens the newest store if it can be trusted, else an empty one. Removes all others: a store
+   * that a snapshot replaced is useless, even when it was closed cleanly.
    */
   StoreHandle open() {
     List<Path> existing = directories.newestFirst();
@@ -23,7 +23,7 @@ record StoreOpener(MvccStores stores, StoreDirectories directories, UsageFile us
         existing.stream()
             .findFirst()
             .flatMap(newest -> stores.openTrusted(newest).map(store -> trusted(store, newest)));
-    // A new one doesn't take the name of an old one: whoever reads that last removes its files.
+    // Never reuse an old store's name: its last reader deletes the files under that name.
     Path fresh = directories.next();
     existing.stream()
         .filter(path -> trusted.isEmpty() || !path.equals(trusted.get().directory()))
@@ -54,7 +54,7 @@ record StoreOpener(MvccStores stores, StoreDirectories directories, UsageFile us
     return new StoreHandle(store, directory, rows.usage());
   }
 
-  /** Closes a store so that the next start can go on with it. */
+  /** Closes a store cleanly, so that the next start can reopen it. */
   void close(StoreHandle handle) {
     usageFile.write(handle.store().position(), handle.usage().byTenant());
     handle.store().close();
@@ -66,7 +66,7 @@ record StoreOpener(MvccStores stores, StoreDirectories directories, UsageFile us
       replaced.store().close();
       StoreDirectories.delete(replaced.directory());
     } catch (RuntimeException e) {
-      // It costs disk until the next start, which removes all directories but the newest.
+      // The files waste disk space until the next start, which keeps only the newest directory.
       LOG.warn("the replaced store in {} was not removed", replaced.directory(), e);
     }
   }

@@ -14,16 +14,16 @@ record TenantRemoval(
     MvccStore store, KeyWriter writer, LeaseTable leases, DeduplicationTable requests) {
 
   /**
-   * The next step, at a revision of its own.
+   * Runs the next removal step, at its own revision.
    *
-   * @param limit of what is deleted; the records of shards come on top in the first step
+   * @param limit the maximum number of deletions; the first step also deletes the ownership records
    */
   Ownership step(int tenantId, int limit, Ownership ownership, long revision) {
     if (ownership.removal(tenantId) == Ownership.Removal.NONE) {
       var unusedCount =
           deleteAll(OwnershipRecords.removalKey(tenantId), Shards.MAX_SHARDS, revision);
     }
-    // Keys first: they take the rows along by which they end, so leases are without any.
+    // Keys first: deleting them also deletes their index rows, which leaves the leases empty.
     int left = limit - deleteAll(StoreKeys.of(tenantId), limit, revision);
     left -= leases.endAll(tenantId, left, revision);
     left -= requests.removeTenant(tenantId, left, revision);

@@ -38,16 +38,16 @@ final class TxnRun {
   private int rangeDeletions;
 
   /**
-   * What a key will hold; null when it will be absent. What it holds now is read when it is
-   * written: the values of a deleted range may be larger than the heap.
+   * A key's pending version; null for a deletion. The previous version is read only at write time,
+   * since the values of a deleted range may be larger than the heap.
    */
   private record Change(@Nullable Version after) {}
 
   /**
-   * What its gets may return.
+   * Limits on the bytes that a transaction's gets return.
    *
-   * @param maxReadBytes at most
-   * @param readBudgetBytes what is left of that for the whole entry
+   * @param maxReadBytes the limit for this transaction
+   * @param readBudgetBytes the remaining budget of the whole log entry
    */
   record ReadLimits(int maxReadBytes, int readBudgetBytes) {}
 
@@ -62,9 +62,9 @@ final class TxnRun {
   }
 
   /**
-   * A run that has not begun.
+   * Prepares the evaluation of a transaction.
    *
-   * @param revision the one that its changes will have
+   * @param revision the revision that its changes will have
    * @param stampMs the group's time
    */
   TxnRun(
@@ -204,7 +204,7 @@ final class TxnRun {
         found.add(entry.getKey());
       }
     }
-    // Of these, as many as were changed may be no more, or found already.
+    // Over-fetch: keys in the overlay are already deleted or already found.
     for (byte[] storeKey : store.latestKeys(start, end, allowed + changes.size() + 1)) {
       if (!changes.containsKey(storeKey)) {
         found.add(storeKey);
@@ -243,7 +243,7 @@ final class TxnRun {
     return written(change(append.key(), present, value));
   }
 
-  /** Gives a key another value and the same end. */
+  /** Sets a key's value and keeps its expiration time and lease. */
   private Version change(byte[] key, @Nullable Version present, byte[] value) {
     return present == null
         ? put(key, value, 0, 0)

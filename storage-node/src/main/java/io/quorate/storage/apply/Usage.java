@@ -3,8 +3,8 @@ package io.quorate.storage.apply;
 /**
  * A tenant's storage usage in a group.
  *
- * @param keys that are present
- * @param bytes of these keys and their present values; older versions are not counted
+ * @param keys the number of live keys
+ * @param bytes the size of these keys and their current values; older versions are not counted
  */
 public record Usage(long keys, long bytes) {
   public static final Usage NONE = new Usage(0, 0);

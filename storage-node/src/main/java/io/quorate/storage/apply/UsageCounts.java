@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Storage usage of each tenant in a group, updated with each change.
  *
- * <p>The tension: quotas need exact figures at any time, and a figure that is written with each
- * entry would cost another key per write. But these figures follow from the present keys, which the
- * checksum compares already. So they are in memory only, and no part of the state: they are counted
- * along while a snapshot is loaded, and kept beside a store that is closed cleanly ({@link
- * UsageFile}). Whoever has neither counts the keys. However a replica came by them, they are the
- * same on all.
+ * <p>Quotas need exact figures at any time, but persisting them with each entry would cost another
+ * key per write. They derive from the live keys, which the checksum already covers. So they are
+ * kept in memory, outside the replicated state: they are counted while a snapshot is loaded, and
+ * saved in a {@link UsageFile} at a clean shutdown. A replica with neither scans its keys. The
+ * result is the same on all replicas.
  *
- * <p>The apply thread changes them; any may ask, and sees what is applied, published or not.
+ * <p>The apply thread updates the counts; any thread may read them, and sees applied changes even
+ * before they are published.
  */
 final class UsageCounts {
   private static final ScanBudget STEP = new ScanBudget(1_000, 1 << 20, false, false);
@@ -30,7 +30,7 @@ final class UsageCounts {
 
   private final Map<Integer, Count> counts = new ConcurrentHashMap<>();
 
-  /** Whose keys were changed last: most likely it is the next one too. */
+  /** Caches the last changed tenant, since the next change is most likely for the same one. */
   private @Nullable Count latest;
 
   private static final class Count {
@@ -42,7 +42,7 @@ final class UsageCounts {
     }
   }
 
-  /** Counts what a store holds: as long as reading all of it takes. */
+  /** Counts usage with a full scan of the store. */
   static UsageCounts of(MvccStore store) {
     UsageCounts counts = new UsageCounts();
     long revision = store.position().revision();
@@ -66,7 +66,7 @@ final class UsageCounts {
     return counts;
   }
 
-  /** A key of a tenant was changed; null: it is absent. */
+  /** Records a change of a tenant's key; a null version means absent. */
   void changed(byte[] storeKey, @Nullable Version before, @Nullable Version after) {
     int keys = (after == null ? 0 : 1) - (before == null ? 0 : 1);
     long bytes = bytes(storeKey, after) - bytes(storeKey, before);
@@ -98,7 +98,7 @@ final class UsageCounts {
     return count == null ? Usage.NONE : count.usage;
   }
 
-  /** Of all tenants that have keys here. */
+  /** The usage of every tenant that has keys in this group. */
   SortedMap<Integer, Usage> byTenant() {
     SortedMap<Integer, Usage> usages = new TreeMap<>();
     counts.forEach((tenantId, count) -> usages.put(tenantId, count.usage));

@@ -17,15 +17,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The tenants' usage in a store at its clean close, so that the next start need not count it.
+ * Saves the tenants' usage at a clean shutdown, so that the next start need not scan the store.
  *
  * <pre>
  *   i64 magic with the format version | i64 appliedIndex | i64 revision | i64 checksum
  *   varint tenants | per tenant: i32 tenant, varint keys, varint bytes | i64 XXH64 of all this
  * </pre>
  *
- * Equal positions mean equal states, so the file needs no care: it is never removed, not synced,
- * and of no effect unless it is whole and of the very position that was opened. Methods block.
+ * Equal positions mean equal states, so the file is only a cache: it is never removed or synced,
+ * and it is ignored unless it is intact and matches the opened position. Methods block.
  */
 final class UsageFile {
   private static final Logger LOG = LoggerFactory.getLogger(UsageFile.class);
@@ -40,9 +40,9 @@ final class UsageFile {
   private final Path file;
 
   /**
-   * The file of a replica.
+   * Locates the usage file of a replica.
    *
-   * @param directory that its stores are in
+   * @param directory the directory that holds the replica's stores
    */
   UsageFile(Path directory) {
     this.file = directory.resolve(NAME);
@@ -52,12 +52,12 @@ final class UsageFile {
     try {
       Files.write(file, bytes(position, usages));
     } catch (IOException e) {
-      // On a full disk, say. It costs the next start the time to count.
+      // For example a full disk. The next start then scans the store.
       LOG.warn("{} was not written", file, e);
     }
   }
 
-  /** What was written for that position; empty when there is no such thing. */
+  /** The usage saved for that position; empty when the file is missing, invalid or stale. */
   Optional<Map<Integer, Usage>> read(Position position) {
     if (!Files.exists(file)) {
       return Optional.empty();

@@ -27,7 +27,7 @@ final class VerifyingRows implements Iterator<Row> {
     this.rows = rows;
   }
 
-  /** What tenants have, when all rows have passed. */
+  /** The tenants' usage; complete once all rows were read. */
   UsageCounts usage() {
     return usage;
   }
@@ -54,7 +54,7 @@ final class VerifyingRows implements Iterator<Row> {
   public Row next() {
     Row row = rows.next();
     Version newest = row.versions().get(0);
-    // Another row of the same key has older versions.
+    // A further row of the same key holds only older versions.
     boolean isCounted = Arrays.equals(lastKey, row.key());
     lastKey = row.key();
     if (!isCounted && !newest.isDeleted()) {

@@ -9,11 +9,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/**
- * One step of a group's state machine. A log entry carries a batch of them under one time stamp.
- */
+/** One step of a group's state machine. A log entry carries a batch of them under one timestamp. */
 public sealed interface Command {
-  /** What switches over commands must cover, by the codes in the log. */
+  /** Command types with their codes in the log, for exhaustive switches. */
   enum Kind {
     DATA(1),
     ASSIGN_SHARDS(2),
@@ -50,9 +48,8 @@ public sealed interface Command {
   }
 
   /**
-   * Gives shards {@code firstShard..lastShard} of a tenant to the group, or takes them from it, as
-   * of an epoch of the routing table. Idempotent: an older or equal epoch than the shard's changes
-   * nothing.
+   * Assigns shards {@code firstShard..lastShard} of a tenant to the group, or releases them, as of
+   * a routing epoch. Idempotent: an epoch that is not newer than the shard's changes nothing.
    */
   record AssignShards(int tenantId, int firstShard, int lastShard, long epoch, boolean owned)
       implements Command {
@@ -73,10 +70,7 @@ public sealed interface Command {
     }
   }
 
-  /**
-   * Raises the compact revision, at most to the present revision; a lower one than the present
-   * compact revision changes nothing.
-   */
+  /** Raises the compact revision, at most to the current revision. It never lowers it. */
   record Compact(long revision) implements Command {
     @Override
     public Kind kind() {
@@ -85,8 +79,8 @@ public sealed interface Command {
   }
 
   /**
-   * Makes every replica note its checksum at this entry's index, and compare what it noted at the
-   * previous checkpoint with what the leader did then.
+   * Makes every replica record its checksum at this entry's index, and compare its checksum of the
+   * previous checkpoint with the leader's.
    *
    * @param previousIndex the entry index of the checkpoint to compare, 0 for none
    */
@@ -98,12 +92,12 @@ public sealed interface Command {
   }
 
   /**
-   * Ends what is due: deletes keys whose time is over, and leases with their keys, at one revision.
-   * Also without any it brings the group's time forward.
+   * Deletes expired keys, and expired leases with their keys, at one revision. It advances the
+   * group time even when nothing has expired.
    *
-   * @param upToMs the leader's view of the group's time; what ends later stays, and what the
-   *     group's time has not reached
-   * @param limit of keys by their own times, and of leases
+   * @param upToMs the leader's view of the group time; nothing expires that is due after it, or
+   *     after the group time
+   * @param limit the maximum number of keys with a TTL, and also of leases
    */
   record Expire(long upToMs, int limit) implements Command {
     public Expire {
@@ -119,10 +113,11 @@ public sealed interface Command {
   }
 
   /**
-   * Takes all shards of a tenant from the group for good, and deletes what it has there: keys,
-   * leases, and its deduplication records. In steps; the first one ends its service.
+   * Permanently removes a tenant's shards from the group and purges its keys, leases and
+   * deduplication records. Works in steps; the group rejects the tenant's requests from the first
+   * step on.
    *
-   * @param limit of what one step deletes
+   * @param limit the maximum number of deletions in one step
    */
   record RemoveTenant(int tenantId, int limit) implements Command {
     public RemoveTenant {
@@ -138,11 +133,12 @@ public sealed interface Command {
   }
 
   /**
-   * Changes several of the group's own keys (tenant 0) at once, if all guards hold. The catalog is
-   * written by this. A key is changed at most once, since all changes share one revision.
+   * Atomically changes several of the group's internal keys (tenant 0), if all guards hold. The
+   * catalog is written with it. A key is changed at most once, since all changes share one
+   * revision.
    */
   record Transact(List<Guard> guards, List<Mutation> mutations) implements Command {
-    /** Guards and mutations that one transaction can have, each. */
+    /** The maximum number of guards, and of mutations, in one transaction. */
     public static final int MAX_KEYS = 10_000;
 
     public Transact {
@@ -166,7 +162,8 @@ public sealed interface Command {
   }
 
   /**
-   * Holds when the key's mod revision is this; 0: the key is absent. Keys are without the prefix.
+   * A precondition on a key's mod revision; 0 requires that the key is absent. Keys have no store
+   * prefix.
    */
   record Guard(byte[] key, long modRevision) {
     public Guard {

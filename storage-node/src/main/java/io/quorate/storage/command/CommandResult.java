@@ -2,10 +2,10 @@ package io.quorate.storage.command;
 
 import io.quorate.proto.op.Outcome;
 
-/** What a {@link Command} did. The same log gives the same results on every replica. */
+/** The result of a {@link Command}. The same log gives the same results on every replica. */
 public sealed interface CommandResult {
 
-  /** Of a {@link Command.Data}. */
+  /** The result of a {@link Command.Data}. */
   record Data(Outcome outcome) implements CommandResult {}
 
   /**
@@ -16,28 +16,28 @@ public sealed interface CommandResult {
   record Committed(long revision) implements CommandResult {}
 
   /**
-   * A transaction changed nothing, since this guard, the first of them, did not hold.
+   * A transaction changed nothing; {@code key} belongs to the first guard that failed.
    *
-   * @param modRevision the key's present mod revision, 0 when it is absent
+   * @param modRevision the key's current mod revision, 0 when it is absent
    */
   record GuardFailed(byte[] key, long modRevision) implements CommandResult {}
 
   /**
-   * Of a {@link Command.Expire}.
+   * The result of a {@link Command.Expire}.
    *
-   * @param keys that were deleted, those of leases included
-   * @param leases that were ended, or went on ending
+   * @param keys the number of deleted keys, those of leases included
+   * @param leases the number of leases that expired or had more of their keys deleted
    */
   record Expired(int keys, int leases) implements CommandResult {}
 
   /**
-   * Of a {@link Command.RemoveTenant}.
+   * The result of a {@link Command.RemoveTenant}.
    *
    * @param done nothing of the tenant is left
    */
   record Removed(boolean done) implements CommandResult {}
 
-  /** Of all others: they can't be refused. */
+  /** The result of all other commands, which cannot be rejected. */
   record Done() implements CommandResult {}
 
   CommandResult DONE = new Done();

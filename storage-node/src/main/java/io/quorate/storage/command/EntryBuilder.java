@@ -6,9 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Gathers commands into one log entry. Operations go in as the bytes that the gateway made, next to
- * their decoded form, so that the leader neither encodes nor decodes them again. Not for several
- * threads.
+ * Batches commands into one log entry. It takes operations both as the gateway's bytes and in
+ * decoded form, so that the leader neither encodes nor decodes them again. Not thread-safe.
  */
 public final class EntryBuilder {
   private final List<Command> commands = new ArrayList<>();
@@ -36,13 +35,13 @@ public final class EntryBuilder {
     bodyBytes += bytes.length;
   }
 
-  /** About the size of the entry. */
+  /** The approximate size of the entry. */
   public long bytes() {
     return EntryCodec.HEADER_BYTES + bodyBytes;
   }
 
   public Built build(long stampMs) {
-    // Exactly its size, so that it is written once: an entry may have megabytes.
+    // Allocate the exact size to avoid copying: an entry may have megabytes.
     long size = bytes();
     for (byte[] body : bodies) {
       size += ByteWriter.varintBytes(body.length + 1) + 1;
@@ -56,6 +55,6 @@ public final class EntryBuilder {
     return new Built(out.finish(), new LogEntry(stampMs, commands));
   }
 
-  /** An entry's bytes, and what {@link EntryCodec#read} would make of them. */
+  /** An encoded entry with its decoded form, as {@link EntryCodec#read} would return it. */
   public record Built(byte[] bytes, LogEntry entry) {}
 }

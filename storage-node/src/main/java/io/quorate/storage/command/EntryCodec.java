@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The bytes of a log entry; golden vectors in the test resources keep them stable.
+ * The encoding of a log entry; golden vectors in the test resources keep it stable.
  *
  * <pre>
  * entry          = format:u8=1 stampMs:i64 count:i32 (length:varint command){count}
@@ -25,9 +25,9 @@ import java.util.List;
  * remove     (7) = tenant:varint limit:varint
  * </pre>
  *
- * The reader is strict: an unknown format or kind, a value out of bounds or a byte too many is a
- * {@link MalformedException}. A replica that meets one must stop, since skipping what it does not
- * understand would make it another state.
+ * The reader is strict: an unknown format or kind, a value out of bounds or a trailing byte is a
+ * {@link MalformedException}. A replica that meets one must stop, since skipping a command would
+ * make its state diverge.
  */
 public final class EntryCodec {
   static final int FORMAT = 1;

@@ -1,5 +1,4 @@
 /**
- * What the log holds: sealed commands and their results, and the entry that carries a batch of
- * them.
+ * Contents of the Raft log: commands, their results, and the entry that carries a batch of them.
  */
 package io.quorate.storage.command;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * need not agree on the decision. Called for each operation, by any thread; must not block.
  */
 public interface Admission {
-  /** Lets everybody in. */
+  /** Admits every operation. */
   Admission FREE = new Admission() {};
 
   /** Why a tenant may not read; null: it may. */
@@ -18,7 +18,7 @@ public interface Admission {
     return null;
   }
 
-  /** Why a write is not to be done by this group, which holds that state; null: it is. */
+  /** Why this group, in its current state, rejects a write; null to admit it. */
   default @Nullable ErrorCode refusalOfWrite(
       String groupId, Operation operation, GroupStateMachine machine) {
     return null;

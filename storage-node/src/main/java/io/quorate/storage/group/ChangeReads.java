@@ -55,12 +55,12 @@ record ChangeReads(
     }
     watches.ask(asked, done);
     if (!replica.isLeader()) {
-      // It may have come after those who waited were sent away.
+      // Leadership may have ended, and pending polls been failed, before this one was added.
       end();
     }
   }
 
-  /** This replica does not lead any more. */
+  /** Fails the pending long polls after a loss of leadership. */
   void end() {
     watches.end(ErrorCode.NOT_LEADER, ErrorCode.NOT_LEADER.title());
   }

@@ -4,12 +4,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Retention of history, by time and by number of revisions, whichever ends first. Also maps a past
- * time to its revision.
+ * Retention of history, by age and by number of revisions, whichever limit is reached first. Also
+ * maps a past time to its revision.
  *
- * <p>It learns when revisions were from samples, a bounded number of them over the window, so times
- * are exact to a fraction of it, or to a minute, and history lives a little longer rather than
- * shorter. One thread samples; all others are for any thread.
+ * <p>It keeps a bounded number of (time, revision) samples. So times are accurate to a fraction of
+ * the window, at worst a minute, and history is kept slightly longer rather than shorter. One
+ * thread samples; the other methods are for any thread.
  */
 final class CompactionWindow {
   private static final int SAMPLES = 60;
@@ -27,9 +27,9 @@ final class CompactionWindow {
   }
 
   /**
-   * Notes the present revision.
+   * Records the current revision.
    *
-   * @param nowMs monotonic time: a clock that jumps must not end the window
+   * @param nowMs monotonic time: a clock jump must not expire the history
    */
   void sample(long nowMs, long revision) {
     Map.Entry<Long, Long> last = revisionByMs.lastEntry();
@@ -43,12 +43,12 @@ final class CompactionWindow {
     }
   }
 
-  /** The revision up to which history may go, 0 for none. */
+  /** The revision up to which history may be compacted, 0 for none. */
   long compactRevision(long nowMs, long revision) {
     return Math.max(presentAt(nowMs - windowMs), Math.max(0, revision - windowRevisions));
   }
 
-  /** The revision that was present at a time, or a little earlier; 0 when that is not known. */
+  /** The revision that was current at a time, or slightly earlier; 0 when unknown. */
   long presentAt(long atMs) {
     Map.Entry<Long, Long> sample = revisionByMs.floorEntry(atMs);
     return sample == null ? 0 : sample.getValue();

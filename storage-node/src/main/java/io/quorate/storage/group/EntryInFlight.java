@@ -23,8 +23,8 @@ final class EntryInFlight implements AppliedProposal {
   private final AtomicBoolean isAnswered = new AtomicBoolean();
 
   /**
-   * @param answered called once, before those who wait are, so that the next entry is on its way
-   *     while they are told
+   * @param answered called once, before the requests are completed, so that the next entry is
+   *     already in flight while their replies are sent
    */
   EntryInFlight(
       List<QueuedCommands> waiting,
@@ -38,7 +38,7 @@ final class EntryInFlight implements AppliedProposal {
     this.proposedNanos = clock.nanoTime();
   }
 
-  /** Asked for when the entry is committed, by the thread that then applies it. */
+  /** Records the commit time: the apply thread calls this just before it applies the entry. */
   @Override
   public LogEntry entry() {
     if (committedNanos == 0) {

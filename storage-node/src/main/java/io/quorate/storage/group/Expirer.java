@@ -12,26 +12,25 @@ import org.slf4j.LoggerFactory;
 /**
  * Expires keys and leases at the end of their TTL, while this replica leads the group.
  *
- * <p>The tension: many may end at once, and other writes must not wait for them. So it proposes
- * steps of a bounded size, one after the other, and each finds its place among the writes that come
- * meanwhile. There is one timer, for what ends next. While something is to end in a group without
- * writes, an entry a minute brings the time forward: a new leader would take it up where the last
- * entry left it.
+ * <p>Many keys may expire at once, and other writes must not wait for them. So it proposes steps of
+ * a bounded size, one at a time, which interleave with other writes. One timer is set for the next
+ * expiration. While an expiration is pending in an idle group, one entry a minute advances the
+ * group time, because a new leader resumes the time from the last entry.
  *
  * <p>Thread-safe; never blocks, also on the apply thread.
  */
 public final class Expirer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Expirer.class);
 
-  /** By so much time can go back at a change of leaders, beside what they were away. */
+  /** The most group time that a leader change can lose, besides the time without a leader. */
   static final long KEEP_TIME_MS = 60_000;
 
   private static final long RETRY_MS = 500;
 
-  /** Runs things later. */
+  /** Schedules delayed tasks. */
   public interface Timer {
 
-    /** Runs the task once, unless the call that comes back is made before. */
+    /** Runs the task once after the delay; the returned action cancels it. */
     Runnable after(long delayMs, Runnable task);
 
     static Timer of(ScheduledExecutorService scheduler) {
@@ -46,7 +45,9 @@ public final class Expirer implements AutoCloseable {
   private final GroupClock clock;
   private final Timer timer;
 
-  /** What ended next at the last look: a run that changes nothing of it needs no other one. */
+  /**
+   * The next expiration time at the last check; a batch that leaves it unchanged needs no check.
+   */
   private volatile long seenMs = Long.MAX_VALUE;
 
   // Guarded by this.
@@ -82,7 +83,7 @@ public final class Expirer implements AutoCloseable {
     }
   }
 
-  /** Whether a step is to be proposed now; sets the timer if one is to be later. */
+  /** Whether to propose a step now; sets the timer if one is due later. */
   private synchronized boolean isDue() {
     if (isUnderWay || isClosed) {
       return false;
@@ -105,7 +106,7 @@ public final class Expirer implements AutoCloseable {
   }
 
   private void propose() {
-    // Stamps are cut to whole milliseconds, so only those before this one are over for certain.
+    // Timestamps are truncated to milliseconds, so only earlier ones have certainly passed.
     long upToMs = Math.max(0, clock.now().ms() - 1);
     Command step = new Command.Expire(upToMs, Limits.MAX_EXPIRE_STEP);
     group

@@ -38,12 +38,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One replica's service of one group: writes through the log, reads of the state.
+ * Serves one group on one replica: writes through the Raft log, reads from the state machine.
  *
- * <p>Thread-safe and never blocks, but for the {@code local} reads, which look into the store, and
- * {@link #close}. Answers come exactly once, on the caller's thread when they are at hand, else on
- * a thread of the engine (which must not be held up) or of the read executor. There are no timeouts
- * here: who asked gives up by itself, and what it gave up may still be answered.
+ * <p>Thread-safe and non-blocking, except {@code readOwnLocally}, which reads the store, and
+ * {@link #close}. Each request gets exactly one reply: on the caller's thread when it is available
+ * at once, else on a thread of the Raft engine (which must not be blocked) or of the read executor.
+ * There are no timeouts here: callers enforce their own, and may still get a reply afterwards.
  */
 public final class Group implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Group.class);
@@ -64,9 +64,9 @@ public final class Group implements AutoCloseable {
 
   /**
    * @param replica drives {@code machine}; the group closes both
-   * @param readExecutor runs scans and large batches of reads; bounded: what it rejects is answered
+   * @param readExecutor runs scans and large batches of reads; bounded: reads that it rejects fail
    *     as overloaded
-   * @param clock the group's time, for the stamps of entries; the group's own from now on
+   * @param clock provides the timestamps of entries; the group takes ownership of it
    * @param diskFull while true, writes that add data are rejected
    */
   public Group(
@@ -105,15 +105,17 @@ public final class Group implements AutoCloseable {
   }
 
   /**
-   * Writes operations in one log entry, in order; each succeeds or fails for itself.
+   * Writes operations in one log entry, in order; each succeeds or fails independently.
    *
-   * @param operations the bytes of OperationCodec, given away
+   * @param operations encoded by OperationCodec; the group takes ownership of the arrays
    */
   public void write(List<byte[]> operations, Consumer<Reply<Outcome>> done) {
     write(operations, admission, done);
   }
 
-  /** As {@link #write}, of a tenant that may be suspended, and beyond its quota. */
+  /**
+   * As {@link #write}, but bypasses admission control: the tenant may be suspended or over quota.
+   */
   public void restore(List<Operation> operations, Consumer<Reply<Outcome>> done) {
     List<byte[]> encoded =
         operations.stream()
@@ -152,8 +154,8 @@ public final class Group implements AutoCloseable {
   }
 
   /**
-   * What all replies have in common: a failure names the leader, and a callback that throws keeps
-   * no others of the same entry or round from their replies.
+   * Wraps a callback: adds the leader hint to failures, and catches exceptions so that other
+   * requests of the same entry or round still get their replies.
    */
   private <T> Consumer<Reply<T>> replies(Consumer<Reply<T>> callback) {
     return reply -> {
@@ -168,12 +170,12 @@ public final class Group implements AutoCloseable {
     };
   }
 
-  /** What of a frame is not done, by how things are at this moment. */
+  /** The admission check for the operations of one frame; it samples the disk state once. */
   private Function<Operation, @Nullable ErrorCode> refusals(Admission rules) {
     boolean isDiskFull = diskFull.getAsBoolean();
     return operation -> {
       if (machine.hasApplied(operation)) {
-        // It only gets the outcome that it had, though its own effect may have used up a quota.
+        // A retry only gets its first outcome, even if the first attempt used up a quota.
         return rules.refusalOfRead(operation.tenantId());
       }
       return isDiskFull && operation.adds()
@@ -182,7 +184,7 @@ public final class Group implements AutoCloseable {
     };
   }
 
-  /** Reads; linearizable at the leader, or at any replica what it has applied. */
+  /** Serves linearizable reads at the leader, and stale reads at any replica. */
   public void read(ReadFrames.Request request, Consumer<Reply<ReadResult>> callback) {
     Consumer<Reply<ReadResult>> done = replies(callback);
     if (request.operations().size() == 1
@@ -208,7 +210,7 @@ public final class Group implements AutoCloseable {
     return watches.waiting();
   }
 
-  /** Proposes a command of the node's own; fails with a {@link QuorateException}. */
+  /** Proposes an internal command of the node; fails with a {@link QuorateException}. */
   public CompletionStage<CommandResult> propose(Command command) {
     ErrorCode refused = reads.refusal();
     if (refused != null) {
@@ -220,18 +222,18 @@ public final class Group implements AutoCloseable {
   }
 
   /**
-   * Gives up history below a revision, at the leader; fails with a {@link QuorateException}, such
-   * as REVISION_IN_FUTURE.
+   * Compacts the history below a revision, at the leader; fails with a {@link QuorateException},
+   * such as REVISION_IN_FUTURE.
    *
-   * @param revision 0: the present one
-   * @return the position after it
+   * @param revision 0 for the current revision
+   * @return the position after the compaction
    */
   public CompletionStage<Position> compact(long revision) {
     return reads
         .linearizable(StateView::position)
         .thenCompose(
             present -> {
-              // Unsigned, as in frames: a negative one is beyond all.
+              // Revisions are unsigned in frames: a negative one is in the future.
               if (Long.compareUnsigned(revision, present.revision()) > 0) {
                 throw Refusals.of(ChangePages.inFuture(revision, present));
               }
@@ -241,14 +243,14 @@ public final class Group implements AutoCloseable {
   }
 
   /**
-   * What a function finds in the group's own keys, linearizable; it runs on a thread for reads.
-   * Fails with a {@link QuorateException}: of the group, or the function's own.
+   * Runs a linearizable read of the group's internal keys on the read executor. Fails with a
+   * {@link QuorateException} from the group or from the function.
    */
   public <T> CompletionStage<T> readOwn(Function<OwnKeys, T> read) {
     return reads.linearizable(view -> read.apply(new OwnKeys(view)));
   }
 
-  /** As {@link #readOwn}, of what this replica has applied, on the caller's thread. */
+  /** As {@link #readOwn}, but reads this replica's applied state, on the caller's thread. */
   public <T> T readOwnLocally(Function<OwnKeys, T> read) {
     try (StateView view = machine.view()) {
       return read.apply(new OwnKeys(view));
@@ -256,27 +258,27 @@ public final class Group implements AutoCloseable {
   }
 
   /**
-   * Says what of the past can be read, from now on. Both functions are called at reads of the past,
-   * by any thread.
+   * Sets the limits of historical reads. Any thread may call both functions, at each such read.
    *
-   * @param oldestReadable of a tenant; 0: whatever there is
-   * @param revisionBefore the revision of so many milliseconds ago, or a little earlier; 0: unknown
+   * @param oldestReadable a tenant's oldest readable revision; 0 for no limit
+   * @param revisionBefore the revision that was current that many milliseconds ago, or slightly
+   *     earlier; 0 when unknown
    */
   void readHistory(IntToLongFunction oldestReadable, LongUnaryOperator revisionBefore) {
     reader.readHistory(oldestReadable, revisionBefore);
   }
 
-  /** Asks these rules for each operation from now on. */
+  /** Sets the admission rules for all further operations. */
   public void admitBy(Admission rules) {
     admission = rules;
     reader.admitBy(rules);
   }
 
   /**
-   * Keeps history from a revision on, for who reads at it for long. Counts while this replica
-   * leads.
+   * Holds back compaction at a revision, for a long-running reader. Effective only while this
+   * replica is the leader.
    *
-   * @param reader a name of its own, which it must release
+   * @param reader a unique name, which the caller must release
    */
   public void keepHistoryFrom(String reader, long revision) {
     keptRevisions.put(reader, revision);
@@ -286,7 +288,7 @@ public final class Group implements AutoCloseable {
     keptRevisions.remove(reader);
   }
 
-  /** What the settings say is old may go, but nothing from this revision on. */
+  /** The lowest revision held by a reader; automatic compaction does not go beyond it. */
   long keptRevision() {
     return keptRevisions.values().stream().mapToLong(Long::longValue).min().orElse(Long.MAX_VALUE);
   }
@@ -296,7 +298,7 @@ public final class Group implements AutoCloseable {
     publishedListeners.add(listener);
   }
 
-  /** Calls the listener when this replica begins to lead, and when it ends; it must not block. */
+  /** Calls the listener when this replica gains or loses leadership; it must not block. */
   void onLeadership(Runnable listener) {
     leadershipListeners.add(listener);
   }
@@ -306,7 +308,7 @@ public final class Group implements AutoCloseable {
     return proposer.queuedOperations();
   }
 
-  /** Answers all that waits, stops the replica, and closes the state cleanly; blocks. */
+  /** Fails all pending requests, stops the replica, and closes the state cleanly; blocks. */
   @Override
   public void close() {
     end(ErrorCode.UNAVAILABLE, "the node is shutting down");

@@ -6,15 +6,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's own time, by which its keys and leases end.
+ * The group time: the clock by which a group's keys and leases expire.
  *
- * <p>What ends must never end early, and wall clocks jump. So the leader's wall clock counts once,
- * for a group without a past. From then on time is what entries were stamped with, and a leader
- * takes it up where the last entry that it applied has left it, by its monotonic clock. Time stands
- * still while nobody leads and for the first election timeout of each leader. Those who hold leases
- * can't reach a leader then, and get as much longer.
+ * <p>Nothing may expire early, and wall clocks jump. So the leader's wall clock is read only for a
+ * group without entries. After that, each leader resumes from the timestamp of the last applied
+ * entry and advances it by its monotonic clock. The time is paused while there is no leader, and
+ * for the first election timeout of each leader. Lease holders cannot reach a leader then, so their
+ * leases last that much longer.
  *
- * <p>Thread-safe. Without leadership there is no time to give.
+ * <p>Thread-safe. Only a leader can issue timestamps.
  */
 public final class GroupClock {
   private final long electionTimeoutMs;
@@ -22,23 +22,23 @@ public final class GroupClock {
   private final LongSupplier nanoTime;
   private volatile @Nullable Leadership leadership;
 
-  /** Where time was when it began, and when that was by the monotonic clock. */
+  /** The group time and the monotonic time at the start of a leadership term. */
   private record Leadership(long term, long baseMs, long startedNanos) {}
 
   /**
-   * A moment of the group's time.
+   * A timestamp in group time.
    *
-   * @param term in which this replica leads; a stamp counts in no other one
+   * @param term the term in which this replica leads; the timestamp is valid in that term only
    */
   record Stamp(long term, long ms) {}
 
   private static final Stamp NONE = new Stamp(0, 0);
 
   /**
-   * A clock that stands until the first leadership.
+   * Creates a clock that is stopped until this replica first becomes leader.
    *
    * @param wallClockMs Unix time
-   * @param nanoTime never jumps
+   * @param nanoTime monotonic time
    */
   public GroupClock(long electionTimeoutMs, LongSupplier wallClockMs, LongSupplier nanoTime) {
     this.electionTimeoutMs = electionTimeoutMs;
@@ -47,9 +47,9 @@ public final class GroupClock {
   }
 
   /**
-   * This replica leads.
+   * Starts the clock when this replica becomes leader.
    *
-   * @param lastStampMs the last applied one, 0 when there is none
+   * @param lastStampMs the timestamp of the last applied entry, 0 when there is none
    */
   void started(long term, long lastStampMs) {
     long baseMs = lastStampMs == 0 ? wallClockMs.getAsLong() : lastStampMs;
@@ -60,7 +60,7 @@ public final class GroupClock {
     leadership = null;
   }
 
-  /** Never jumps; also for what reaches no state, such as how long a step took. */
+  /** Monotonic time; also for measurements outside the replicated state, such as latencies. */
   long nanoTime() {
     return nanoTime.getAsLong();
   }
@@ -69,7 +69,7 @@ public final class GroupClock {
     return leadership != null;
   }
 
-  /** What an entry is stamped with that is proposed now; term 0 when none may be. */
+  /** The timestamp for an entry proposed now; term 0 when this replica is not the leader. */
   Stamp now() {
     Leadership present = leadership;
     return present == null
@@ -77,18 +77,18 @@ public final class GroupClock {
         : new Stamp(present.term(), present.baseMs() + Math.max(0, runningMs(present)));
   }
 
-  /** The time as far as this replica knows, for what readers are told. */
+  /** This replica's best estimate of the group time, for the remaining TTLs in read results. */
   long nowMs(Position position) {
     return Math.max(position.stampMs(), now().ms());
   }
 
-  /** How long it takes until that time, 0 when it is over. */
+  /** The delay until that group time, 0 when it has passed. */
   long delayMsUntil(long ms) {
     Leadership present = leadership;
     return present == null ? 0 : Math.max(0, ms - present.baseMs() - runningMs(present));
   }
 
-  /** Negative while time stands still. */
+  /** Negative while the clock is paused. */
   private long runningMs(Leadership present) {
     long elapsedNanos = nanoTime.getAsLong() - present.startedNanos();
     return TimeUnit.NANOSECONDS.toMillis(elapsedNanos) - electionTimeoutMs;

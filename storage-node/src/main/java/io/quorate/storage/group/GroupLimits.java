@@ -6,19 +6,19 @@ import io.quorate.proto.op.Limits;
  * Bounds of one group's queues and replies, which apply backpressure: a request that finds its
  * queue full is rejected as overloaded.
  *
- * @param entriesUnderWay log entries proposed and not answered yet, at most; the second and later
- *     ones only when they are large
- * @param entryOperations an entry takes no further request once it has this many operations
- * @param entryBytes nor once it has this many bytes
- * @param queuedOperations operations that may wait for an entry; beyond, overloaded
- * @param queuedBytes bytes that may wait for an entry; beyond, overloaded
- * @param waitingReads reads that may wait for a round; beyond, overloaded
- * @param inlineReads point reads of one round that are answered on the thread that ends it, an
- *     event loop or the apply thread; more cost less on a thread of their own than they would delay
- *     that one
- * @param replyBytes keys and values that one reply holds at most, apart from its first result
- * @param scanTimeMs after so long a scan ends its page
- * @param roundTimeoutMs a round that takes longer no longer holds back the next one
+ * @param entriesUnderWay the maximum number of log entries in flight; a second or later one is
+ *     proposed only when it is large
+ * @param entryOperations the maximum number of operations batched into one entry
+ * @param entryBytes the maximum number of bytes batched into one entry
+ * @param queuedOperations capacity of the write queue in operations
+ * @param queuedBytes capacity of the write queue in bytes
+ * @param waitingReads capacity of the queue of reads that wait for a read-index round
+ * @param inlineReads the maximum number of point reads of one round that run on the thread that
+ *     completes it, an event loop or the apply thread; more go to the read executor, so as not to
+ *     delay that thread
+ * @param replyBytes the maximum bytes of keys and values in one reply, apart from its first result
+ * @param scanTimeMs the time budget of one scan page
+ * @param roundTimeoutMs a read-index round that takes longer no longer blocks the next one
  */
 public record GroupLimits(
     int entriesUnderWay,

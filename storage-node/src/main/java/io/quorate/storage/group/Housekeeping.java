@@ -20,25 +20,25 @@ import org.slf4j.LoggerFactory;
  * Periodic maintenance of a group. Every replica reclaims disk space and times out long polls; the
  * leader also proposes compactions and checksum checkpoints.
  *
- * <p>Every replica samples revisions, so that a new leader knows the window at once, and so that
- * each can refuse reads that are older than a tenant's own window; the leader alone proposes. A
- * group without writes gets no entries once its history is compacted and its last state is
- * compared. Ticks come one at a time from the scheduler.
+ * <p>Every replica samples revisions, so that a new leader knows the retention window at once, and
+ * so that each can reject reads that are older than a tenant's own window. An idle group gets no
+ * more entries once its history is compacted and its last checksum is compared. The scheduler runs
+ * one tick at a time.
  */
 public final class Housekeeping implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
 
-  /** How exactly the waits of watches are timed. */
+  /** How often long polls are checked for timeouts. */
   private static final long WAITS_EVERY_MS = 1_000;
 
   /**
-   * When to do what.
+   * Maintenance intervals and history retention.
    *
    * @param intervalMs between ticks
-   * @param windowMs how long history is kept at least, unless there is too much of it
+   * @param windowMs how long history is kept at least, unless a size limit is reached
    * @param windowRevisions how many revisions of history are kept at most
    * @param windowBytes how many bytes of history are kept at most
-   * @param checkpointEveryMs the time between checkpoints of a group that is written
+   * @param checkpointEveryMs the time between checkpoints of a group that has writes
    */
   public record Settings(
       long intervalMs,
@@ -61,10 +61,10 @@ public final class Housekeeping implements AutoCloseable {
   private long lastCheckpointMs;
 
   /**
-   * Looks at the group at each tick, and from now on at each read of the past.
+   * Creates the maintenance of a group, and installs its limits on historical reads.
    *
-   * @param tenantWindowMs how far back a tenant may read; 0: as far as there is history
-   * @param monotonicMs time that never jumps, from any origin
+   * @param tenantWindowMs how far back a tenant may read; 0 for all retained history
+   * @param monotonicMs monotonic time, from any origin
    */
   public Housekeeping(
       Group group, Settings settings, IntToLongFunction tenantWindowMs, LongSupplier monotonicMs) {
@@ -76,7 +76,7 @@ public final class Housekeeping implements AutoCloseable {
     group.readHistory(this::oldestReadable, this::revisionBefore);
   }
 
-  /** The oldest revision that a tenant may read; 0: whatever there is. For any thread. */
+  /** The oldest revision that a tenant may read; 0 for no limit. For any thread. */
   private long oldestReadable(int tenantId) {
     long windowMs = tenantWindowMs.applyAsLong(tenantId);
     return windowMs == 0 ? 0 : revisionBefore(windowMs);
@@ -97,7 +97,7 @@ public final class Housekeeping implements AutoCloseable {
     tasks.add(scheduler.scheduleWithFixedDelay(repeated, everyMs, everyMs, TimeUnit.MILLISECONDS));
   }
 
-  /** One look at the group; whoever does not {@link #start} this calls it himself. */
+  /** Runs one maintenance pass; call it directly when {@link #start} is not used. */
   public synchronized void tick() {
     long nowMs = monotonicMs.getAsLong();
     Position position = group.machine().position();
@@ -107,7 +107,7 @@ public final class Housekeeping implements AutoCloseable {
       return;
     }
     if (underWay.get() > 0) {
-      // A group that is stuck would collect one of each kind per tick.
+      // A stalled group would otherwise queue one command of each kind per tick.
       return;
     }
     long compact = Math.min(group.keptRevision(), compactRevision(nowMs));
@@ -119,7 +119,7 @@ public final class Housekeeping implements AutoCloseable {
     }
   }
 
-  /** Up to where the history is too old, or too large. */
+  /** The compact revision that satisfies the limits on the age and size of the history. */
   private long compactRevision(long nowMs) {
     try (StateView view = group.machine().view()) {
       return Math.max(
@@ -153,7 +153,7 @@ public final class Housekeeping implements AutoCloseable {
             (result, error) -> {
               underWay.decrementAndGet();
               if (error != null) {
-                // The next tick sees the state as it is and tries again.
+                // The next tick retries if it is still needed.
                 LOG.debug("group {}: {} was not applied", group.groupId(), command, error);
               }
             });

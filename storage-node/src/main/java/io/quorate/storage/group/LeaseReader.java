@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Answers reads of leases from one view. What is ending is as unknown as what never was, or is
- * another tenant's.
+ * Serves lease reads from one view. A lease that is ending, or belongs to another tenant, is
+ * reported as not found.
  *
  * @param nowMs the group's time
  */
@@ -51,7 +51,7 @@ record LeaseReader(StateView view, long nowMs, int maxBytes) {
               view.position().revision(),
               new ScanBudget(limit, maxBytes, true, false));
       rows.forEach(row -> keys.add(LeaseRow.keyOf(row.key())));
-      // A page that its bytes ended may be the last one: the next one is empty then.
+      // A page cut off by the byte limit may be the last one; the next page is then empty.
       more = !rows.isEmpty() && (rows.size() == limit || bytes(rows) >= maxBytes);
     }
     return new ReadResult.LeaseFound(state(lease), keys, more);

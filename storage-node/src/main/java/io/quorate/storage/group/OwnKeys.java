@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The group's own keys as of one revision, named as in its transactions. For one reading function,
- * not for keeping.
+ * A view of the group's internal keys at one revision, named as in its transactions. Valid only
+ * within one read function.
  */
 public record OwnKeys(StateView view) {
   private static final ScanBudget CHUNK = new ScanBudget(1_000, 1 << 20, false, false);

@@ -7,10 +7,10 @@ import io.quorate.storage.command.EntryBuilder;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A command of the node's own. */
+/** A queued internal command of the node. */
 record PendingCommand(Command command, CompletableFuture<CommandResult> result)
     implements QueuedCommands {
-  // Commands of the node are few, but for those that write the catalog.
+  // A rough estimate: internal commands are rare, except for catalog writes.
   private static final long OVERHEAD_BYTES = 32;
 
   @Override
@@ -31,7 +31,7 @@ record PendingCommand(Command command, CompletableFuture<CommandResult> result)
 
   @Override
   public void costs(Bill bill) {
-    // It is nobody's.
+    // Internal commands are charged to no tenant.
   }
 
   @Override

@@ -17,8 +17,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A frame of writes. Those that are refused, say with a full disk, are answered here, and the
- * others go on: {@code accepted} says how many operations are in the log.
+ * A queued frame of writes. Operations that admission control rejects, for example on a full disk,
+ * get their outcome here; the others, counted by {@code accepted}, go into the log.
  */
 final class PendingWrite implements QueuedCommands {
   private final List<byte[]> operations;
@@ -32,7 +32,7 @@ final class PendingWrite implements QueuedCommands {
   /**
    * Decodes the operations, since what enters the log must be readable by every replica.
    *
-   * @param refusal why an operation is not to be done; null: it is
+   * @param refusal returns why an operation is rejected, or null to admit it
    * @throws io.quorate.proto.bytes.MalformedException when an operation is not well-formed
    */
   PendingWrite(
@@ -73,12 +73,12 @@ final class PendingWrite implements QueuedCommands {
 
   @Override
   public void costs(Bill bill) {
-    // Neighbours are often one tenant's.
+    // Adjacent operations often have the same tenant, so they are charged together.
     int tenantId = 0;
     long cost = 0;
     for (int i = 0; i < decoded.size(); i++) {
       if (!isAccepted(i)) {
-        continue; // it takes nothing of the log
+        continue; // a rejected operation does not enter the log
       }
       int next = decoded.get(i).tenantId();
       if (next != tenantId && cost > 0) {
@@ -129,7 +129,7 @@ final class PendingWrite implements QueuedCommands {
     done.accept(new Reply.Failed<>(code, detail));
   }
 
-  /** Answers when there is nothing for the log. */
+  /** Replies when every operation was rejected, so that nothing goes into the log. */
   void allRefused() {
     if (Arrays.stream(refusals).allMatch(refusal -> refusal == ErrorCode.OVERLOADED)) {
       failed(ErrorCode.OVERLOADED, "disk full");

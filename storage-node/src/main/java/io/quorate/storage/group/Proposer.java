@@ -13,20 +13,20 @@ import org.slf4j.LoggerFactory;
 /**
  * Group commit: batches pending writes into log entries and proposes them.
  *
- * <p>An entry costs a hand-over through several threads on every replica, whatever it carries: as
- * much as a dozen operations. An operation that waits costs latency. So one entry is under way and
- * what comes meanwhile gathers for the next; more are under way only when what gathers makes an
- * entry that is worth it. Each answered entry sends the next: an idle group adds no delay and a
- * busy one makes full entries, without a timer. A request is never split, so its operations keep
- * their order; {@link WriteQueue} has the order of requests.
+ * <p>Each entry passes through several threads on every replica, a fixed cost of about a dozen
+ * operations, while queueing adds latency. So one entry is in flight and new writes are batched for
+ * the next; more are pipelined only when the batch is large enough. Each completed entry triggers
+ * the next: an idle group adds no delay and a busy one fills its entries, without a timer. A
+ * request is never split, so its operations keep their order; {@link WriteQueue} orders the
+ * requests.
  *
- * <p>Thread-safe. Entries are built and proposed outside the lock, by the thread that submitted or
- * by the one that brings an answer, which is the apply thread.
+ * <p>Thread-safe. Entries are built and proposed outside the lock, by the submitting thread or by
+ * the one that completes an entry, which is the apply thread.
  */
 final class Proposer {
   private static final Logger LOG = LoggerFactory.getLogger(Proposer.class);
 
-  /** An entry that joins others under way is at least this part of a full one. */
+  /** An entry is pipelined only when it is at least 1/WORTHWHILE_PART full. */
   private static final int WORTHWHILE_PART = 8;
 
   private final RaftReplica replica;
@@ -36,11 +36,11 @@ final class Proposer {
   // Guarded by this.
   private final WriteQueue queue;
   private final Set<EntryInFlight> underWay = new LinkedHashSet<>();
-  private int entries; // taken from the queue and not answered yet; underWay lags behind it
+  private int entries; // dequeued and not yet completed; underWay lags behind it
   private @Nullable ErrorCode ended;
 
   /**
-   * @param clock stamps entries; the only clock whose time reaches the state
+   * @param clock timestamps entries; the only clock that affects the replicated state
    */
   Proposer(RaftReplica replica, GroupLimits limits, GroupClock clock) {
     this.replica = replica;
@@ -69,7 +69,7 @@ final class Proposer {
     send(next);
   }
 
-  /** Refuses what waits and all that comes; what is under way has an unknown outcome. */
+  /** Rejects queued and future writes; entries in flight get an unknown outcome. */
   void end(ErrorCode code, String detail) {
     List<QueuedCommands> refused;
     List<EntryInFlight> lost;
@@ -89,7 +89,7 @@ final class Proposer {
     return queue.operations();
   }
 
-  /** What goes into the next entry, empty when none may be sent; under the lock. */
+  /** Dequeues the batch for the next entry, empty when none may be sent; under the lock. */
   private List<QueuedCommands> takeNext() {
     if (queue.isEmpty() || !mayPropose()) {
       return List.of();

@@ -5,27 +5,27 @@ import io.quorate.storage.command.CommandResult;
 import io.quorate.storage.command.EntryBuilder;
 import java.util.List;
 
-/** Commands that wait for the log and go into one entry together; answered exactly once. */
+/** Queued commands that go into one log entry together; completed exactly once. */
 interface QueuedCommands {
   int operations();
 
   long bytes();
 
-  /** Tells what it costs whom: each tenant once, or several times with a part of it. */
+  /** Reports the cost per tenant; one tenant's cost may be reported in several parts. */
   void costs(Bill bill);
 
   void addTo(EntryBuilder entry);
 
-  /** The results of its commands, in order. */
+  /** Delivers the results of the commands, in order. */
   void applied(List<CommandResult> results, EntryTimes times);
 
   /** When an entry was proposed, committed and applied, by the node's monotonic clock. */
   record EntryTimes(long proposedNanos, long committedNanos, long appliedNanos) {}
 
-  /** Not applied, or with {@link ErrorCode#OUTCOME_UNKNOWN} perhaps. */
+  /** The commands were not applied; with {@link ErrorCode#OUTCOME_UNKNOWN}, they may have been. */
   void failed(ErrorCode code, String detail);
 
-  /** Takes a tenant's part. */
+  /** Receives the cost charged to a tenant. */
   interface Bill {
     void add(int tenantId, long cost);
   }

@@ -51,8 +51,8 @@ final class ReadExecutor {
   }
 
   /**
-   * Results in the order of the operations. When the reply is full, the rest is refused as
-   * overloaded, which may be asked for again; the first operation is always answered.
+   * Returns results in the order of the operations. When the reply is full, the rest are rejected
+   * as overloaded and can be retried; the first operation always runs.
    */
   List<ReadResult> read(List<ReadOperation> operations) {
     List<ReadResult> results = new ArrayList<>(operations.size());
@@ -78,7 +78,7 @@ final class ReadExecutor {
       try (StateView view = machine.view()) {
         return read(view, operation, maxBytes);
       } catch (RevisionException e) {
-        // A read of the present can lose its revision to a compaction that was just published.
+        // A concurrent compaction can remove the revision of a read of the latest state.
         if (operation.revision() != 0 || attempt == ATTEMPTS) {
           return e.isCompacted()
               ? compacted(operation.revision(), e.position().compactRevision())
@@ -99,12 +99,12 @@ final class ReadExecutor {
             "can't read that far back: the history was compacted, or the replica started later; use a shorter 'before'");
       }
     }
-    // Revisions are unsigned in frames: a negative one is beyond all.
+    // Revisions are unsigned in frames: a negative one is in the future.
     if (Long.compareUnsigned(wanted, position.revision()) > 0) {
       return ChangePages.inFuture(wanted, position);
     }
     if (wanted != 0) {
-      // Looked at once, before a page begins: time that passes meanwhile does not cut it off.
+      // Checked once, before the page starts, so that the moving window cannot cut it off.
       long oldest =
           Math.max(position.compactRevision(), oldestReadable.applyAsLong(operation.tenantId()));
       if (wanted < oldest) {

@@ -23,23 +23,23 @@ import org.slf4j.LoggerFactory;
 final class ReadRounds {
   private static final Logger LOG = LoggerFactory.getLogger(ReadRounds.class);
 
-  /** A read, or several, that wait for a round. One of its methods is called, once. */
+  /** One or more reads that wait for a round. Either run or failed is called, once. */
   interface Waiting {
     default int reads() {
       return 1;
     }
 
-    /** Whose they are; 0 for those of several tenants, or the node's own. */
+    /** The tenant of the reads; 0 for several tenants or an internal read. */
     default int tenantId() {
       return 0;
     }
 
-    /** About as many gets as take as long. */
+    /** The estimated cost, in gets. */
     default long cost() {
       return 1;
     }
 
-    /** Reads now, on the thread that calls. */
+    /** Runs the reads on the calling thread. */
     void run();
 
     void failed(ErrorCode code, String detail);
@@ -54,12 +54,12 @@ final class ReadRounds {
   private List<Waiting> gathering = new ArrayList<>();
   private int gatheringReads;
   private @Nullable Round current;
-  // The current round and those that were given up waiting for, until they are answered.
+  // The current round and the overdue ones, until they complete.
   private final Set<Round> underWay = new LinkedHashSet<>();
   private @Nullable ErrorCode ended;
 
   /**
-   * @param ready takes the reads that may be run now; must not block or throw
+   * @param ready receives the reads whose round has completed; must not block or throw
    */
   ReadRounds(
       RaftReplica replica, GroupLimits limits, GroupClock clock, Consumer<List<Waiting>> ready) {
@@ -93,7 +93,7 @@ final class ReadRounds {
     begin(start);
   }
 
-  /** Refuses what waits and all that comes. */
+  /** Rejects pending and future reads. */
   void end(ErrorCode code, String detail) {
     List<Waiting> refused;
     List<Round> open;
@@ -134,7 +134,7 @@ final class ReadRounds {
     }
   }
 
-  /** The next round goes off before the reads of this one are run. */
+  /** Starts the next round; called before the reads of this one run. */
   private void ended(Round round) {
     Round start = null;
     synchronized (this) {

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 final class ReadService {
   private static final Logger LOG = LoggerFactory.getLogger(ReadService.class);
 
-  /** Rows that a scan passes while a get finds one. */
+  /** Scanned rows that cost as much as one get. */
   private static final int ROWS_PER_GET = 16;
 
   private final RaftReplica replica;
@@ -75,12 +75,12 @@ final class ReadService {
     return result;
   }
 
-  /** Refuses what waits for a round and all that comes. */
+  /** Rejects reads that wait for a round, and future linearizable reads. */
   void end(ErrorCode code, String detail) {
     rounds.end(code, detail);
   }
 
-  /** Why this replica can't serve what needs the leader; null when it can. */
+  /** Why this replica cannot serve requests that need the leader; null when it can. */
   @Nullable ErrorCode refusal() {
     if (machine.failure() != null) {
       return ErrorCode.REPLICA_FAILED;
@@ -98,8 +98,8 @@ final class ReadService {
   }
 
   /**
-   * Whether this replica has had all that was committed as far as it knew, at some time since its
-   * start: before that it would answer from a past that no reader of it has left behind yet.
+   * Whether this replica has caught up with its known commit index at least once since it started.
+   * Until then, stale reads could return arbitrarily old state.
    */
   private boolean hasCaughtUpOnce() {
     if (!caughtUpOnce) {
@@ -146,7 +146,7 @@ final class ReadService {
         waiting -> waiting.failed(ErrorCode.OVERLOADED, "too many reads in progress; retry later"));
   }
 
-  /** What a failed read is answered with. */
+  /** Maps a read failure to an error code; a store failure also stops the replica. */
   ErrorCode codeOf(Throwable error) {
     if (error instanceof QuorateException known) {
       return known.code();
@@ -222,7 +222,7 @@ final class ReadService {
     }
   }
 
-  /** A read of the node's own. */
+  /** An internal read of the node. */
   private final class Call<T> implements Waiting {
     private final Function<StateView, T> read;
     private final CompletableFuture<T> result;

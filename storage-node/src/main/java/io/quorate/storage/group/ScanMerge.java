@@ -17,13 +17,13 @@ import java.util.concurrent.TimeUnit;
 /**
  * Merges the ranges of several shards in key order, within budgets of rows, bytes and time.
  *
- * <p>Each shard is fetched in chunks of about its part of the rows, so that a page costs about its
- * own size and not the number of shards times that. A scan always makes progress: its first row is
- * taken whatever it costs. For one thread.
+ * <p>Each shard is fetched in chunks of about its share of the rows, so that a page costs about its
+ * own size, not that times the number of shards. A scan always makes progress: its first row is
+ * returned regardless of the budgets. Not thread-safe.
  *
- * @param revision a readable one
+ * @param revision a readable revision
  * @param nowMs the group's time
- * @param maxBytes the reply's own budget; the scan's own counts too, if it has one
+ * @param maxBytes the reply's byte budget; the scan's own limit applies too, if it has one
  */
 record ScanMerge(
     StateView view,
@@ -33,7 +33,7 @@ record ScanMerge(
     int maxBytes,
     long timeBudgetMs,
     GroupClock clock) {
-  /** With more shards than this, values are read as rows are taken and not kept for each shard. */
+  /** Above this many shards, values are read per returned row instead of buffered per shard. */
   static final int MAX_SHARDS_WITH_VALUES = 64;
 
   private static final int ROWS_PER_TIME_CHECK = 16;
@@ -98,7 +98,7 @@ record ScanMerge(
     return cursors;
   }
 
-  /** A quarter more than a shard's part, since hashing does not spread keys evenly. */
+  /** A quarter more than a shard's share, since hashing does not spread keys evenly. */
   private ScanBudget chunk() {
     int shards = scan.shards().length;
     int rows =

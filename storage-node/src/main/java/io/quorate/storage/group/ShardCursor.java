@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Goes through a range of the store's keys, fetching them in chunks. For one thread. */
+/** Iterates over a range of store keys, fetching them in chunks. Not thread-safe. */
 public final class ShardCursor {
   private final StateView view;
   private final long revision;
@@ -32,7 +32,7 @@ public final class ShardCursor {
     this.isExhausted = Arrays.compareUnsigned(start, end) >= 0;
   }
 
-  /** The row that the cursor stands at; null at the end. */
+  /** The current row; null at the end. */
   public @Nullable KeyVersion peek() {
     if (next == rows.size() && !isExhausted) {
       fetch();
@@ -44,7 +44,7 @@ public final class ShardCursor {
     next++;
   }
 
-  /** Compares the users' keys that two cursors stand at; both must stand at one. */
+  /** Compares the current user keys of two cursors; neither may be at its end. */
   static int compare(ShardCursor left, ShardCursor right) {
     byte[] a = left.rows.get(left.next).key();
     byte[] b = right.rows.get(right.next).key();

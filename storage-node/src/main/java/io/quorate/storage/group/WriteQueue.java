@@ -12,30 +12,29 @@ import java.util.TreeSet;
 /**
  * Queue of writes that wait for a log entry, with fair queueing between tenants and load shedding.
  *
- * <p>The tension: a frame of a gateway has operations of many tenants and is answered as a whole,
- * so it can't be divided between them. So tenants have no lines here; a frame has a place by
- * start-time fair queuing (Goyal, Vin and Cheng, 1996). Each tenant's operations begin, in a time
- * that counts served cost, where the tenant's last ones ended, and no earlier than what is being
- * served; a frame goes when the first of its tenants would. So whoever has had little goes next,
- * and frames that carry nothing but what a busy tenant wants wait for all others. When there is no
- * room, the last one goes.
+ * <p>A gateway's frame has operations of many tenants and gets one reply, so it cannot be split
+ * into per-tenant queues. Instead, frames are ordered by start-time fair queueing (Goyal, Vin and
+ * Cheng, 1996). Virtual time counts served cost. A tenant's start tag is the later of its last
+ * finish tag and the virtual time; a frame has the earliest start tag of its tenants. So the
+ * least-served tenant goes next, and frames with only a busy tenant's operations wait for all
+ * others. When the queue is full, the last frame in this order is shed.
  *
- * <p>As long as all that waits fits into the next entry, it goes as it came, and nobody is counted.
+ * <p>While everything queued fits into the next entry, the order is FIFO and no cost is charged.
  * Not thread-safe.
  */
 final class WriteQueue {
-  /** What an operation costs besides its bytes, in bytes. */
+  /** The fixed cost of an operation, in bytes, added to its size. */
   static final int OPERATION_COST = 1 << 10;
 
   private final GroupLimits limits;
 
-  /** In their order, without a place yet. */
+  /** Requests without a start tag yet, in arrival order. */
   private final Deque<QueuedCommands> arrivals = new ArrayDeque<>();
 
   private final TreeSet<Place> places =
       new TreeSet<>(Comparator.comparingLong(Place::start).thenComparingLong(Place::number));
 
-  /** By tenant: where its next operations begin. */
+  /** The finish tag of each tenant's last operations. */
   private final Map<Integer, Long> ends = new HashMap<>();
 
   private long served;
@@ -61,7 +60,7 @@ final class WriteQueue {
     return bytes;
   }
 
-  /** Adds a request; returns those that are refused for it, or it. */
+  /** Adds a request; returns the requests that are shed, which may include this one. */
   List<QueuedCommands> add(QueuedCommands pending) {
     boolean isAlone = isEmpty();
     arrivals.addLast(pending);
@@ -81,14 +80,14 @@ final class WriteQueue {
         || (bytes > limits.queuedBytes() && places.size() > 1)) {
       QueuedCommands last = places.pollLast().pending();
       left(last);
-      // It was not served, so it must not count.
+      // Refund the cost, since the request was not served.
       last.costs((tenantId, cost) -> ends.merge(tenantId, -cost, Long::sum));
       refused.add(last);
     }
     return refused;
   }
 
-  /** Takes what goes into the next entry: at least one request, and no more than fit. */
+  /** Dequeues the batch for the next entry: as many requests as fit, and at least one. */
   List<QueuedCommands> take() {
     List<QueuedCommands> taken = new ArrayList<>();
     if (places.isEmpty()
@@ -121,7 +120,7 @@ final class WriteQueue {
     return taken;
   }
 
-  /** Takes all, in no order that matters. */
+  /** Removes and returns all requests, in no particular order. */
   List<QueuedCommands> clear() {
     List<QueuedCommands> all = new ArrayList<>(arrivals);
     places.forEach(place -> all.add(place.pending()));
@@ -133,7 +132,7 @@ final class WriteQueue {
     return all;
   }
 
-  /** The node's own commands have no tenant, and go next. */
+  /** Assigns a start tag. Internal commands have no tenant and go next. */
   private void place(QueuedCommands pending) {
     long[] start = {Long.MAX_VALUE};
     pending.costs(

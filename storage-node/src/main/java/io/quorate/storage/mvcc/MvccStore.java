@@ -5,13 +5,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one group's replica: present records, and older versions back to the compact
- * revision.
+ * The multi-version (MVCC) store of one replica: current records, and older versions back to the
+ * compact revision.
  *
  * <p>Keys are opaque and ordered as unsigned bytes. One thread writes (the apply thread); any
- * number reads at the same time. Writers change keys one by one and then {@link #publish} a
- * position: readers see, at any moment, the state as of the last published revision and never half
- * of a run of writes. This is what makes an operation on several keys atomic for them.
+ * number read concurrently. The writer changes keys one by one and then calls {@link #publish} with
+ * a position. Readers always see the state as of a published revision, never a partial batch of
+ * writes. This makes multi-key operations atomic for them.
  *
  * <p>Every throwable out of a mutation poisons the store: all later calls throw {@link
  * StoreFailedException}, and the replica is rebuilt from its snapshot and log.
@@ -21,21 +21,21 @@ public interface MvccStore extends AutoCloseable {
   /** The last published position. */
   Position position();
 
-  /** The present version of a key, unpublished writes included; for the apply thread only. */
+  /** The current version of a key, unpublished writes included; for the apply thread only. */
   @Nullable Version latest(byte[] key);
 
   /**
-   * Keys from {@code start} (inclusive) to {@code end} (exclusive; empty: no end) that are present,
-   * unpublished writes included, at most {@code limit} of them; for the apply thread only.
+   * Up to {@code limit} live keys from {@code start} (inclusive) to {@code end} (exclusive; empty:
+   * no end), unpublished writes included; for the apply thread only.
    */
   List<KeyVersion> latest(byte[] start, byte[] end, int limit);
 
-  /** The same without values, which together may be larger than the heap. */
+  /** The live keys of a range without their values, which together may be larger than the heap. */
   List<byte[]> latestKeys(byte[] start, byte[] end, int limit);
 
   /**
-   * Writes a key. The previous version is archived before the new one shows, so that readers at the
-   * published revision find it all the time.
+   * Writes a key. The previous version is archived before the new one becomes visible, so that
+   * readers at the published revision always find it.
    *
    * @param previous what {@link #latest(byte[])} returned for the key, null when it was absent
    * @param next the new version, or {@link Version#tombstone}; its modRevision is above the
@@ -45,7 +45,8 @@ public interface MvccStore extends AutoCloseable {
   void put(byte[] key, @Nullable Version previous, Version next);
 
   /**
-   * Makes everything written so far visible; versions needed only below its compactRevision may go.
+   * Makes all writes so far visible; versions needed only below the position's compactRevision may
+   * be dropped.
    */
   void publish(Position position);
 
@@ -58,7 +59,7 @@ public interface MvccStore extends AutoCloseable {
   @Nullable Version get(byte[] key, long revision);
 
   /**
-   * Present keys of a range as of a revision, in ascending or descending order.
+   * The live keys of a range as of a revision, in ascending or descending order.
    *
    * @param start inclusive
    * @param end exclusive; empty: no end
@@ -67,13 +68,13 @@ public interface MvccStore extends AutoCloseable {
   List<KeyVersion> scan(byte[] start, byte[] end, long revision, ScanBudget budget);
 
   /**
-   * What changed in some ranges after a revision, ascending by revision and then by key, up to the
-   * published revision or until the budget is spent. The changes of one revision are never divided,
-   * so at least those of one are returned, if there are any.
+   * The changes in some ranges after a revision, ordered by revision and then by key, up to the
+   * published revision or until the budget is spent. A revision is never split across pages, so a
+   * page has at least one whole revision if there are any changes.
    *
-   * @param ranges ascending, apart from each other
+   * @param ranges ascending and disjoint
    * @param after from {@code compactRevision} to the published revision
-   * @throws RevisionException when not all changes after it are kept
+   * @throws RevisionException when some changes after that revision are no longer retained
    */
   ChangePage changes(List<KeyRange> ranges, long after, ChangeBudget budget);
 
@@ -83,20 +84,20 @@ public interface MvccStore extends AutoCloseable {
    */
   PinnedView pin();
 
-  /** Bytes on disk and in memory that the store takes. */
+  /** The store's size on disk and in memory, in bytes. */
   long sizeBytes();
 
   /**
-   * The lowest compact revision at which the history takes at most so many bytes; 0 if all of it
-   * does. It may be a little higher than needed, and above the published revision.
+   * The lowest compact revision that limits the history to {@code historyBytes}; 0 if it already
+   * fits. It may be slightly higher than needed, and above the published revision.
    */
   long compactRevisionFor(long historyBytes);
 
   /**
-   * Work that gives unused space back to the disk, to be run once on a background thread while the
-   * store is used as ever; empty when there is little to gain, or while such work is under way. The
-   * work ends early when the store is closed, and throws nothing: a store that could not be made
-   * smaller is as good as it was. For any thread.
+   * A task that reclaims unused disk space, to be run once on a background thread while the store
+   * stays in use; empty when there is little to gain, or while such a task is pending. The task
+   * stops early when the store is closed, and never throws: a failure leaves the store unchanged.
+   * For any thread.
    */
   Optional<Runnable> reclaim();
 
@@ -105,8 +106,8 @@ public interface MvccStore extends AutoCloseable {
   void close();
 
   /**
-   * Lets go of the files, which the next open must not trust: they may hold half of what was
-   * applied. Idempotent, and nothing after a close.
+   * Releases the files without a clean shutdown, so that the next open does not trust them: they
+   * may hold a partial batch. Idempotent; does nothing after a close.
    */
   void abandon();
 
@@ -114,8 +115,8 @@ public interface MvccStore extends AutoCloseable {
   record KeyVersion(byte[] key, Version version) {}
 
   /**
-   * When a scan stops: after so many rows, or after the row that reaches so many bytes of keys and
-   * values as they are returned.
+   * The limits of a scan: it stops after {@code rows} rows, or after the row with which the
+   * returned keys and values reach {@code bytes}.
    *
    * @param keysOnly leaves values out, as empty arrays
    */
@@ -125,8 +126,8 @@ public interface MvccStore extends AutoCloseable {
   record KeyRange(byte[] start, byte[] end) {}
 
   /**
-   * When a page of changes ends: with the revision that reaches so many changes, or so many bytes
-   * of keys and values.
+   * The limits of a page of changes: it ends with the revision that reaches {@code changes}
+   * changes, or {@code bytes} bytes of keys and values.
    *
    * @param previousBytes bytes of previous values that are returned for each revision; 0 for none
    */
@@ -135,10 +136,10 @@ public interface MvccStore extends AutoCloseable {
   /**
    * One key's change at one revision.
    *
-   * @param next what it holds since then; null: it was deleted
-   * @param previous what it held before, without its value when that did not fit or was not asked
-   *     for; null: it was absent
-   * @param hasPreviousValue whether the previous version's value is there
+   * @param next the new version; null for a deletion
+   * @param previous the previous version, without its value when that did not fit or was not
+   *     requested; null when the key was absent
+   * @param hasPreviousValue whether the previous version includes its value
    */
   record Change(
       byte[] key,
@@ -147,7 +148,7 @@ public interface MvccStore extends AutoCloseable {
       @Nullable Version previous,
       boolean hasPreviousValue) {}
 
-  /** Changes, and the revision up to which these are all that there were. */
+  /** A page of changes, complete up to revision {@code upTo}. */
   record ChangePage(long upTo, List<Change> changes) {}
 
   /** The state as of one position, with all versions back to its compactRevision. */
@@ -162,9 +163,8 @@ public interface MvccStore extends AutoCloseable {
   }
 
   /**
-   * Receives a key and its versions, newest first. A tombstone stands where the key was deleted,
-   * the newest one included; the oldest version is never a tombstone. Versions are read when they
-   * are asked for, within the call.
+   * Receives a key and its versions, newest first. Deletions appear as tombstones: the newest
+   * version may be one, the oldest never is. Versions are read lazily, and only during the call.
    */
   interface KeySink {
     boolean accept(byte[] key, List<Version> versions);

@@ -9,9 +9,8 @@ import java.util.Optional;
 public interface MvccStores {
 
   /**
-   * Opens what a clean close left behind. Empty when there is nothing, or nothing that can be
-   * trusted: not closed cleanly, damaged, or of another format. The caller then rebuilds from a
-   * snapshot.
+   * Opens the store that a clean shutdown left. Empty when there is none, or it cannot be trusted:
+   * not closed cleanly, damaged, or of another format. The caller then rebuilds from a snapshot.
    */
   Optional<MvccStore> openTrusted(Path directory);
 
@@ -26,8 +25,8 @@ public interface MvccStores {
   MvccStore load(Path directory, Position position, Iterator<Row> rows);
 
   /**
-   * A key with its versions, newest first; the newest may be a tombstone. Versions that are large
-   * together come in several rows, one after the other.
+   * A key with its versions, newest first; the newest may be a tombstone. A key with a large
+   * history is split into consecutive rows.
    */
   record Row(byte[] key, List<Version> versions) {}
 }

@@ -4,16 +4,17 @@ import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 
 /**
- * Where a group's state stands, apart from its keys. Equal positions on two replicas mean equal
- * states; unequal checksums at equal applied indexes mean that one of them is broken.
+ * The metadata of a group's state: applied index, revisions, time and checksum. Equal positions on
+ * two replicas mean equal states; unequal checksums at equal applied indexes mean that they have
+ * diverged.
  *
  * @param appliedIndex the last log index that the state includes; 0 for none
  * @param appliedTerm the term of the entry at that index
- * @param revision the last revision given to a write; never rewound
+ * @param revision the revision of the last write; never decreases
  * @param compactRevision reads at revisions below this are refused
- * @param stampMs the group's time: the largest stamp of the entries applied, Unix milliseconds
- * @param keys the number of present keys of tenants; the group's own are not counted
- * @param checksum the sum over all present keys of a hash of key and version; order does not matter
+ * @param stampMs the group time: the largest timestamp of the applied entries, in milliseconds
+ * @param keys the number of live keys of tenants; internal keys are not counted
+ * @param checksum the sum over all live keys of a hash of key and version; order does not matter
  */
 public record Position(
     long appliedIndex,
@@ -33,7 +34,7 @@ public record Position(
     }
   }
 
-  /** In the order of the components, eight bytes each. */
+  /** Writes the components in declaration order, eight bytes each. */
   public void write(ByteWriter out) {
     out.i64(appliedIndex).i64(appliedTerm).i64(revision).i64(compactRevision);
     out.i64(stampMs).i64(keys).i64(checksum);
@@ -42,7 +43,7 @@ public record Position(
   /**
    * Reads what {@link #write} wrote.
    *
-   * @throws IllegalArgumentException when no state can stand there
+   * @throws IllegalArgumentException when the compact revision is above the revision
    */
   public static Position read(ByteReader in) {
     return new Position(in.i64(), in.i64(), in.i64(), in.i64(), in.i64(), in.i64(), in.i64());

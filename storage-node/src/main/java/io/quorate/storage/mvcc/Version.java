@@ -3,15 +3,15 @@ package io.quorate.storage.mvcc;
 import io.quorate.proto.op.Entry;
 
 /**
- * What a key held from one revision on. A tombstone ({@link #isDeleted()}) says that it was deleted
- * then.
+ * One version of a key, valid from its mod revision on. A tombstone ({@link #isDeleted()}) marks a
+ * deletion at that revision.
  *
  * <p>Invariant of every key: {@code createRevision <= modRevision}, and modRevisions ascend from
  * one version to the next. {@code version} counts writes since the creation: 1 at creation, 0 in a
  * tombstone. Arrays are not copied.
  *
- * @param expiresAtMs the group's time at which the key ends, or 0 for never
- * @param leaseId the lease that the key ends with, or 0 for none
+ * @param expiresAtMs the group time at which the key expires, or 0 for never
+ * @param leaseId the lease that the key is attached to, or 0 for none
  */
 public record Version(
     long modRevision,
@@ -32,13 +32,13 @@ public record Version(
     return withValue(NOTHING);
   }
 
-  /** The same version with another value, for engines that keep values apart. */
+  /** A copy with another value, for engines that store values out of line. */
   public Version withValue(byte[] other) {
     return new Version(modRevision, createRevision, version, expiresAtMs, leaseId, other);
   }
 
   /**
-   * What a reader is told of it.
+   * Converts this version to the entry that clients receive.
    *
    * @param nowMs the group's time
    */
@@ -47,7 +47,7 @@ public record Version(
     return new Entry(key, value, modRevision, createRevision, version, end);
   }
 
-  /** Whether the key ends by itself, by a time or with a lease. */
+  /** Whether the key has a TTL or a lease. */
   public boolean ends() {
     return (expiresAtMs | leaseId) != 0;
   }

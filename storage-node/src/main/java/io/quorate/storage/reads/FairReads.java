@@ -10,11 +10,11 @@ import java.util.concurrent.RejectedExecutionException;
  * do not starve the others. When the queue is full, it sheds the newest task of the tenant with the
  * largest backlog.
  *
- * <p>The threads' own queue holds nothing but as many invitations as there are tasks here: who
- * takes one takes the task whose turn it is then. Thread-safe.
+ * <p>The thread pool's own queue holds one wake-up per task queued here: a thread that takes one
+ * runs whichever task is next in fair order. Thread-safe.
  */
 public final class FairReads implements Executor {
-  /** Gets that a turn is worth. */
+  /** The quantum of one tenant's turn, in gets. */
   private static final int TURN = 64;
 
   private final Executor threads;
@@ -24,10 +24,10 @@ public final class FairReads implements Executor {
   private final FairQueue<ReadTask> waiting = new FairQueue<>(TURN, ReadTask::cost);
 
   /**
-   * Nothing waits yet.
+   * Creates an empty queue in front of a thread pool.
    *
-   * @param threads has room for as many tasks as {@code capacity}
-   * @param capacity tasks that may wait
+   * @param threads must be able to queue {@code capacity} tasks
+   * @param capacity the maximum number of queued tasks
    */
   public FairReads(Executor threads, int capacity) {
     this.threads = threads;
@@ -35,11 +35,11 @@ public final class FairReads implements Executor {
   }
 
   /**
-   * Runs a task when it is its turn.
+   * Queues a task, to be run in fair order.
    *
    * @param task a {@link ReadTask}
-   * @throws RejectedExecutionException when too many wait and its tenant has the most of them, or
-   *     the threads are ending
+   * @throws RejectedExecutionException when the queue is full and the task's tenant has the largest
+   *     backlog, or the thread pool is shutting down
    */
   @Override
   public void execute(Runnable task) {
@@ -64,10 +64,10 @@ public final class FairReads implements Executor {
   }
 
   /**
-   * Invites a thread for one task more. If there is none, one task is left over that nobody will
-   * take: this one, or, if another's invitation was used for it, the next.
+   * Submits a wake-up for a new task. If the pool rejects it, one task must be rejected too: this
+   * one or, if another task's wake-up already ran it, the next.
    */
-  @SuppressWarnings("ReferenceEquality") // that very task, and none like it
+  @SuppressWarnings("ReferenceEquality") // compares by identity on purpose
   private void invite(ReadTask added) {
     try {
       threads.execute(this::runNext);
@@ -84,7 +84,7 @@ public final class FairReads implements Executor {
   private synchronized ReadTask removeLeftOver(ReadTask added) {
     int before = waiting.size();
     waiting.removeIf(task -> task == added);
-    // There are as many invitations as tasks, but for the one that failed.
+    // There is one wake-up per task, except for the rejected one.
     return waiting.size() < before ? added : Objects.requireNonNull(waiting.poll());
   }
 

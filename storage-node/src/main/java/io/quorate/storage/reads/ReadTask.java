@@ -1,12 +1,12 @@
 package io.quorate.storage.reads;
 
 /**
- * Reading that takes a thread for a while.
+ * A read that runs on a read thread.
  *
- * @param tenantId whose it is; 0 for that of several tenants, or the node's own
- * @param cost about as many gets as take as long
- * @param work reads and answers
- * @param refusal answers instead, when there are too many; it is quick and does not throw
+ * @param tenantId the tenant that is charged; 0 for several tenants or an internal read
+ * @param cost the estimated cost, in gets
+ * @param work reads and replies
+ * @param refusal replies instead when the task is shed; must be quick and must not throw
  */
 public record ReadTask(int tenantId, long cost, Runnable work, Runnable refusal)
     implements Runnable {

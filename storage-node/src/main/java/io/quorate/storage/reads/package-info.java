@@ -1,2 +1,2 @@
-/** Who reads next, when a node is asked for more than it can read at once. */
+/** Fair queueing and load shedding of a node's reads between tenants. */
 package io.quorate.storage.reads;

@@ -17,14 +17,13 @@ import org.jspecify.annotations.Nullable;
  * Outbound frame queue of one stream, with batching and backpressure. Threads of many groups offer
  * frames; all that are pending when the event loop runs are written as one message.
  *
- * <p>Latency and cost pull in different directions here, and no timer decides: an idle stream sends
- * at once, and a busy one gathers for as long as its event loop is busy anyway. The queue is
- * bounded in bytes; a slow peer's frames are refused rather than kept. Urgent frames are small and
- * overtake all others: a leader whose heartbeats queued behind megabytes of entries would lose its
- * lease.
+ * <p>Batching uses no timer: an idle stream sends at once, and a busy one batches for as long as
+ * its event loop is busy anyway. The queue is bounded in bytes; a slow peer's frames are rejected
+ * rather than buffered. Urgent frames are small and overtake all others: a leader whose heartbeats
+ * queued behind megabytes of entries would lose its lease.
  */
 public final class FrameWriter {
-  /** Frames are gathered up to this size; a larger one goes alone. */
+  /** Frames are batched up to this size; a larger one is sent alone. */
   private static final int MAX_BATCH_BYTES = 256 << 10;
 
   private static final int MAX_BATCH_FRAMES = 1024;
@@ -55,7 +54,7 @@ public final class FrameWriter {
     stream.drainHandler(ignored -> drain());
   }
 
-  /** False when the stream is closed or too much waits. From any thread. */
+  /** Queues a frame; false when the stream is closed or the queue is full. For any thread. */
   public boolean offer(byte[] frame) {
     if (closed) {
       return false;
@@ -69,7 +68,7 @@ public final class FrameWriter {
     return true;
   }
 
-  /** As {@link #offer}, but the frame is the next to leave, and taken whatever waits. */
+  /** As {@link #offer}, but the frame is sent first, and accepted even when the queue is full. */
   public boolean offerUrgent(byte[] frame) {
     if (closed) {
       return false;
@@ -90,7 +89,7 @@ public final class FrameWriter {
     return urgent.isEmpty() && queue.isEmpty();
   }
 
-  /** Runs something once, when all that was offered has left. On the event loop. */
+  /** Runs a task once, when all queued frames have been written. On the event loop. */
   public void whenEmpty(Runnable task) {
     whenEmpty = task;
     if (scheduled.compareAndSet(false, true)) {
@@ -113,7 +112,7 @@ public final class FrameWriter {
       do {
         while (!isEmpty()) {
           if (stream.writeQueueFull()) {
-            return; // Stays scheduled: the drain handler goes on.
+            return; // Stays scheduled: the drain handler resumes.
           }
           stream.write(CallFrames.batch(gather()));
         }

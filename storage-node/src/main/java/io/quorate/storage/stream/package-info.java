@@ -1,2 +1,2 @@
-/** What waits to be sent over a stream that many threads write to. */
+/** Outbound queueing for streams that many threads write to. */
 package io.quorate.storage.stream;

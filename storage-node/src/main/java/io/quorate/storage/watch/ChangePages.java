@@ -20,14 +20,14 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads changes of a tenant's keys from a view. Pure but for that. */
+/** Reads pages of changes to a tenant's keys from a view. Has no side effects. */
 public final class ChangePages {
   private ChangePages() {}
 
   /**
-   * What changed after a revision, as far as a page goes; or why that can't be told.
+   * Reads one page of the changes after a revision, or returns why they cannot be read.
    *
-   * @param nowMs the group's time, from which keys that end have some left
+   * @param nowMs the group time, for computing remaining TTLs
    */
   static ReadResult read(StateView view, ReadOperation.Changes asked, long after, long nowMs) {
     ReadResult refused = refusal(view, asked);
@@ -53,7 +53,7 @@ public final class ChangePages {
     }
   }
 
-  /** The revision of a view, for those who want to know what comes after it. */
+  /** An empty page at the view's revision, for watches that start from now. */
   public static ReadResult present(StateView view, ReadOperation.Changes asked) {
     ReadResult refused = refusal(view, asked);
     return refused != null
@@ -61,7 +61,7 @@ public final class ChangePages {
         : new ReadResult.Changed(view.position().revision(), List.of());
   }
 
-  /** The answer about a revision that is not there yet. */
+  /** The error for a revision that does not exist yet. */
   public static ReadResult inFuture(long revision, Position present) {
     return new ReadResult.Refused(
         ErrorCode.REVISION_IN_FUTURE,

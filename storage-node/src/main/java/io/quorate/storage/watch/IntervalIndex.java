@@ -7,16 +7,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the intervals of keys that hold a key, among many.
+ * Interval tree: finds the key ranges that contain a key.
  *
- * <p>A treap by where intervals start, in which each node knows the largest end below it: adding,
- * removing and finding cost the logarithm of their number, and finding besides what is found. So a
- * key that nobody is interested in costs next to nothing, however many intervals there are and
- * however they overlap.
+ * <p>A treap ordered by interval start, in which each node stores the largest end in its subtree.
+ * Adding, removing and finding take logarithmic time, plus the number of matches for finding. So a
+ * key that no interval contains is cheap to look up, however many intervals there are and however
+ * they overlap.
  *
- * <p>Not for several threads.
+ * <p>Not thread-safe.
  *
- * @param <T> what stands for an interval
+ * @param <T> the value attached to an interval
  */
 final class IntervalIndex<T> {
   private @Nullable Node<T> root;
@@ -65,7 +65,7 @@ final class IntervalIndex<T> {
   }
 
   /**
-   * Adds an interval; equal ones may be there already.
+   * Adds an interval; duplicates are allowed.
    *
    * @param end exclusive, and never empty
    */
@@ -82,7 +82,7 @@ final class IntervalIndex<T> {
     size--;
   }
 
-  /** Passes on the intervals that hold a key. */
+  /** Visits the intervals that contain a key. */
   void forEachWith(byte[] key, Consumer<T> found) {
     find(root, key, found);
   }
@@ -130,7 +130,7 @@ final class IntervalIndex<T> {
     return updated(at);
   }
 
-  /** Both trees as one; all of the left one comes before all of the right one. */
+  /** Joins two treaps; every node of the left one precedes every node of the right one. */
   private static <T> @Nullable Node<T> joined(@Nullable Node<T> left, @Nullable Node<T> right) {
     if (left == null || right == null) {
       return left == null ? right : left;

@@ -30,7 +30,7 @@ record WatchedRange(byte[] start, byte[] end, int[] shards) {
     return both;
   }
 
-  /** A key of the store as it is looked up. */
+  /** Converts a store key to its index form, without the shard. */
   static byte[] keyOf(byte[] storeKey) {
     byte[] key = new byte[storeKey.length - 2];
     System.arraycopy(storeKey, 0, key, 0, 4);

@@ -28,21 +28,20 @@ import org.jspecify.annotations.Nullable;
  * Pending long polls for changes, at the leader of one group: they notify watchers when a key in
  * their range changes.
  *
- * <p>There are no subscriptions: who watches asks what came after the revision that it knows, and
- * gets the answer when there is one. So a new leader has nothing to take over, a slow watcher holds
- * nothing here, and a busy one gets many changes at a time. The apply thread looks up the keys of a
- * run among the ranges that are waited for, once the run is published; what matches reads its
- * changes from the history, on the executor.
+ * <p>There are no subscriptions: a watcher requests the changes after its last known revision, and
+ * gets a response when there are any. So a new leader has no state to take over, a slow watcher
+ * buffers nothing here, and a busy one gets changes in batches. After publishing a batch, the apply
+ * thread looks up its keys in the watched ranges; each matching poll then reads its changes from
+ * the history, on the executor.
  *
- * <p>Nothing is missed: a question is in the index before it looks at the position that it has to
- * read up to, and the keys of every later run are looked up after that run is published.
- * Thread-safe.
+ * <p>No change is missed: a poll is added to the index before it reads the published position, and
+ * the keys of every later batch are looked up after that batch is published. Thread-safe.
  */
 public final class Watches {
-  /** Questions that may wait in one group. */
+  /** The maximum number of pending long polls in one group. */
   static final int MAX_WAITING = 200_000;
 
-  /** Looking into the history for one question, in gets. */
+  /** The cost of one poll's history read, in gets. */
   private static final int LOOK_COST = 4;
 
   private final GroupStateMachine machine;
@@ -51,7 +50,7 @@ public final class Watches {
   private final LongSupplier nanoTime;
   private final Function<Throwable, ErrorCode> codeOf;
 
-  /** By number, so that a simulation meets them in one order. */
+  /** Keyed by sequence number, so that the iteration order is deterministic in simulations. */
   private final Map<Long, Question> waiting = new ConcurrentHashMap<>();
 
   private final AtomicLong asked = new AtomicLong();
@@ -59,18 +58,18 @@ public final class Watches {
   /** Guarded by itself. */
   private final IntervalIndex<Question> index = new IntervalIndex<>();
 
-  /** Of the run that is applied; of the apply thread. */
+  /** Keys changed by the batch that is being applied; apply thread only. */
   private List<byte[]> changedKeys = new ArrayList<>();
 
-  /** The keys of all runs up to this revision were looked up. */
+  /** The keys of all batches up to this revision were looked up in the index. */
   private volatile long lookedUpTo;
 
   /**
-   * No questions yet.
+   * Creates the watch registry of one group.
    *
-   * @param executor reads changes; bounded, what it rejects is answered as overloaded
+   * @param executor reads changes; bounded: polls that it rejects fail as overloaded
    * @param nowMs the group's time at a position
-   * @param codeOf what a failed read is answered with
+   * @param codeOf maps a read failure to an error code
    */
   public Watches(
       GroupStateMachine machine,
@@ -87,9 +86,9 @@ public final class Watches {
   }
 
   /**
-   * Answers with changes as soon as there are any, or without when the wait is over.
+   * Starts a long poll: replies as soon as there are changes, or with an empty page on timeout.
    *
-   * @param asked about a revision that this replica has, at a replica that leads
+   * @param asked must name a revision that this replica has; the replica must be the leader
    */
   public void ask(ReadOperation.Changes asked, Consumer<Reply<ReadResult>> done) {
     if (waiting.size() >= MAX_WAITING) {
@@ -108,12 +107,12 @@ public final class Watches {
     }
   }
 
-  /** A key of a tenant is about to change. On the apply thread, before the run is published. */
+  /** Records a changed key of a tenant. On the apply thread, before the batch is published. */
   public void changed(byte[] storeKey) {
     changedKeys.add(storeKey);
   }
 
-  /** A run was published. On the apply thread. */
+  /** Wakes the polls that match the published batch. On the apply thread. */
   public void published(Position position) {
     long before = lookedUpTo;
     if (!changedKeys.isEmpty()) {
@@ -142,7 +141,7 @@ public final class Watches {
     return found;
   }
 
-  /** Answers those who have waited long enough; to be called now and then. */
+  /** Completes timed-out polls with an empty page; to be called periodically. */
   public void endLongWaits() {
     long now = nanoTime.getAsLong();
     for (Question question : waiting.values()) {
@@ -152,19 +151,19 @@ public final class Watches {
     }
   }
 
-  /** Refuses all that wait: this replica does not lead any more, or is closed. */
+  /** Fails all pending polls, because this replica lost leadership or is closed. */
   public void end(ErrorCode code, String detail) {
     for (Question question : waiting.values()) {
       question.finish(new Reply.Failed<>(code, detail));
     }
   }
 
-  /** How many questions wait. */
+  /** The number of pending long polls. */
   public int waiting() {
     return waiting.size();
   }
 
-  /** One question on its way to one answer. */
+  /** One long poll; it gets exactly one reply. */
   private final class Question {
     private final long number = Watches.this.asked.incrementAndGet();
     private final ReadOperation.Changes asked;
@@ -201,9 +200,9 @@ public final class Watches {
     }
 
     /**
-     * There is something to read.
+     * Schedules a history read, because a key in the range has changed.
      *
-     * @param lookedUp the keys of all runs up to this revision were looked up before
+     * @param lookedUp the keys of all batches up to this revision were already looked up
      */
     void look(long lookedUp) {
       synchronized (this) {
@@ -240,7 +239,7 @@ public final class Watches {
       }
     }
 
-    /** Until there is something to tell, or nothing more to read. */
+    /** Reads pages until there is a reply to send, or the published revision is reached. */
     private void readPages() {
       while (!answered) {
         try (StateView view = machine.view()) {
@@ -260,14 +259,14 @@ public final class Watches {
       }
     }
 
-    /** Whether to go on looking; if not, it waits from now on. */
+    /** Whether another read is needed; if not, the poll goes back to waiting. */
     synchronized boolean mustLookAgain() {
       looking = lookAgain && !answered;
       lookAgain = false;
       return looking;
     }
 
-    /** The wait is over. */
+    /** Times out with an empty page, unless a read is in progress. */
     void giveUp(long lookedUp) {
       long upTo;
       synchronized (this) {

@@ -1,2 +1,2 @@
-/** Tells those who watch keys what changed. */
+/** Watches: long polls that notify clients of changes to keys. */
 package io.quorate.storage.watch;

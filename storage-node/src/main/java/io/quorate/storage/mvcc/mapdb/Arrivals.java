@@ -4,11 +4,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of a log that is being written, in the order in which they came, for those who follow
- * it: what is new is at the end, found without looking at the rest.
+ * The record offsets of a history log in append order, so that watchers find recent changes without
+ * scanning the whole log.
  *
- * <p>One thread adds and clears, any number reads, without locks: an offset is written before the
- * count that makes it visible, and an array is replaced by a longer one before it is full.
+ * <p>One thread adds and clears, any number read, without locks: an offset is written before the
+ * count that makes it visible, and a full array is replaced by a longer copy.
  */
 final class Arrivals {
   private static final int FIRST_ROOM = 256;
@@ -23,7 +23,8 @@ final class Arrivals {
   }
 
   /**
-   * Adds a record that was appended. A log that is loaded by keys is not in order: that ends it.
+   * Adds an appended record. An out-of-order revision, as when a snapshot is loaded by key,
+   * disables this index.
    */
   void add(int offset, long supersededBy) {
     int @Nullable [] array = offsets;
@@ -44,12 +45,12 @@ final class Arrivals {
     count = at + 1;
   }
 
-  /** Gives the memory back; from then on all records have to be looked at. */
+  /** Frees the memory; readers must then scan all records. */
   void clear() {
     offsets = null;
   }
 
-  /** The records that were superseded after a revision; null when that is not known here. */
+  /** The records that were superseded after a revision; null when this index was cleared. */
   int @Nullable [] after(long revision) {
     int visible = count;
     int @Nullable [] array = offsets;

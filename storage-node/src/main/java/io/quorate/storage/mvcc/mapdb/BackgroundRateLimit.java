@@ -4,13 +4,13 @@ import java.util.function.BooleanSupplier;
 
 /** Bounds the rate of work in the background, so that it leaves disk and CPU to requests. */
 public interface BackgroundRateLimit {
-  /** As fast as it goes. */
+  /** No rate limit. */
   BackgroundRateLimit UNLIMITED = (bytes, cancelled) -> {};
 
   /**
-   * Waits until so many bytes may pass.
+   * Blocks until the rate limit allows this many bytes.
    *
-   * @throws java.util.concurrent.CancellationException as soon as {@code cancelled} says so
+   * @throws java.util.concurrent.CancellationException as soon as {@code cancelled} returns true
    */
   void pass(int bytes, BooleanSupplier cancelled);
 }

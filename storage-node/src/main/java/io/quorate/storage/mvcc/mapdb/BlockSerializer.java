@@ -8,8 +8,8 @@ import org.mapdb.DataOutput2;
 import org.mapdb.serializer.GroupSerializer;
 
 /**
- * What the serializers of a node's keys and of its records have in common: both are blocks that are
- * in memory just as on disk.
+ * Base class of the serializers of a node's keys and records: both are blocks with the same layout
+ * in memory and on disk.
  */
 abstract class BlockSerializer implements GroupSerializer<byte[]> {
 
@@ -33,7 +33,7 @@ abstract class BlockSerializer implements GroupSerializer<byte[]> {
 
   abstract Block block(byte[] raw, int count);
 
-  /** The mapped file, or for a record of several pieces the array that they were joined in. */
+  /** The mapped file, or the array that MapDB assembled for a multi-part record. */
   static ByteBuffer buffer(DataInput2 input) {
     ByteBuffer mapped = input.internalByteBuffer();
     return mapped != null ? mapped : ByteBuffer.wrap(input.internalByteArray());

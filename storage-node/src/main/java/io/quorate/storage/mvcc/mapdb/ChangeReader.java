@@ -10,14 +10,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads changes in the order in which they came.
+ * Reads changes in revision order.
  *
- * <p>Each change left one record in the history: what it superseded, or that it created the key.
- * What it made of the key is the version at its revision, which {@link RevisionReader} finds. A
- * generation that was written holds a stretch of revisions, so few are looked at; those that were
- * loaded from a snapshot may all hold some of any revision.
+ * <p>Each change left one record in the history: the version that it superseded, or a creation
+ * marker. {@link RevisionReader} finds the new version at the change's revision. A generation
+ * filled by writes covers a contiguous range of revisions, so few are searched; generations loaded
+ * from a snapshot may each hold records of any revision.
  *
- * <p>For any threads; the caller holds a reference to the tree that it passes.
+ * <p>Thread-safe; the caller holds a reference to the tree that it passes.
  */
 record ChangeReader(History history, RevisionReader versions) {
 
@@ -40,7 +40,7 @@ record ChangeReader(History history, RevisionReader versions) {
     byte[] key = found.key();
     long revision = found.revision();
     Version now = versions.get(tree, key, revision);
-    // Anything older is what was deleted: the key has no version of its own at that revision.
+    // Without a version of exactly this revision, the change was a deletion.
     Version next = now != null && now.modRevision() == revision ? now : null;
     if (found.isCreation()) {
       return new Change(key, revision, next, null, false);
@@ -65,7 +65,7 @@ record ChangeReader(History history, RevisionReader versions) {
       this.budget = budget;
     }
 
-    /** Whether a change of that revision is to be added. */
+    /** Whether a change of that revision still belongs in this page. */
     boolean begin(long next) {
       if (next == revision) {
         return true;

@@ -8,8 +8,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Finds the records of the history that tell of changes in some ranges after a revision, and keeps
- * their generations until it is closed. Not for several threads.
+ * Finds the history records of changes in some ranges after a revision, and retains their
+ * generations until it is closed. Not thread-safe.
  */
 final class ChangeRecords implements AutoCloseable {
   private final List<KeyRange> ranges;
@@ -18,7 +18,7 @@ final class ChangeRecords implements AutoCloseable {
   private final List<Found> found = new ArrayList<>();
   private final List<Generation> retained = new ArrayList<>();
 
-  /** A record, with what its order needs. */
+  /** A record with its sort keys. */
   record Found(Generation generation, int offset, long revision, byte[] key) {
     static final Comparator<Found> ORDER =
         Comparator.comparingLong(Found::revision)
@@ -28,16 +28,16 @@ final class ChangeRecords implements AutoCloseable {
       return generation.modRevision(offset) == revision;
     }
 
-    /** What the key held before; of a creation there is nothing. */
+    /** The superseded version; a creation has none. */
     Version previous(boolean withoutValue) {
       return generation.version(offset, withoutValue);
     }
   }
 
   /**
-   * Nothing found yet.
+   * Creates an empty search.
    *
-   * @param ranges ascending, apart from each other
+   * @param ranges ascending and disjoint
    */
   ChangeRecords(List<KeyRange> ranges, long after, long published) {
     this.ranges = ranges;
@@ -45,7 +45,10 @@ final class ChangeRecords implements AutoCloseable {
     this.published = published;
   }
 
-  /** Finds all, or enough of the first ones; returns the revision up to which these are all. */
+  /**
+   * Collects all records, or at least the first {@code enough}; returns the revision up to which
+   * the result is complete.
+   */
   long collect(List<Generation> generations, int enough) {
     long[] othersFrom = new long[generations.size() + 1];
     othersFrom[generations.size()] = Long.MAX_VALUE;
@@ -67,7 +70,7 @@ final class ChangeRecords implements AutoCloseable {
     return published;
   }
 
-  /** Whether so many were found that the generations not looked at can't hold any before them. */
+  /** Whether enough records were found that precede all those of the unsearched generations. */
   private boolean isEnough(int enough, long complete) {
     found.sort(Found.ORDER);
     return found.get(enough - 1).revision() <= complete;
@@ -100,7 +103,7 @@ final class ChangeRecords implements AutoCloseable {
     return end.length == 0 || generation.compareKey(end, offset) > 0;
   }
 
-  /** What was found up to a revision, ascending by revision and then by key. */
+  /** The records found up to a revision, ordered by revision and then by key. */
   List<Found> upTo(long revision) {
     int count = found.size();
     while (count > 0 && found.get(count - 1).revision() > revision) {

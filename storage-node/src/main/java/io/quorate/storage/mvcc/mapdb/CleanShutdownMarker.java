@@ -18,9 +18,9 @@ import java.util.List;
 import net.jpountz.xxhash.StreamingXXHash64;
 
 /**
- * Says that a directory's files are those of a clean close: the position, and the name, size and
- * XXH64 of each file. It is written and synced after everything else, and removed and synced before
- * anything is changed, so it is never beside files that it does not describe.
+ * Marks a store directory as cleanly shut down. It holds the position, and the name, size and XXH64
+ * of each file. It is written and synced last, and its removal is synced before any change, so it
+ * always matches the files.
  *
  * <pre>
  *   i64 magic with the format version | 7 × i64 position | varint files
@@ -33,14 +33,14 @@ record CleanShutdownMarker(Position position, List<Entry> files) {
   /** "QTRUST" and the version of the format of all files. */
   private static final long MAGIC = 0x5154_5255_5354_0003L;
 
-  /** Differs only in that each large value has one record. */
+  /** The previous format, which differs only in storing each large value as one record. */
   private static final long FORMAT_2 = 0x5154_5255_5354_0002L;
 
   private static final int MAX_BYTES = 16 << 20;
   private static final int MAX_FILES = 1 << 17;
 
   record Entry(String name, long bytes, long hash) {
-    /** The file, which must be one of this directory and of no other. */
+    /** Resolves the file; rejects names that point outside this directory. */
     private Path in(Path directory) {
       try {
         Path file = directory.resolve(name);
@@ -48,7 +48,7 @@ record CleanShutdownMarker(Position position, List<Entry> files) {
           return file;
         }
       } catch (InvalidPathException e) {
-        // No file has such a name: as bad as one elsewhere.
+        // An invalid name is rejected like a path outside the directory.
       }
       throw new MalformedException("marker names " + name);
     }
@@ -58,7 +58,7 @@ record CleanShutdownMarker(Position position, List<Entry> files) {
     files = List.copyOf(files);
   }
 
-  /** Describes synced files. */
+  /** Builds the marker for files that are already synced. */
   static CleanShutdownMarker of(Position position, Path directory, List<String> names)
       throws IOException {
     List<Entry> entries = new ArrayList<>();
@@ -115,7 +115,7 @@ record CleanShutdownMarker(Position position, List<Entry> files) {
     }
   }
 
-  /** Requires every file to be what it was. */
+  /** Checks the size and checksum of every file. */
   void verify(Path directory) throws IOException {
     for (Entry entry : files) {
       Path file = entry.in(directory);
@@ -132,7 +132,7 @@ record CleanShutdownMarker(Position position, List<Entry> files) {
     }
   }
 
-  /** Ends trust: to be called before anything is changed. */
+  /** Invalidates the marker; call it before changing any file. */
   static void remove(Path directory) throws IOException {
     if (Files.deleteIfExists(directory.resolve(NAME))) {
       DurableFiles.syncDirectory(directory);

@@ -22,16 +22,16 @@ import org.mapdb.Serializer;
 import org.mapdb.StoreDirect;
 
 /**
- * The newest version of each present key, in one MapDB tree in one mapped file. One thread writes,
- * any number reads; a read sees each key as it was at some moment during the read.
+ * The newest version of each live key, in a MapDB B-tree in one mapped file. One thread writes, any
+ * number read; a read sees each key as it was at some moment during the read.
  *
- * <p>Whoever reads holds a reference ({@link #tryRetain}); the file is unmapped after the last one.
+ * <p>Readers hold a reference ({@link #tryRetain}); the file is unmapped after the last release.
  */
 final class CurrentTree {
   /**
-   * The smallest step that the file is mapped and grown by. MapDB wants 16 MiB and more, since each
-   * step is one of 65,530 mappings of the process; a node of 64 mostly small groups wants less.
-   * Larger files are mapped in larger steps from the next open on.
+   * The smallest increment by which the file is mapped and grown. MapDB prefers 16 MiB or more,
+   * since each increment uses one of the process's 65,530 mappings; a node with 64 mostly small
+   * groups needs less. Larger files use larger increments from the next open on.
    */
   private static final long SMALLEST_STEP_BYTES = 4L << 20;
 
@@ -46,7 +46,7 @@ final class CurrentTree {
   private static final int LOCK_STRIPES = 64;
   private static final String TREE = "current";
 
-  /** Stands for a large value that was not read, by identity. */
+  /** Placeholder for a large value that was not read; compared by identity. */
   static final byte[] LATER = new byte[0];
 
   /** Which values a scan reads; SMALL puts {@link #LATER} in the place of large ones. */
@@ -63,10 +63,10 @@ final class CurrentTree {
   private final LargeValues large;
   private final LeafBounds bounds;
 
-  /** The writer's last lookup, if the tree has not changed since but through it. */
+  /** The writer's last lookup; null once the tree was changed other than through it. */
   private @Nullable Lookup found;
 
-  /** Whether it can still be used to write its key. */
+  /** Whether that lookup can still be used to write its key. */
   private boolean isUnwritten;
 
   private final ReferenceCount refs = new ReferenceCount(this::unmap);
@@ -97,9 +97,9 @@ final class CurrentTree {
   }
 
   /**
-   * Makes a tree of the newest versions of ascending rows, passing on each row with its key.
+   * Bulk-loads a tree with the newest versions of rows in ascending key order.
    *
-   * @param older gets every row; what it does with it is not this tree's concern
+   * @param older receives every row, so that the caller can keep the older versions
    */
   static CurrentTree load(Path file, Iterator<Row> rows, Consumer<Row> older) {
     DB db = open(file, 0);
@@ -116,7 +116,7 @@ final class CurrentTree {
         last = row.key();
         older.accept(row);
         if (order == 0) {
-          continue; // Older versions than those before.
+          continue; // A further row of the same key holds only older versions.
         }
         Version newest = row.versions().get(0);
         if (!newest.isDeleted()) {
@@ -143,7 +143,7 @@ final class CurrentTree {
     long step = Long.highestOneBit(Math.max(1, fileBytes / 16));
     step = Math.min(LARGEST_STEP_BYTES, Math.max(SMALLEST_STEP_BYTES, step));
     while (step > SMALLEST_STEP_BYTES && fileBytes % step != 0) {
-      // A mapping beyond the file's end would extend it by blocks that nobody has claimed.
+      // A mapping beyond the end of the file would extend it with unallocated blocks.
       step /= 2;
     }
     return DBMaker.fileDB(file.toFile())
@@ -171,8 +171,8 @@ final class CurrentTree {
   }
 
   /**
-   * As {@link #get}, for the thread that writes: a {@link #put} of this key is cheaper then. Keys
-   * in ascending order, as restores and imports write them, mostly need no descent.
+   * As {@link #get}, for the writer thread: it makes the next {@link #put} of this key cheaper.
+   * Keys in ascending order, as restores and imports write them, mostly need no descent.
    */
   @Nullable Version find(byte[] key) {
     long start = found != null && found.covers(key) ? found.leaf() : root();
@@ -200,7 +200,7 @@ final class CurrentTree {
     return store.get(tree.getRootRecidRecid(), Serializer.RECID);
   }
 
-  /** Null when the version's large value has gone, so that the key was changed meanwhile. */
+  /** Null when the version's large value was freed, because the key changed concurrently. */
   private @Nullable Version resolve(byte[] key, byte[] record, Values values) {
     Version version = VersionCodec.decode(record, values == Values.NONE);
     if (values == Values.NONE || !VersionCodec.isExternal(record)) {
@@ -216,7 +216,7 @@ final class CurrentTree {
   /**
    * Writes or, for a tombstone, removes a key.
    *
-   * @param previous the version that stands there, null for none
+   * @param previous the key's current version, null for none
    */
   void put(byte[] key, @Nullable Version previous, Version next) {
     byte @Nullable [] old = exchange(key, next);
@@ -230,7 +230,7 @@ final class CurrentTree {
     }
   }
 
-  /** Returns the record that was there. */
+  /** Returns the replaced record. */
   private byte @Nullable [] exchange(byte[] key, Version next) {
     Lookup leaf = isUnwritten ? found : null;
     isUnwritten = false;
@@ -251,8 +251,8 @@ final class CurrentTree {
   }
 
   /**
-   * Present keys from {@code start} on, ascending, at most {@code rows} of them and no more after
-   * {@code bytes} of values. Fewer than both says that the range is through.
+   * Live keys from {@code start} on, ascending, until {@code rows} rows or {@code bytes} bytes are
+   * reached. A chunk below both limits ends the range.
    */
   Chunk ascending(byte[] start, byte[] end, int rows, long bytes, Values values) {
     List<KeyVersion> found = new ArrayList<>(Math.min(rows, 128));
@@ -281,11 +281,11 @@ final class CurrentTree {
   /**
    * Rows in order.
    *
-   * @param last the last key looked at when there may be more behind it, else null
+   * @param last the last key examined when more may follow, else null
    */
   record Chunk(List<KeyVersion> rows, byte @Nullable [] last) {}
 
-  /** A key below {@code end} and not below {@code start} with about so many keys between. */
+  /** A key in the range that is about {@code rows} keys before {@code end}. */
   byte[] someWayBefore(byte[] end, byte[] start, int rows) {
     return bounds.before(end, start, rows / (NODE_SIZE / 2) + 1);
   }
@@ -303,15 +303,13 @@ final class CurrentTree {
     return store.getTotalSize() - store.getFreeSize();
   }
 
-  /** Whether a rebuild would make the file less than half as large, and that is worth it. */
+  /** Whether more than half of the file is free, and it is large enough to be worth a rebuild. */
   boolean isWasteful() {
     long total = store.getTotalSize();
     return total > WASTE_FLOOR_BYTES && store.getFreeSize() > total / 2;
   }
 
-  /**
-   * All rows, with their newest version only: each as it was at some moment while they are read.
-   */
+  /** Iterates over the newest version of every key, each as of some moment during the iteration. */
   Iterator<Row> rows() {
     return new Iterator<>() {
       private Chunk chunk = ascending(new byte[0], new byte[0], 256, 1 << 20, Values.ALL);
@@ -346,7 +344,7 @@ final class CurrentTree {
     db.close();
   }
 
-  /** Gives up the file: it is unmapped and deleted when its last reader is through. */
+  /** Deletes the file; it is unmapped when its last reader releases it. */
   void discard() {
     release();
     try {

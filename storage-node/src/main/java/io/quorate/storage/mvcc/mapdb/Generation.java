@@ -10,18 +10,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Versions that were superseded during one stretch of revisions, in one file that is dropped as a
- * whole.
+ * A segment of the history: the versions superseded during one range of revisions, in one file that
+ * is dropped as a whole.
  *
- * <p>Each is kept with the revision that superseded it: it was the key's version from its
- * modRevision until before that one, whatever happened since. Where the next version's modRevision
- * is not that revision, the key was deleted then; so deletions need no records. A creation has one
- * that says nothing of any revision, since both of its revisions are the same.
+ * <p>Each version is stored with the revision that superseded it, and is valid from its modRevision
+ * up to that revision, exclusive. If the next version's modRevision differs from that revision, the
+ * key was deleted then; so deletions need no tombstones. A creation is a record whose two revisions
+ * are equal, so it is valid at no revision.
  *
- * <p>The index takes four bytes a record, three times that for the moment in which parts of it are
- * merged, and holds no keys: they are compared in the mapped file itself. While the file is written
- * it is a {@link GrowingIndex} of a few arrays, sealed a single one; {@link #MAX_RECORDS} bounds
- * both. One thread writes, any number reads, each holding a reference.
+ * <p>The index takes four bytes per record, three times that during a merge, and holds no keys:
+ * they are compared in the mapped file. It is a {@link GrowingIndex} of a few arrays while the file
+ * is written, and a single array once sealed; {@link #MAX_RECORDS} bounds both. One thread writes,
+ * any number read, each holding a reference.
  */
 final class Generation {
   static final int MAX_RECORDS = 8_192;
@@ -30,22 +30,25 @@ final class Generation {
   private final RecordOrder order;
   private final ReferenceCount refs;
 
-  /** Exactly one of both is set, and either holds all records; read {@code sorted} first. */
+  /**
+   * At least one of the two indexes is set, and either holds all records; read {@code sorted}
+   * first.
+   */
   private volatile int @Nullable [] sorted;
 
   private volatile @Nullable GrowingIndex growing;
 
-  /** The records in the order in which they came, until they are sealed. */
+  /** The records in append order, until {@link #forgetArrivals}. */
   private final Arrivals arrivals;
 
   private int records;
 
-  /** No record was superseded at a revision outside of these. */
+  /** Bounds of the superseding revisions of all records. */
   private volatile long minSupersededBy = Long.MAX_VALUE;
 
   private volatile long maxSupersededBy = Long.MIN_VALUE;
 
-  /** Set before the last reference goes, when the file is to stay. */
+  /** Set before the last release when the file must not be deleted. */
   private volatile boolean keepFile;
 
   private Generation(HistoryLog log) {
@@ -96,8 +99,8 @@ final class Generation {
   }
 
   /**
-   * Ends writing: the index becomes small, on disk and in memory. The order in which records came
-   * is kept until {@link #forgetArrivals}.
+   * Ends writing and merges the index into one array, on disk and in memory. The append order is
+   * kept until {@link #forgetArrivals}.
    */
   void seal() throws IOException {
     @Nullable GrowingIndex index = growing;
@@ -110,7 +113,7 @@ final class Generation {
     growing = null;
   }
 
-  /** Nobody follows these changes any more: who reads them is far behind, and looks at all. */
+  /** Frees the append order; only lagging watchers still read here, and they scan all records. */
   void forgetArrivals() {
     arrivals.clear();
   }
@@ -149,9 +152,7 @@ final class Generation {
     return index == null ? find(key, revision) : index.find(key, revision);
   }
 
-  /**
-   * Offsets of records, all those among them that were superseded after a revision, in no order.
-   */
+  /** Unordered record offsets that include all records superseded after a revision. */
   int[] supersededAfter(long revision) {
     int @Nullable [] recent = arrivals.after(revision);
     if (recent != null) {
@@ -182,7 +183,7 @@ final class Generation {
     return log.version(offset, keysOnly);
   }
 
-  /** The records of a range, in slices that are each in order; the cursor merges them. */
+  /** The records of a range, as sorted slices that the cursor merges. */
   List<Slice> ranges(byte[] start, byte[] end) {
     int @Nullable [] offsets = sorted;
     if (offsets != null) {
@@ -192,12 +193,12 @@ final class Generation {
     return index == null ? ranges(start, end) : index.ranges(start, end);
   }
 
-  /** Deletes the file; readers that hold a reference go on. */
+  /** Deletes the file once the last reader releases it. */
   void drop() {
     refs.release();
   }
 
-  /** Seals and closes the file, which stays; false when a reader does not let go of it. */
+  /** Seals and closes the file and keeps it; false when a reader holds it past the timeout. */
   boolean close(long timeoutMs) throws IOException {
     seal();
     keepFile = true;

@@ -6,13 +6,13 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Finds the records of a log that is being written.
+ * The index of a history log that is still being written, organized like a small LSM tree.
  *
- * <p>Each put adds to it, and few reads look into it, so adding must cost next to nothing, and must
- * leave no objects that outlive a young collection. An offset is put at the end of a short unsorted
- * tail; a full tail becomes a sorted run, and runs of equal length are merged, as a binary counter
- * carries: a record is sorted once and copied as often as its run doubles. A reader searches a
- * handful of runs and looks through the tail.
+ * <p>Every put adds to it and few reads use it, so adding must be very cheap, and must leave no
+ * objects that outlive a young collection. An offset is appended to a short unsorted tail; a full
+ * tail becomes a sorted run, and runs of equal length are merged, as a binary counter carries. A
+ * record is sorted once and copied each time its run doubles. A reader searches a few runs and
+ * scans the tail.
  *
  * <p>One thread adds and seals, any number reads, without locks: runs never change, a tail only
  * grows, and both are replaced together. So a reader finds every record that was added before it
@@ -30,8 +30,8 @@ final class GrowingIndex {
   private record State(int[][] runs, Tail tail) {}
 
   /**
-   * The newest records, as they came. The count belongs to its array: were it the index's, a reader
-   * could take a full tail for an empty one.
+   * The newest records, in append order. The count is stored with its array: if it were a field of
+   * the index, a reader could mistake a full tail for an empty one.
    */
   private static final class Tail {
     final int[] offsets = new int[TAIL_RECORDS];
@@ -88,12 +88,12 @@ final class GrowingIndex {
     return best;
   }
 
-  /** Runs are stretches of time in most cases but not when a store is loaded, row by row. */
+  /** Compares revisions: runs are in revision order, except when a snapshot is loaded by key. */
   private int earlier(int best, int offset) {
     return best < 0 || log.supersededBy(offset) < log.supersededBy(best) ? offset : best;
   }
 
-  /** The records of a range, those that were added before the call at least; none is empty. */
+  /** The records of a range as non-empty slices; includes all that were added before the call. */
   List<Slice> ranges(byte[] start, byte[] end) {
     State now = state;
     List<Slice> slices = new ArrayList<>(now.runs.length + 1);
@@ -118,7 +118,7 @@ final class GrowingIndex {
     return slices;
   }
 
-  /** All records in order; nothing is to be added any more. */
+  /** Returns all offsets, sorted; nothing may be added afterwards. */
   int[] seal() {
     int[] all = order.sorted(state.tail.offsets, state.tail.count);
     // The shortest first, so that the long ones are copied once.

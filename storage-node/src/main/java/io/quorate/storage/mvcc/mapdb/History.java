@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * All superseded versions back to the compact revision, and all creations of keys, in {@link
  * Generation}s.
  *
- * <p>The apply thread adds, drops and closes; any thread reads the list, which is replaced and
- * never changed. A reader that finds a generation gone had a revision that was compacted meanwhile:
- * it skips it, and the store checks the revision again after the read.
+ * <p>The apply thread adds, drops and closes; any thread reads the copy-on-write list. A reader
+ * finds a generation dropped only if its revision was compacted meanwhile: it skips the generation,
+ * and the store checks the revision again after the read.
  */
 final class History {
   static final String PREFIX = "history-";
@@ -22,12 +22,12 @@ final class History {
 
   private final Path directory;
 
-  /** Ascending by what they supersede, as long as they were written and not loaded. */
+  /** Ordered by superseding revision, except for those loaded from a snapshot. */
   private volatile List<Generation> generations;
 
   private @Nullable Generation newest;
 
-  /** The one before it, from whose end those who follow still read. */
+  /** The last sealed generation, whose tail watchers may still be reading. */
   private @Nullable Generation sealed;
 
   private long nextNumber;
@@ -91,7 +91,7 @@ final class History {
     target.add(key, supersededBy, version);
   }
 
-  /** Ends the generation that is written: what comes next is newer than all in it. */
+  /** Seals the active generation; later records are newer than all in it. */
   void seal() throws IOException {
     if (newest != null) {
       newest.seal();
@@ -100,7 +100,7 @@ final class History {
     }
   }
 
-  /** Drops the generations of which nothing is readable at or above a revision. */
+  /** Drops the generations that no read at or above a revision needs. */
   void dropUpTo(long revision) {
     List<Generation> now = generations;
     List<Generation> kept = new ArrayList<>(now.size());
@@ -153,8 +153,8 @@ final class History {
   }
 
   /**
-   * Walks the records of a range that were superseded after one revision and written up to another,
-   * ascending by key and then by superseding revision.
+   * Iterates over the records of a range that were superseded after one revision and written at or
+   * before another, ordered by key and then by superseding revision.
    *
    * @param end empty for no end, else above start
    */
@@ -162,7 +162,7 @@ final class History {
     return HistoryCursor.open(generations, start, end, supersededAfter, writtenUpTo);
   }
 
-  /** As of now, ascending by what they supersede but for those that were loaded. */
+  /** The current generations, ordered by superseding revision except for loaded ones. */
   List<Generation> generations() {
     return generations;
   }
@@ -175,7 +175,9 @@ final class History {
     return bytes;
   }
 
-  /** The revision for {@link #dropUpTo} that leaves at most so many bytes; 0 if none is needed. */
+  /**
+   * The revision for {@link #dropUpTo} that leaves at most {@code bytes}; 0 if the history fits.
+   */
   long floorFor(long bytes) {
     List<Generation> now = generations;
     long left = bytes;
@@ -197,7 +199,7 @@ final class History {
     return generations.stream().map(Generation::file).toList();
   }
 
-  /** Closes all files, which stay; false when a reader does not let go of one. */
+  /** Closes all files and keeps them; false when a reader holds one past the timeout. */
   boolean close(long timeoutMs) throws IOException {
     boolean closed = true;
     for (Generation generation : generations) {
@@ -206,7 +208,7 @@ final class History {
     return closed;
   }
 
-  /** Gives up all files; each is deleted when its last reader is through. */
+  /** Drops all files; each is deleted when its last reader releases it. */
   void discard() {
     List<Generation> all = generations;
     generations = List.of();

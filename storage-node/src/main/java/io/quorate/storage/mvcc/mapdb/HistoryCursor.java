@@ -10,9 +10,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges the records of several generations in the order of key and superseding revision, keeping
- * one of each of their slices in memory. What is added after it was opened may be missing. Not for
- * several threads; holds references until it is closed.
+ * Merges the records of several generations by key and superseding revision, with one record per
+ * slice in memory. It may miss records added after it was opened. Not thread-safe; holds references
+ * until it is closed.
  */
 final class HistoryCursor implements AutoCloseable {
   private final PriorityQueue<Walk> walks = new PriorityQueue<>();
@@ -20,7 +20,7 @@ final class HistoryCursor implements AutoCloseable {
   private final long supersededAfter;
   private final long writtenUpTo;
 
-  /** The walk whose record is the present one; not in the queue. */
+  /** The walk at the current record; not in the queue. */
   private @Nullable Walk present;
 
   private HistoryCursor(long supersededAfter, long writtenUpTo) {
@@ -82,7 +82,7 @@ final class HistoryCursor implements AutoCloseable {
     return at().generation.version(at().offset, keysOnly);
   }
 
-  /** The present record's version, to be read while this is open. */
+  /** Reads the current record's version lazily; valid while this cursor is open. */
   Supplier<Version> laterVersion() {
     Generation generation = at().generation;
     int offset = at().offset;

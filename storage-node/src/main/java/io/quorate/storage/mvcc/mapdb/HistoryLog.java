@@ -12,25 +12,24 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The mapped file of one generation: superseded versions in the order in which they came.
+ * The mapped, append-only file of one generation of superseded versions.
  *
  * <pre>
  *   record: i64 supersededBy | i64 modRevision | i32 length of key | i32 length of version | both
  *   at the end, when sealed: one i32 offset per record, in the order of the index | i32 their count
  * </pre>
  *
- * The file is as long as its mapping from the start and has no blocks where nothing was written;
- * blocks are claimed by writing zeros through the channel, some way ahead, since a full disk is an
- * error there and a fatal signal in mapped memory. One thread appends, any number read what was
- * handed to them through the index.
+ * The file is sparse, and as long as its mapping from the start. Blocks are preallocated by writing
+ * zeros through the channel, since a full disk is an exception there but a fatal signal in mapped
+ * memory. One thread appends; any number read the records that the index has published.
  */
 final class HistoryLog {
   static final int HEADER_BYTES = 24;
 
-  /** Room of a new generation, its index included; a larger record gets a larger file. */
+  /** Capacity of a new generation, its index included; a larger record gets a larger file. */
   private static final int CAPACITY_BYTES = 16 << 20;
 
-  /** Versions from this size on are written through the channel, without zeros before. */
+  /** Values of at least this size are written through the channel, without preallocation. */
   private static final int LARGE_BYTES = 16 << 10;
 
   private static final int PIECE_BYTES = 64 << 10;
@@ -43,7 +42,7 @@ final class HistoryLog {
   private int used;
   private int claimed;
 
-  /** Small after a large version: the next large one would only overwrite the zeros. */
+  /** Reset after a large value: the next large one would only overwrite the zeros. */
   private int claimStep = FIRST_STEP_BYTES;
 
   private final FileChannel channel;
@@ -85,7 +84,7 @@ final class HistoryLog {
     }
   }
 
-  /** At most. */
+  /** An upper bound of the record's size. */
   static int recordBytes(byte[] key, @Nullable Version version) {
     int versionBytes = version == null ? 0 : VersionCodec.MAX_HEAD_BYTES + version.value().length;
     return HEADER_BYTES + key.length + versionBytes;
@@ -117,7 +116,7 @@ final class HistoryLog {
       claim(end);
       map.put(offset, head.array(), 0, head.size()).put(valueAt, value);
     } else {
-      // Claims its place by itself.
+      // Writing through the channel allocates the blocks.
       write(ByteBuffer.wrap(head.array(), 0, head.size()), offset);
       write(ByteBuffer.wrap(value), valueAt);
       claimed = Math.max(claimed, end);
@@ -161,7 +160,7 @@ final class HistoryLog {
   private void write(ByteBuffer bytes, int offset) throws IOException {
     int end = bytes.limit();
     for (int at = offset; at < offset + end; ) {
-      // In pieces: the thread keeps native memory for the largest one.
+      // Write in pieces: the thread caches a native buffer of the largest size it has written.
       bytes.limit(Math.min(end, bytes.position() + PIECE_BYTES));
       at += channel.write(bytes, at);
     }
@@ -230,7 +229,7 @@ final class HistoryLog {
     return used;
   }
 
-  /** Unmaps and cuts the file to what was written. Nobody may read any more. */
+  /** Unmaps the file and truncates it to the written size. There must be no readers left. */
   void close(boolean sync) throws IOException {
     try (channel) {
       MappedFile.unmap(map);

@@ -7,8 +7,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * The sorted keys of one tree node, in memory just as on disk, so that reading a node copies one
- * array and searching it decodes nothing.
+ * The sorted, prefix-compressed keys of one tree node. The layout is the same in memory and on
+ * disk, so reading a node copies one array and searching it decodes nothing.
  *
  * <pre>
  *   u16 length of the prefix that all keys share | i32 length of all suffixes
@@ -87,7 +87,7 @@ final class KeyBlock extends BlockSerializer.Block {
     return count == 0 ? -1 : search(view, 0, count, key);
   }
 
-  /** The index of a key in the block that begins at {@code base}, or -1 - the one it belongs to. */
+  /** The index of a key in the block at {@code base}; when absent, -1 minus the insertion point. */
   static int search(ByteBuffer in, int base, int count, byte[] key) {
     int prefix = prefix(in, base);
     int ends = base + HEADER + prefix;

@@ -82,7 +82,7 @@ final class KeySerializer extends BlockSerializer {
     return KeyBlock.of(((KeyBlock) keys).toArray(from, to));
   }
 
-  /** MapDB passes the index behind the one that goes. */
+  /** MapDB passes the index after the one to delete. */
   @Override
   public Object valueArrayDeleteValue(Object keys, int behind) {
     KeyBlock block = (KeyBlock) keys;

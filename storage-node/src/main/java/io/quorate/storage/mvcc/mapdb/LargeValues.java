@@ -12,13 +12,14 @@ import org.mapdb.Serializer;
 import org.mapdb.Store;
 
 /**
- * Values that are too large for a leaf, in records of their own, so that a change of a small
- * neighbour does not copy them. A value is cut into parts that MapDB reads in place: it would copy
- * a larger record four times. Format 2 of the files has such records, which are read as one part.
+ * Out-of-line storage for values that are too large for a leaf, so that a change of a small
+ * neighbour does not copy them. A value is split into parts that MapDB reads in place: it would
+ * copy a larger record four times. Format 2 files have such larger records, which are read as one
+ * part.
  *
- * <p>A record is freed when its version is overwritten, and its id may be reused at once, while a
- * reader that found the id in a leaf is on its way to it. So each record begins with its owner
- * (revision and key), and a reader that finds another owner reads the leaf again.
+ * <p>A record is freed when its version is overwritten, and its id may be reused at once, even
+ * while a reader that found the id in a leaf is about to read it. So each record begins with its
+ * owner (revision and key), and a reader that finds another owner reads the leaf again.
  */
 record LargeValues(Store store) {
   /** Larger values go out of line; a leaf of twelve must stay far below MapDB's largest record. */
@@ -44,7 +45,7 @@ record LargeValues(Store store) {
     }
   }
 
-  /** The value, or null when a record is no longer that version's. */
+  /** The value, or null when a record no longer belongs to that version. */
   byte @Nullable [] get(byte[] ids, byte[] key, long modRevision) {
     byte[] owner = owner(key, modRevision);
     byte @Nullable [] value = new byte[0];
@@ -78,7 +79,7 @@ record LargeValues(Store store) {
       out.pos = owner.length + length;
     }
 
-    /** Returns the value with this part, in a new array if it was empty. Null for another owner. */
+    /** Copies this part into the value, allocating it if it is empty. Null for another owner. */
     @Override
     public byte @Nullable [] deserialize(DataInput2 input, int available) {
       ByteBuffer in = BlockSerializer.buffer(input);

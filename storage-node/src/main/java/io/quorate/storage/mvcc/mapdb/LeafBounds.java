@@ -14,9 +14,9 @@ import org.mapdb.StoreDirect;
  * writes, so a reverse scan reads ascending chunks from the end of its range to the start; this
  * looks at the directory nodes for a key some leaves before the end.
  *
- * <p>Any key below the end would give right answers; a good one gives chunks of a useful size. So
- * it does not matter that the tree changes meanwhile. The layout of a node is that of MapDB 3.1:
- * its packed head, keys as {@link KeyBlock}, children as packed longs.
+ * <p>Any key below the end gives correct results; a good one gives chunks of a useful size. So
+ * concurrent changes of the tree do no harm. The layout of a node is that of MapDB 3.1: its packed
+ * head, keys as {@link KeyBlock}, children as packed longs.
  */
 record LeafBounds(StoreDirect store, long rootRecidRecid) {
 
@@ -28,7 +28,7 @@ record LeafBounds(StoreDirect store, long rootRecidRecid) {
    * A key {@code >= start} and, when start is below end, {@code < end}.
    *
    * @param end empty for no end
-   * @param leaves how many to go back, if the directory node at hand has as many
+   * @param leaves how many leaves to go back, if the directory node has that many
    */
   byte[] before(byte[] end, byte[] start, int leaves) {
     byte[] best = start;

@@ -16,12 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A store's {@link CurrentTree}, which a rebuild in the background replaces by one of the same
- * content in a smaller file.
+ * Holds a store's {@link CurrentTree}, which a background rebuild (online defragmentation) replaces
+ * with an equal tree in a smaller file.
  *
- * <p>The apply thread writes under a lock that nobody else holds but a rebuild, for a moment.
- * Readers take no lock: whoever still reads the old tree sees it as it was when it was replaced,
- * which is as good as having read it a moment earlier; its file goes with the last of them.
+ * <p>The apply thread writes under a lock that only a rebuild contends for, briefly. Readers take
+ * no lock: a reader of the old tree sees it as of the swap, which is equivalent to a slightly
+ * earlier read. The old file is freed after its last reader.
  */
 final class LiveTree {
   private static final Logger LOG = LoggerFactory.getLogger(LiveTree.class);
@@ -31,7 +31,7 @@ final class LiveTree {
   private final BooleanSupplier closed;
   private final ReentrantLock writing = new ReentrantLock();
 
-  /** One rebuild at a time; taken for good by a close. */
+  /** Allows one rebuild at a time; a close takes the permit permanently. */
   private final Semaphore rebuilding = new Semaphore(1);
 
   private final AtomicBoolean isPlanned = new AtomicBoolean();
@@ -39,7 +39,7 @@ final class LiveTree {
   /** Replaced under the write lock. */
   private volatile CurrentTree tree;
 
-  /** Guarded by the write lock: hears of all keys that are written. */
+  /** Guarded by the write lock; notified of every written key. */
   private @Nullable TreeRebuild rebuild;
 
   private volatile long notBeforeNanos = System.nanoTime();
@@ -54,7 +54,7 @@ final class LiveTree {
     this.closed = closed;
   }
 
-  /** The tree as it is now, to be released; null when it is closed. */
+  /** Retains the current tree, which the caller must release; null when it is closed. */
   @Nullable CurrentTree tryRetain() {
     while (true) {
       CurrentTree now = tree;
@@ -64,7 +64,7 @@ final class LiveTree {
       if (now == tree) {
         return null;
       }
-      // A rebuild took over between the two.
+      // A rebuild swapped the tree between the two reads.
     }
   }
 
@@ -81,12 +81,12 @@ final class LiveTree {
     }
   }
 
-  /** The file of the tree as it is now. */
+  /** The file of the current tree. */
   Path file() {
     return tree.file;
   }
 
-  /** Gives up the store's own reference; false when a reader does not let go of the file. */
+  /** Releases the store's reference; false when a reader holds the file past the timeout. */
   boolean close(long timeoutMs) {
     CurrentTree last = tree;
     last.release();
@@ -107,7 +107,7 @@ final class LiveTree {
 
   private boolean isWorthIt(CurrentTree now) {
     try {
-      // Twice what it takes: the disk is for writes first.
+      // Require twice the space of the copy: writes have priority on the disk.
       return policy.isWasteful().test(now)
           && Files.getFileStore(directory).getUsableSpace() > 2 * now.usedBytes();
     } catch (IOException e) {
@@ -132,7 +132,7 @@ final class LiveTree {
     } catch (CancellationException e) {
       LOG.info("{}: not rebuilt now: {}", directory, e.getMessage());
     } catch (RuntimeException | AssertionError | InternalError e) {
-      // On a full disk, say. The large file is as right as a small one would be.
+      // For example a full disk. The old file is still correct, only larger.
       LOG.warn("{}: can't be rebuilt, going on with the old file", directory, e);
     } finally {
       notBeforeNanos = System.nanoTime() + policy.pauseNanos();
@@ -164,7 +164,7 @@ final class LiveTree {
     }
   }
 
-  /** Lets a rebuild end, which it does at its next row, and none begin. */
+  /** Waits for a running rebuild, which stops at its next row, and prevents new ones. */
   boolean endRebuilds(long timeoutMs) {
     try {
       return rebuilding.tryAcquire(timeoutMs, TimeUnit.MILLISECONDS);

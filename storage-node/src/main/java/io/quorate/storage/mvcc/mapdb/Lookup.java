@@ -16,8 +16,9 @@ import org.mapdb.StoreDirect;
  * descent of the tree, if nothing was written since.
  *
  * <p>The layout of a node is that of MapDB 3.1: its packed head, the link to its right neighbour,
- * keys as {@link KeyBlock}, children as packed longs or records as {@link RecordBlock}. MapDB's own
- * reader would do for readers, but the JIT compiler makes faster code when there is one kind.
+ * keys as {@link KeyBlock}, children as packed longs or records as {@link RecordBlock}. Readers
+ * could use MapDB's own lookup, but the JIT compiler produces faster code with a single
+ * implementation.
  */
 final class Lookup implements StoreBinaryGetLong {
   private static final int LAST_KEY_TWICE = 1;
@@ -27,7 +28,7 @@ final class Lookup implements StoreBinaryGetLong {
   private static final KeySerializer KEYS = new KeySerializer();
   private static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0);
 
-  /** Hands MapDB a whole node, which it would copy into a buffer that grows. */
+  /** Passes MapDB a serialized node directly, which avoids a copy into a growing buffer. */
   private static final Serializer<byte[]> WHOLE =
       new Serializer<>() {
         @Override
@@ -53,12 +54,12 @@ final class Lookup implements StoreBinaryGetLong {
   private long neighbour;
   private KeyBlock keys = KeyBlock.EMPTY;
 
-  // Its records, where they lie in the mapped file: valid until the next write.
+  // The leaf's records in the mapped file; valid until the next write.
   private ByteBuffer records = NO_BYTES;
   private int recordsAt;
   private int present;
 
-  /** The key's index in the leaf, or -1 - the index that it would get. */
+  /** The key's index in the leaf; when absent, -1 minus the insertion point. */
   private int found;
 
   /**
@@ -94,7 +95,7 @@ final class Lookup implements StoreBinaryGetLong {
     return (!isBelow || (flags & LeafBounds.LEFT) != 0) && (!isAbove || neighbour == NO_NODE);
   }
 
-  /** Whether it was found by this array; its content may have changed since. */
+  /** Whether this lookup is for that array, by identity; its content may have changed since. */
   boolean isOf(byte[] sought) {
     return key == sought;
   }
@@ -105,8 +106,8 @@ final class Lookup implements StoreBinaryGetLong {
   }
 
   /**
-   * Writes the key's record. False if MapDB has to: the leaf must be split, or its bound is the
-   * key.
+   * Writes the key's record. Returns false if MapDB must do it: the leaf is empty or must be split,
+   * or the key is its bound.
    */
   boolean put(byte[] next) {
     boolean isNew = record == null;

@@ -22,14 +22,14 @@ import org.slf4j.LoggerFactory;
  * A store in one directory: the lifecycle around {@link LiveTree}, {@link History} and {@link
  * RevisionReader}, which do the work.
  *
- * <p>The apply thread calls what changes; reads come from any thread. Each read holds a reference
- * to the tree, so closing under readers is safe: they finish or fail with a {@link
- * StoreFailedException}, and the files are unmapped after the last.
+ * <p>The apply thread mutates; any thread reads. Each read holds a reference to the tree, so
+ * closing during reads is safe: they finish or fail with a {@link StoreFailedException}, and the
+ * files are unmapped after the last one.
  */
 final class MapDbStore implements MvccStore {
   private static final Logger LOG = LoggerFactory.getLogger(MapDbStore.class);
 
-  /** How long a close waits for reads under way, before it gives up being a clean one. */
+  /** How long a close waits for reads in flight; after that the shutdown is not marked clean. */
   private static final long CLOSE_TIMEOUT_MS = 10_000;
 
   private final Path directory;
@@ -46,7 +46,7 @@ final class MapDbStore implements MvccStore {
 
   private volatile @Nullable Throwable failure;
 
-  /** For the closing thread only; what others see is the failure. */
+  /** Used by the closing thread only; other threads check the failure. */
   private boolean closed;
 
   MapDbStore(
@@ -143,7 +143,7 @@ final class MapDbStore implements MvccStore {
 
   @Override
   public ChangePage changes(List<KeyRange> ranges, long after, ChangeBudget budget) {
-    // What is published now stays to be found while this reads.
+    // All changes up to the revision published now stay readable during this read.
     long published = position().revision();
     return readAt(after, tree -> changes.read(tree, ranges, after, published, budget));
   }
@@ -212,13 +212,13 @@ final class MapDbStore implements MvccStore {
     }
   }
 
-  /** The files of a store that failed are of no use any more. */
+  /** Releases the files of a failed store, which cannot be reused. */
   private void letGo() {
     try {
       history.discard();
       current.release();
     } catch (RuntimeException | InternalError e) {
-      // InternalError: a page of a mapped file that a full disk has no room for.
+      // InternalError: a full disk cannot back a page of a mapped file.
       LOG.warn("{}: the files of the failed store can't be closed", directory, e);
     }
   }
@@ -235,7 +235,7 @@ final class MapDbStore implements MvccStore {
   private <T extends @Nullable Object> T readAt(long revision, Function<CurrentTree, T> read) {
     check(revision);
     T result = read(read);
-    // What was read is right if nothing that it may have needed was dropped meanwhile.
+    // The result is valid only if the revision was not compacted during the read.
     if (revision < position.compactRevision()) {
       throw new RevisionException(revision, position);
     }
@@ -254,20 +254,20 @@ final class MapDbStore implements MvccStore {
     CurrentTree tree = retained();
     try {
       T result = read.apply(tree);
-      // A close meanwhile may have hidden history that the read needed.
+      // A concurrent close may have hidden history that the read needed.
       requireUsable();
       return result;
     } catch (StoreFailedException e) {
       throw e;
     } catch (RuntimeException | AssertionError | InternalError e) {
-      // InternalError: a page of a mapped file that a full disk has no room for.
+      // InternalError: a full disk cannot back a page of a mapped file.
       throw poison(e);
     } finally {
       tree.release();
     }
   }
 
-  /** The tree as it is now, to be released. */
+  /** Retains the current tree, which the caller must release. */
   private CurrentTree retained() {
     requireUsable();
     @Nullable CurrentTree tree = current.tryRetain();
@@ -290,7 +290,7 @@ final class MapDbStore implements MvccStore {
     }
   }
 
-  /** Ends the use of the store, keeping the first reason. */
+  /** Marks the store as failed, keeping the first cause. */
   private StoreFailedException poison(Throwable cause) {
     synchronized (this) {
       if (failure == null) {
@@ -343,7 +343,7 @@ final class MapDbStore implements MvccStore {
       requireHeld();
     }
 
-    /** When either fails, history that the row needed may have been gone when it was read. */
+    /** After a failure or an unpin, the row may have been read from incomplete history. */
     private void requireHeld() {
       requireUsable();
       if (!pins.contains(this)) {

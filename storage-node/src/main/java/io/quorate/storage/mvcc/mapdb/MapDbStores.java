@@ -36,9 +36,9 @@ public final class MapDbStores implements MvccStores {
   }
 
   /**
-   * Stores that share a pace.
+   * Creates stores that share a rate limit.
    *
-   * @param pace of what stores do in the background
+   * @param pace the rate limit of the stores' background work
    */
   public MapDbStores(BackgroundRateLimit pace) {
     this(RebuildPolicy.of(pace));
@@ -98,8 +98,8 @@ public final class MapDbStores implements MvccStores {
   }
 
   /**
-   * The tree, or when it wastes its file a new one with the same content. MapDB gives nothing back
-   * to the disk, so a store whose data went down keeps its file until its next open.
+   * Returns the tree, or a compact copy when most of its file is free space. MapDB never shrinks a
+   * file, so only a rebuild reclaims the space of deleted data.
    */
   private static CurrentTree rebuilt(Path directory, CurrentTree tree) {
     if (!tree.isWasteful()) {
@@ -110,7 +110,7 @@ public final class MapDbStores implements MvccStores {
     try {
       fresh = CurrentTree.load(successor(tree), tree.rows(), row -> {});
     } catch (RuntimeException e) {
-      // On a full disk, say. The large file is as right as a small one would be.
+      // For example a full disk. The old file is still correct, only larger.
       LOG.warn("{}: can't be rebuilt, going on with the old file", directory, e);
       return tree;
     }
@@ -119,7 +119,7 @@ public final class MapDbStores implements MvccStores {
     return fresh;
   }
 
-  /** The name for a file that is to take the place of a tree's. */
+  /** The path of the file that will replace a tree's file. */
   static Path successor(CurrentTree tree) {
     String name = tree.file.getFileName().toString();
     long number =
@@ -158,13 +158,13 @@ public final class MapDbStores implements MvccStores {
     }
   }
 
-  /** Files what came before each version of ascending rows, as far back as it can be read. */
+  /** Rebuilds the history from rows in ascending key order, back to the compact revision. */
   private static final class Past {
     private final History history;
     private final long compactRevision;
     private byte[] key = new byte[0];
 
-    /** The version that came after the next one of the key; 0: none did. */
+    /** The revision that superseded the key's next (older) version; 0 for none. */
     private long successor;
 
     Past(History history, Position position) {

@@ -5,7 +5,7 @@ import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 
-/** Unmaps files at once rather than when the garbage collector gets there. */
+/** Unmaps files immediately instead of waiting for garbage collection. */
 final class MappedFile {
   private static final Object UNSAFE;
   private static final Method INVOKE_CLEANER;

@@ -14,9 +14,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the versions of each key together, as of a pinned position: the tree's, and the history's
- * that were superseded after the compact revision. Chunk by chunk, the tree before the history, for
- * the reasons given at {@link RevisionReader}. What was superseded is read one version at a time: a
+ * Assembles the versions of each key as of a pinned position: the tree's, and those in the history
+ * that were superseded after the compact revision. It reads in chunks, the tree before the history,
+ * for the reasons given at {@link RevisionReader}. Superseded versions are read one at a time: a
  * key's versions together may be larger than the heap.
  */
 record PinnedRows(History history, Position position) {
@@ -25,9 +25,9 @@ record PinnedRows(History history, Position position) {
   private static final long CHUNK_BYTES = 1 << 20;
 
   /**
-   * Passes on the rows of one chunk.
+   * Passes the rows of one chunk to the sink.
    *
-   * @return where the next chunk begins, or null at the end or when the sink has enough
+   * @return the start of the next chunk, or null at the end or when the sink returns false
    */
   byte @Nullable [] chunk(CurrentTree tree, byte[] from, KeySink sink) {
     Chunk chunk = tree.ascending(from, RevisionReader.noEnd(), CHUNK_ROWS, CHUNK_BYTES, Values.ALL);
@@ -116,7 +116,7 @@ record PinnedRows(History history, Position position) {
       this.versions = new ArrayList<>(1);
     }
 
-    /** Takes the records of the cursor's key and leaves it at the next key. */
+    /** Reads the records of the cursor's key and leaves the cursor at the next key. */
     static Older read(HistoryCursor cursor) {
       Older older = new Older(cursor.key());
       do {

@@ -4,10 +4,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * When and how fast the files of stores in use are rebuilt.
+ * When and how fast the tree files of open stores are rebuilt.
  *
- * @param isWasteful which trees are worth it
- * @param pauseNanos between two rebuilds of one store, also when the first did not come to its end
+ * @param isWasteful selects the trees that are worth a rebuild
+ * @param pauseNanos the pause between two rebuilds of one store, even when the first was aborted
  */
 record RebuildPolicy(
     BackgroundRateLimit pace,

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of one leaf, in memory just as on disk: one i32 per record saying where it ends, then
- * the records. A change copies what stands around it and decodes nothing. Immutable.
+ * The records of one leaf, with the same layout in memory and on disk: one i32 end offset per
+ * record, then the records. A change copies the surrounding bytes and decodes nothing. Immutable.
  */
 final class RecordBlock extends BlockSerializer.Block {
   static final RecordBlock EMPTY = new RecordBlock(new byte[0], 0);
@@ -81,9 +81,9 @@ final class RecordBlock extends BlockSerializer.Block {
   }
 
   /**
-   * The same of the block of {@code count} records that begins at {@code base}, in one copy.
+   * Splices the block of {@code count} records that begins at {@code base}, in one copy.
    *
-   * @param offset so many bytes are left free in front of it
+   * @param offset the number of bytes left free at the start of the result
    */
   static byte[] splice(
       int offset, ByteBuffer in, int base, int count, int from, int to, byte @Nullable [] one) {

@@ -3,15 +3,14 @@ package io.quorate.storage.mvcc.mapdb;
 import java.util.Arrays;
 
 /**
- * The order of a log's records, by key and then by superseding revision, for arrays of their
- * offsets.
+ * Sorts and searches arrays of a log's record offsets, by key and then by superseding revision.
  *
- * <p>An array takes four bytes a record and is nothing that a garbage collector has to follow; the
- * price is a look into the mapped log for each comparison. Holds nothing that changes: for any
- * threads that may read the log.
+ * <p>An array takes four bytes per record and has no pointers for the garbage collector to trace;
+ * the price is a read of the mapped log for each comparison. Stateless: safe for any thread that
+ * may read the log.
  */
 record RecordOrder(HistoryLog log) {
-  /** Part of an array that is in order and no longer changes. */
+  /** A sorted, immutable part of an array. */
   record Slice(int[] offsets, int from, int to) {}
 
   /** The offset of the key's record that was superseded first after a revision, or -1. */
@@ -49,7 +48,7 @@ record RecordOrder(HistoryLog log) {
     return low;
   }
 
-  /** The first {@code count} offsets in order, as a new array. */
+  /** A sorted copy of the first {@code count} offsets. */
   int[] sorted(int[] offsets, int count) {
     int[] from = Arrays.copyOf(offsets, count);
     int[] into = new int[count];
@@ -64,7 +63,7 @@ record RecordOrder(HistoryLog log) {
     return from;
   }
 
-  /** Both arrays, each in order, as one. */
+  /** Merges two sorted arrays into a new one. */
   int[] merged(int[] left, int[] right) {
     int[] both = Arrays.copyOf(left, left.length + right.length);
     System.arraycopy(right, 0, both, left.length, right.length);
@@ -73,7 +72,7 @@ record RecordOrder(HistoryLog log) {
     return into;
   }
 
-  /** Merges two neighbours in one array into the same place of another. */
+  /** Merges two adjacent sorted runs into the same positions of another array. */
   private void merge(int[] from, int start, int middle, int end, int[] into) {
     int left = start;
     int right = middle;

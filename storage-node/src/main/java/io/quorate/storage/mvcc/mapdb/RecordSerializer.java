@@ -58,7 +58,7 @@ final class RecordSerializer extends BlockSerializer {
     return ((RecordBlock) records).range(from, to);
   }
 
-  /** MapDB passes the index behind the one that goes. */
+  /** MapDB passes the index after the one to delete. */
   @Override
   public Object valueArrayDeleteValue(Object records, int behind) {
     return ((RecordBlock) records).remove(behind - 1);

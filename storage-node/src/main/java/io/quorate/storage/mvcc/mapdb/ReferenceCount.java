@@ -5,9 +5,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Counts who uses a mapped file, so that it is unmapped only after the last of them: a read of
- * unmapped memory would kill the process. The owner holds one reference from the start and gives it
- * back to close; whoever gives back the last one runs the closer. For any threads.
+ * Reference count of a mapped file, so that it is unmapped only after its last user: a read of
+ * unmapped memory would crash the process. The owner holds the initial reference and releases it to
+ * close; the last release runs the closer. Thread-safe.
  */
 final class ReferenceCount {
   private final AtomicInteger count = new AtomicInteger(1);
@@ -18,7 +18,7 @@ final class ReferenceCount {
     this.closer = closer;
   }
 
-  /** False when the file is closed or about to be; a true must be followed by a release. */
+  /** False when the file is closed or closing; after true, the caller must release. */
   boolean tryRetain() {
     while (true) {
       int now = count.get();
@@ -39,7 +39,7 @@ final class ReferenceCount {
     }
   }
 
-  /** Waits until the last user is gone and the closer is through. */
+  /** Waits until the last reference is released and the closer has finished. */
   boolean awaitClosed(long timeoutMs) {
     try {
       return closed.await(timeoutMs, TimeUnit.MILLISECONDS);

@@ -12,13 +12,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the state as of a revision R out of the current tree and the history while the apply thread
- * changes both.
+ * Lock-free snapshot reads: reads the state as of a revision R from the current tree and the
+ * history while the apply thread changes both.
  *
- * <p>Why it sees exactly that state, without a lock. R was published, so whatever is at or below R
- * was written before the read began. The writer archives a version, with the interval of revisions
- * it was valid in, before it changes the key in the tree. Hence, for a key that was read in the
- * tree first and in the history after it:
+ * <p>Why the result is exact: R was published, so everything at or below R was written before the
+ * read began. The writer archives a version, with the interval of revisions it was valid in, before
+ * it changes the key in the tree. Hence, for a key that is read in the tree first and in the
+ * history second:
  *
  * <ul>
  *   <li>The tree shows a version at or below R: it was the newest at that moment and nothing at or
@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
  *       at or below R too, it is the same one, archived between both reads.
  * </ul>
  *
- * So the union of both is the answer, chunk by chunk as well: each chunk of the tree is read, then
- * the history of the same range. The order matters: the other way round a key that is deleted in
- * between would be missed. The history is left alone when nothing can be in it: no version above R
- * seen, and no deletion above R so far ({@code lastDeletion} is raised before a key is removed).
+ * So the result is the union of both, also per chunk: each chunk of the tree is read, then the
+ * history of the same range. The reverse order would miss a key that is deleted in between. The
+ * history is skipped when it cannot contribute: no version above R was seen, and there is no
+ * deletion above R so far ({@code lastDeletion} is raised before a key is removed).
  *
- * <p>For any threads; the caller holds a reference to the tree that it passes.
+ * <p>Thread-safe; the caller holds a reference to the tree that it passes.
  */
 final class RevisionReader {
   private static final int CHUNK_ROWS = 1_024;
@@ -133,7 +133,7 @@ final class RevisionReader {
     }
   }
 
-  /** Reads a value that was left for later; null when the revision was compacted meanwhile. */
+  /** Loads a deferred value; null when the revision was compacted meanwhile. */
   private @Nullable KeyVersion complete(CurrentTree tree, KeyVersion row, long revision) {
     if (row.version().value() != CurrentTree.LATER) {
       return row;
@@ -142,7 +142,7 @@ final class RevisionReader {
     return version == null ? null : new KeyVersion(row.key(), version);
   }
 
-  /** Passes on the rows as of a revision, ascending, until the sink has enough. */
+  /** Emits the rows as of a revision, ascending, until the sink returns false. */
   private void merge(List<KeyVersion> rows, byte[] from, byte[] to, long revision, MergeSink sink) {
     if (lastDeletion <= revision && !anyAbove(rows, revision)) {
       for (KeyVersion row : rows) {
@@ -206,7 +206,7 @@ final class RevisionReader {
     boolean superseded(HistoryCursor at);
   }
 
-  /** Keeps the last so many rows of a chunk, without the values of those from the history. */
+  /** Keeps the last {@code limit} rows of a chunk; values from the history are deferred. */
   private static final class LastRows implements MergeSink {
     final ArrayDeque<KeyVersion> rows = new ArrayDeque<>();
     private final int limit;
@@ -234,7 +234,7 @@ final class RevisionReader {
     }
   }
 
-  /** Rows found so far, against their budget. */
+  /** Collects the rows of a scan and tracks its budget. */
   private static final class ScanResult {
     private final List<KeyVersion> rows = new ArrayList<>();
     private final ScanBudget budget;
@@ -244,7 +244,7 @@ final class RevisionReader {
       this.budget = budget;
     }
 
-    /** Takes a row; false when it was the last one. */
+    /** Adds a row; false when the budget is now spent. */
     boolean add(KeyVersion row) {
       rows.add(row);
       bytes += row.key().length + row.version().value().length;

@@ -13,24 +13,24 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies a tree into a new and smaller file while it is written.
+ * Copies a tree into a new, smaller file while writes continue.
  *
- * <p>The copy shows each key as it was at some moment; the keys that were written since the start
- * are remembered and copied again, in rounds that get shorter, since each takes less time than the
- * one before. The last few are copied under the write lock: then both trees are equal, and the new
- * one takes over before another write. Of everything else writers notice a key in a set.
+ * <p>The first pass copies each key as it was at some moment. Keys written since the start are
+ * tracked and copied again, in catch-up rounds that get shorter, since each takes less time than
+ * the one before. The last few are copied under the write lock: then both trees are equal, and the
+ * new one takes over before the next write. Otherwise, a write costs only one insertion into a set.
  *
- * <p>One thread runs it; {@link #changed} is called under the write lock by whoever writes.
+ * <p>One thread runs it; the writer calls {@link #changed} under the write lock.
  */
 final class TreeRebuild {
 
   /**
    * The bounds of one rebuild.
    *
-   * @param changedKeys more of them in one round, and the tree is written too much for now
-   * @param changedBytes the same for the bytes of these keys
-   * @param lastKeys so many are copied while writers wait
-   * @param rounds more of them, and writers are faster than the copy
+   * @param changedKeys the rebuild is aborted when more keys change during one round
+   * @param changedBytes the same limit for the total size of these keys
+   * @param lastKeys the maximum number of keys copied while writes are blocked
+   * @param rounds the rebuild is aborted after this many catch-up rounds, since writes outpace it
    */
   record Limits(int changedKeys, long changedBytes, int lastKeys, int rounds) {
     static final Limits DEFAULT = new Limits(250_000, 32L << 20, 250, 30);
@@ -50,8 +50,8 @@ final class TreeRebuild {
 
   /**
    * @param old the caller holds a reference to it
-   * @param file the new tree's, absent
-   * @param writing whoever writes the old tree holds it
+   * @param file the new tree's file, which must not exist
+   * @param writing the lock that writers of the old tree hold
    */
   TreeRebuild(
       CurrentTree old,
@@ -68,7 +68,7 @@ final class TreeRebuild {
     this.cancelled = cancelled;
   }
 
-  /** Tells that a key was written, under the write lock. */
+  /** Records that a key was written; under the write lock. */
   void changed(byte[] key) {
     if (!isTooMuch && changed.add(key)) {
       changedBytes += key.length;
@@ -80,10 +80,10 @@ final class TreeRebuild {
   }
 
   /**
-   * Copies, and hands over the new tree under the write lock when it is equal to the old one.
+   * Copies the tree, and hands the copy over under the write lock once both are equal.
    *
-   * @throws CancellationException when that was not to be reached; the new file is gone then, as
-   *     after any other failure
+   * @throws CancellationException when the copy is cancelled or cannot catch up; the new file is
+   *     then deleted, as after any other failure
    */
   void run(Consumer<CurrentTree> takeOver) {
     CurrentTree fresh = CurrentTree.load(file, paced(old.rows()), row -> {});
@@ -104,7 +104,7 @@ final class TreeRebuild {
 
   private boolean catchUp(CurrentTree fresh, Consumer<CurrentTree> takeOver) {
     TreeSet<byte[]> round;
-    pace.pass(0, cancelled); // before writers wait, since it may take long
+    pace.pass(0, cancelled); // before taking the lock, since it may block for long
     writing.lock();
     try {
       if (isTooMuch) {
@@ -127,9 +127,7 @@ final class TreeRebuild {
     return false;
   }
 
-  /**
-   * Makes a key in the new tree what it is in the old one; returns about how many bytes it took.
-   */
+  /** Syncs one key from the old tree to the new one; returns its approximate size in bytes. */
   private int copy(byte[] key, CurrentTree fresh) {
     @Nullable Version now = old.get(key);
     @Nullable Version copied = fresh.get(key);

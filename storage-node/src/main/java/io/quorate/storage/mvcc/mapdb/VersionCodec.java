@@ -6,7 +6,7 @@ import io.quorate.storage.mvcc.Version;
 import java.util.Arrays;
 
 /**
- * The bytes of a version in a leaf or in the history.
+ * The encoding of a version in a leaf or in the history.
  *
  * <pre>
  *   u8 flags | varint modRevision | varint modRevision - createRevision | varint version
@@ -19,7 +19,7 @@ final class VersionCodec {
   private static final int EXTERNAL = 2;
   private static final byte[] NOTHING = new byte[0];
 
-  /** No version has more bytes before its value. */
+  /** The maximum size of an encoded version without its value. */
   static final int MAX_HEAD_BYTES = 51;
 
   private VersionCodec() {}
@@ -60,7 +60,7 @@ final class VersionCodec {
     return decode(new ByteReader(bytes), withoutValue);
   }
 
-  /** Without the value, it leaves the reader at the value's first byte. */
+  /** With {@code withoutValue}, leaves the reader at the value's first byte. */
   static Version decode(ByteReader in, boolean withoutValue) {
     int flags = in.u8();
     long modRevision = in.varint();
