@@ -20,21 +20,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The changes of one group between backups, in segments: what a restore to a moment applies after a
- * backup. Each segment has the changes after one revision up to another, and names both and the
- * time of its end: {@code <from>.<to>.<end>.<node>.qsnap}. Two leaders may have written some
- * changes twice, which does no harm. Blocks.
+ * One group's change archive for point-in-time restore, which applies it on top of a backup. Each
+ * segment holds the changes after one revision up to another, and is named by both and its end
+ * time: {@code <from>.<to>.<end>.<node>.qsnap}. Two leaders may archive some changes twice, which
+ * is harmless. Methods block.
  *
- * <p>A group that is recovered without its majority gives revisions again whose changes are
- * archived already. An empty file {@code <time>.timeline} notes that: what is archived since, and
- * what was before, are two timelines, and a restore follows that of its backup.
+ * <p>A group recovered without its quorum reuses revisions that are already archived. An empty file
+ * {@code <time>.timeline} marks that point: the changes before and after it form two timelines, and
+ * a restore follows the timeline of its backup.
  *
- * <p>A segment is a snapshot file whose keys begin with the revision, eight bytes, so that they are
- * in the order of the changes. A key that ends there is a mark: its value, eight bytes, is a time
- * in Unix milliseconds at which the group had just that revision.
+ * <p>A segment is a snapshot file whose keys begin with the revision, eight bytes, so that they
+ * sort in change order. A key that is only a revision is a time mark: its value, eight bytes, is a
+ * time in Unix milliseconds at which the group was at that revision.
  */
 record Archive(BackupStore store, String clusterId, String groupId) {
-  /** A moment that stands for the end of the archive. */
+  /** The timestamp that stands for the end of the archive. */
   static final long LATEST = Long.MAX_VALUE;
 
   private static final int CLUSTER_DIGITS = 6;
@@ -43,11 +43,11 @@ record Archive(BackupStore store, String clusterId, String groupId) {
   private static final Pattern TIMELINE = Pattern.compile("(\\d{19})\\.timeline");
 
   /**
-   * A file.
+   * One file of the archive.
    *
-   * @param from it has the changes after this revision
-   * @param to up to this one
-   * @param endMs when the group had that one; nothing changed before
+   * @param from the revision after which its changes start
+   * @param to its last revision
+   * @param endMs a time at which the group was still at {@code to}
    */
   record Segment(String name, long from, long to, long endMs) {
     static Segment of(long from, long to, long endMs, String nodeId) {
@@ -58,20 +58,20 @@ record Archive(BackupStore store, String clusterId, String groupId) {
           endMs);
     }
 
-    /** Whether it only says until when nothing has changed. The next one replaces its file. */
+    /** Whether it has no changes and only advances the end time. The next segment replaces it. */
     boolean isEmpty() {
       return from == to;
     }
   }
 
   /**
-   * Segments whose changes follow one another.
+   * The segments of one continuous history.
    *
    * @param endMs the start of the next timeline in Unix milliseconds, or {@link #LATEST}
    */
   record Timeline(List<Segment> segments, long endMs) {}
 
-  /** A directory of its own, whose name is no backup's. */
+  /** The archive's directory, whose name can't collide with a backup id. */
   String directory() {
     return "archive."
         + clusterId.substring(0, Math.min(CLUSTER_DIGITS, clusterId.length()))
@@ -86,7 +86,7 @@ record Archive(BackupStore store, String clusterId, String groupId) {
         .array();
   }
 
-  /** All segments, by the revisions that they begin with. */
+  /** All segments, ordered by last revision and then by end time. */
   List<Segment> segments() throws IOException {
     return segments(store.files().list(directory()));
   }
@@ -108,7 +108,7 @@ record Archive(BackupStore store, String clusterId, String groupId) {
     return segments;
   }
 
-  /** The timeline that a group had at a moment. */
+  /** The group's timeline at a point in time. */
   Timeline timeline(long ms) throws IOException {
     List<String> names = store.files().list(directory());
     List<Long> starts =
@@ -127,7 +127,7 @@ record Archive(BackupStore store, String clusterId, String groupId) {
         endMs);
   }
 
-  /** Begins a timeline: the group has lost changes that are archived. */
+  /** Starts a new timeline, after the group has lost changes that are archived. */
   void beginTimeline(long ms) throws IOException {
     String name = String.format(Locale.ROOT, "%019d.timeline", ms);
     try (NewFile file = store.files().create(directory(), name)) {
@@ -136,8 +136,7 @@ record Archive(BackupStore store, String clusterId, String groupId) {
   }
 
   /**
-   * The segments that lead from a revision to a moment: each begins where the last one ended, or
-   * before.
+   * The segments that lead from a revision to a point in time, without gaps; they may overlap.
    *
    * @param savedMs a time at which the group had that revision
    * @throws QuorateException ARCHIVE_INCOMPLETE
@@ -180,11 +179,11 @@ record Archive(BackupStore store, String clusterId, String groupId) {
   }
 
   /**
-   * The revision that the group had at a moment, to the half second; all changes up to there are
-   * verified.
+   * Returns the group's revision at a point in time, to within half a second, and verifies all
+   * changes up to it.
    *
-   * @param revision of the backup that the restore begins with
-   * @param savedMs a time at which the group had that one
+   * @param revision the revision of the backup that the restore starts from
+   * @param savedMs a time at which the group had that revision
    */
   long revisionAt(long revision, long savedMs, long untilMs, BooleanSupplier cancelled)
       throws IOException {
@@ -232,11 +231,11 @@ record Archive(BackupStore store, String clusterId, String groupId) {
   }
 
   /**
-   * Passes on changes in their order, with keys as the store has them.
+   * Passes the changes to the sink in order, with their store keys.
    *
-   * @param after the first revision that is left out
-   * @param savedMs a time at which the group had that one
-   * @param until as {@link #revisionAt} has found it
+   * @param after the revision after which the changes start
+   * @param savedMs a time at which the group had that revision
+   * @param until the last revision, as found by {@link #revisionAt}
    */
   void forEachChange(long after, long savedMs, long until, long untilMs, Consumer<Row> sink)
       throws IOException {
@@ -258,7 +257,7 @@ record Archive(BackupStore store, String clusterId, String groupId) {
     }
   }
 
-  /** Deletes the segments that ended before a moment. */
+  /** Deletes the segments that ended before the given time. */
   void deleteBefore(long ms) throws IOException {
     for (Segment segment : segments()) {
       if (segment.endMs() < ms) {

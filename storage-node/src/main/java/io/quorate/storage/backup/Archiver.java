@@ -32,9 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the changes of the groups that this node leads into their {@link Archive}s, every so
- * often. What is archived follows from the files that are there, so the next leader continues.
- * {@link #tick} is for one thread, the others for any; files are written on a thread of its own.
+ * Periodically writes the changes of the groups that this node leads to their {@link Archive}s.
+ * Progress is derived from the existing files, so the next leader can resume. One thread calls
+ * {@link #tick}; the other methods are thread-safe. Files are written on a dedicated thread.
  */
 public final class Archiver {
   private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
@@ -42,18 +42,18 @@ public final class Archiver {
   private static final long MARK_MS = 500;
   private static final int MAX_MARKS = 10_000;
 
-  /** A file is hardly ever written for so long. */
+  /** Generous estimate of the time it takes to write one file. */
   private static final long LONGEST_FILE_MS = TimeUnit.MINUTES.toMillis(1);
 
   /**
-   * For so long history waits for a store that can't be used; then the archive has a gap. Snapshots
-   * have all of it.
+   * How long history is retained while the backup store is unavailable; after that the archive has
+   * a gap. Snapshots contain all retained history.
    */
   private static final long LONGEST_LAG_MS = TimeUnit.MINUTES.toMillis(30);
 
   private static final long LONGEST_LAG_REVISIONS = 500_000;
 
-  /** So many changes are archived before the next file is due, but not more often than this. */
+  /** A backlog of this many revisions is archived early, subject to the minimum interval. */
   private static final long MANY_REVISIONS = LONGEST_LAG_REVISIONS / 5;
 
   private static final long LEAST_INTERVAL_MS = 1_000;
@@ -75,26 +75,26 @@ public final class Archiver {
   private final BooleanSupplier stopping;
   private final Map<String, Stream> streams = new ConcurrentHashMap<>();
 
-  /** Of all groups here: a new leader needs those of the time before it led. */
+  /** Time marks of all local groups: a new leader needs those from before its election. */
   private final Map<String, Marks> marks = new ConcurrentHashMap<>();
 
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(new DefaultThreadFactory("archive", true));
 
-  /** A group while this node leads it. */
+  /** The archiving state of a group while this node is its leader. */
   private static final class Stream {
     final Marks marks;
     volatile boolean isBusy;
-    // Of the thread that ticks.
+    // Confined to the thread that calls tick.
     long nextMs;
-    // Of the archive's thread.
+    // Confined to the archive thread.
     long prunedMs;
     volatile long archivedMs;
     volatile long keptRevision;
     volatile long gapAtMs;
-    // Of the archive's thread; -1: not known yet.
+    // Confined to the archive thread; -1: not known yet.
     long archived = -1;
-    // When this node began to lead the group, and the revision that it had; -1: not known yet.
+    // When this node became the group's leader, and the revision then; -1: not known yet.
     final long startMs;
     long firstRevision = -1;
     // The last file, if it has no changes: the next one replaces it.
@@ -108,15 +108,15 @@ public final class Archiver {
     }
 
     /**
-     * Whether an earlier leader has archived changes that the group does not have: it was recovered
-     * without a majority.
+     * Whether an earlier leader archived changes that the group lacks, because it was recovered
+     * without a quorum.
      */
     boolean lacks(Archive.Segment segment) {
       return segment.endMs() < startMs && segment.to() > firstRevision;
     }
   }
 
-  /** Revisions by the time at which a group had them. */
+  /** Time marks: a group's revision by wall-clock time. */
   private static final class Marks {
     private final TreeMap<Long, Long> marks = new TreeMap<>();
 
@@ -129,7 +129,7 @@ public final class Archiver {
       }
     }
 
-    /** The first times of revisions from one to another. */
+    /** The earliest recorded time of each revision in a range, inclusive. */
     synchronized Map<Long, Long> timesOf(long from, long upTo) {
       Map<Long, Long> times = new TreeMap<>();
       marks.forEach(
@@ -147,7 +147,7 @@ public final class Archiver {
   }
 
   /**
-   * @param intervalMs between two files of a group; 0: nothing is archived
+   * @param intervalMs the time between two files of a group; 0 disables archiving
    */
   public Archiver(
       BackupStore store,
@@ -162,13 +162,13 @@ public final class Archiver {
     this.stopping = stopping;
   }
 
-  /** Looks at a group that is served here. */
+  /** Records a local group's revision and, on its leader, archives changes when that is due. */
   public void tick(Group group, String clusterId) {
     if (intervalMs == 0 || group.groupId().equals(CatalogKeys.GROUP)) {
       return;
     }
-    // At a leader, what was acknowledged before this time is in the revision that is read after it;
-    // the others are a moment behind.
+    // On the leader, the revision read next includes all writes acknowledged before this time;
+    // followers lag slightly.
     long nowMs = System.currentTimeMillis();
     Position position = group.machine().position();
     Marks times = marks.computeIfAbsent(group.groupId(), unused -> new Marks());
@@ -184,7 +184,7 @@ public final class Archiver {
         streams.computeIfAbsent(
             group.groupId(),
             unused -> {
-              // What the last leader has not archived must not be compacted before this one does.
+              // Changes that the previous leader has not archived must not be compacted yet.
               group.keepHistoryFrom(READER, position.compactRevision());
               return new Stream(times, nowMs, position.revision());
             });
@@ -291,7 +291,7 @@ public final class Archiver {
     }
   }
 
-  /** Writes the marks up to a revision. */
+  /** Writes the time marks up to a revision. */
   private static void mark(NavigableMap<Long, Long> marks, long upTo, SnapshotWriter out)
       throws IOException {
     while (!marks.isEmpty() && marks.firstKey() <= upTo) {
@@ -303,13 +303,13 @@ public final class Archiver {
     }
   }
 
-  /** Since when a led group's archive has no gap; 0 when there was none while this node led. */
+  /** The time of the last gap in a group's archive; 0 if there was none while this node led it. */
   public long gapAtMs(String groupId) {
     Stream stream = streams.get(groupId);
     return stream == null ? 0 : stream.gapAtMs;
   }
 
-  /** For how long changes of any led group have not been archived. */
+  /** The largest archiving lag among the groups that this node leads. */
   public double lagSeconds() {
     long nowMs = System.currentTimeMillis();
     return streams.values().stream().mapToLong(stream -> nowMs - stream.archivedMs).max().orElse(0)

@@ -18,7 +18,7 @@ final class BackupFile extends NewFile {
     this.content = encryption.encrypt(new Stored(), name);
   }
 
-  /** What reaches the store. Its end is {@link #commit}'s, not the encryption's. */
+  /** Receives the stored bytes. Closing it does nothing: {@link #commit} finishes the file. */
   private final class Stored extends OutputStream {
     @Override
     public void write(int one) throws IOException {
@@ -49,7 +49,7 @@ final class BackupFile extends NewFile {
     file.close();
   }
 
-  /** Of the whole file, once it is committed. */
+  /** The checksum of the whole file, once it is committed. */
   byte[] sha256() {
     return digest.digest();
   }

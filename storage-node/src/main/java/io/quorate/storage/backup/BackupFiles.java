@@ -7,8 +7,8 @@ import java.nio.channels.SeekableByteChannel;
 import java.util.List;
 
 /**
- * The files of a backup store: directories of files, each of which is written whole or not at all.
- * Blocks; for any threads.
+ * The storage backend of a backup store: directories of files, each written atomically.
+ * Thread-safe; blocks.
  */
 interface BackupFiles {
   /** The names of all directories that have files. */
@@ -19,14 +19,14 @@ interface BackupFiles {
 
   NewFile create(String directory, String name) throws IOException;
 
-  /** Fails with a {@link java.nio.file.NoSuchFileException} when there is none. */
+  /** Opens a file, or throws {@link java.nio.file.NoSuchFileException} if it does not exist. */
   SeekableByteChannel open(String directory, String name) throws IOException;
 
   void delete(String directory, String name) throws IOException;
 
-  /** With what is left of files that were never committed. */
+  /** Deletes a directory, including the remains of uncommitted files. */
   void deleteDirectory(String directory) throws IOException;
 
-  /** What a failure of the above means. */
+  /** Maps a failure of the other methods to an error code. */
   ErrorCode codeOf(IOException failure);
 }

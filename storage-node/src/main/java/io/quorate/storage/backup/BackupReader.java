@@ -40,13 +40,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores what one group gets of a backup, at the group's leader: through the log, as any write.
- * Not for several threads; blocks, with a batch of keys in memory.
+ * Restores one group's share of a backup on the group's leader, through the Raft log like any
+ * write. Not thread-safe; blocks, with a batch of keys in memory.
  *
- * <p>Into a new tenant, each put wants the key to be absent, so an attempt that another leader
- * began is continued; in place, only what differs is written. Then come the changes of the archive,
- * in their order. Keys with a lease are left out, since leases are not restored; so are keys that
- * have expired.
+ * <p>A restore into a new tenant uses put-if-absent, so it can resume another leader's attempt; an
+ * in-place restore writes only what differs. The archived changes follow, in order. Keys with a
+ * lease are skipped, since leases are not restored; so are expired keys.
  */
 public final class BackupReader {
   final BackupStore store;
@@ -56,27 +55,28 @@ public final class BackupReader {
   final LongAdder copied;
   private final long savedRevision;
 
-  /** By the number that the tenant had where the backup was made. */
+  /** Keyed by the tenant's id in the backup. */
   private final Map<Integer, Target> targets = new HashMap<>();
 
-  /** Of the backup, without those that end by themselves. */
+  /** Keys restored from the backup, excluding those with a TTL. */
   private long writtenKeys;
 
   private long writtenHashes;
 
-  /** Who gets a tenant's keys, and those of its shards that the group holds. */
+  /** The destination tenant, the source's shard count, and the routes that this group holds. */
   private record Target(TenantRecord tenant, int shardsBefore, List<ShardRangeRecord> routes) {}
 
   /** Where a key is written. */
   record Place(ShardRangeRecord route, int shard) {}
 
   /**
-   * Of one group.
+   * Creates a reader for one group.
    *
-   * @param cancelled asked before each batch; true makes {@link #restore} throw {@link
-   *     CancellationException}
+   * @param cancelled checked before each batch; true makes {@link #restore} throw
+   *     {@link CancellationException}
    * @param copied counts the keys that are read
-   * @param savedRevision of a restore in place: as of which the group's present keys were saved
+   * @param savedRevision for an in-place restore: the revision at which the group's current keys
+   *     were backed up
    */
   public BackupReader(
       BackupStore store,
@@ -113,7 +113,7 @@ public final class BackupReader {
         store.run(() -> add(backup, part, ranges));
       }
     }
-    // After all keys: a key's last change counts.
+    // Archived changes come after all keys, so that a key's last change wins.
     batch.flush();
     if (work.getRevisionsCount() == 0) {
       compare();
@@ -127,7 +127,7 @@ public final class BackupReader {
     batch.flush();
   }
 
-  /** Passes on a group's archived changes, if the restore goes to a moment after the backup. */
+  /** Passes a group's archived changes to the sink, if this is a point-in-time restore. */
   void forEachChange(BackupInfo backup, BackupInfo.Part part, Consumer<Row> sink)
       throws IOException {
     Long until = work.getRevisionsMap().get(part.groupId());
@@ -139,8 +139,8 @@ public final class BackupReader {
   }
 
   /**
-   * Fails if any group has more changes since the backup than a restore in place can hold: to be
-   * known before the first group begins.
+   * Fails if any group has more changes since the backup than an in-place restore can buffer. This
+   * must be known before the first group starts.
    */
   public void requireFewChanges(CatalogView catalog) {
     BackupInfo backup = store.read(work.getBackupId());
@@ -158,7 +158,7 @@ public final class BackupReader {
       addTarget(source.tenantId(), work.getTenant(), source.shards(), groupId, catalog);
       return;
     }
-    // One that was made during a backup, or since, may lack keys there: only the archive has all.
+    // A tenant created during or after the backup may lack keys in it; only the archive has all.
     boolean hasAll = work.getUntilMs() != 0 && !work.getOverwrite();
     for (TenantRecord tenant : catalog.getTenantsList()) {
       if (tenant.getShards() > 0 && (hasAll || BackupWriter.hasTenant(backup, tenant))) {
@@ -173,9 +173,9 @@ public final class BackupReader {
         : source(backup, work.getSource());
   }
 
-  /** Fails unless the group has what was read: as many keys, and the same sum of their hashes. */
+  /** Fails unless the group's keys match the backup's in count and in the sum of their hashes. */
   private void compare() {
-    // What was acknowledged is applied here.
+    // A linearizable read ensures that all acknowledged writes are applied here.
     var unused = group.readOwn(OwnKeys::revision).toCompletableFuture().join();
     long keys = 0;
     long hashes = 0;
@@ -236,7 +236,7 @@ public final class BackupReader {
                     "backup %s has no keys of a tenant \"%s\"".formatted(backup.backupId(), name)));
   }
 
-  /** Where the group's keys are in the files: with other numbers of shards, anywhere. */
+  /** The key ranges to read from the files: all of the tenant's if the shard count differs. */
   private static Stream<KeyRange> ranges(Map.Entry<Integer, Target> entry) {
     Target target = entry.getValue();
     int before = entry.getKey();
@@ -249,7 +249,7 @@ public final class BackupReader {
   private void add(BackupInfo backup, BackupInfo.Part part, List<KeyRange> ranges)
       throws IOException {
     try (SnapshotReader reader = store.open(backup.backupId(), part.file())) {
-      // Without the tenant that keys begin with, nobody knows where they are.
+      // Key ranges only apply to files whose keys begin with the tenant id.
       Iterator<Row> rows =
           backup.format() == 1 || !hasTenants(part) ? reader.rows() : reader.rows(ranges);
       BackupInfo.Tenant source = source(backup);
@@ -268,8 +268,8 @@ public final class BackupReader {
   }
 
   /**
-   * A row's key as the store has it. While nodes are upgraded, parts of one backup can be of two
-   * formats, and the manifest of either.
+   * Converts a row's key to a store key. During a rolling upgrade, one backup can have parts in
+   * both formats, and a manifest in either.
    */
   static byte[] storeKey(
       BackupInfo backup, BackupInfo.Part part, BackupInfo.Tenant source, Row row) {
@@ -284,7 +284,7 @@ public final class BackupReader {
         .array();
   }
 
-  /** Adds a key as it was in the store, if it is one of this group. */
+  /** Adds a write for a store key from the backup, if it belongs to this group. */
   private void add(byte[] storeKey, Version version, Condition condition) {
     byte[] key = StoreKeys.keyOf(storeKey);
     place(storeKey, key).ifPresent(place -> add(place, key, version, condition));
@@ -302,7 +302,7 @@ public final class BackupReader {
     write(place, key, isGone ? null : version, condition);
   }
 
-  /** Where a key is to be written, if it is one that this group gets. */
+  /** Returns a key's destination, or empty if this group does not restore it. */
   Optional<Place> place(byte[] storeKey, byte[] key) {
     Target target = targets.get(StoreKeys.tenantOf(storeKey));
     byte[] prefix = work.getPrefix().toByteArray();
@@ -316,7 +316,7 @@ public final class BackupReader {
         .map(route -> new Place(route, shard));
   }
 
-  /** Whether a key is not restored: one with a lease, or that has ended. */
+  /** Whether a key is skipped: it is deleted, has a lease, or has expired. */
   static boolean isGone(Version version) {
     return version.isDeleted()
         || version.leaseId() != 0

@@ -70,21 +70,21 @@ public final class BackupStore implements StoredBackups {
   private final @Nullable BackupFiles files;
   private final Encryption encryption;
 
-  /** Manifests never change, and a listing reads them all. */
+  /** Cache of manifests: they never change, and a listing reads them all. */
   private final Cache<String, BackupInfo> listed =
       Caffeine.newBuilder().maximumSize(KNOWN_BACKUPS).build();
 
-  /** Work on files. */
+  /** A file operation with a result. */
   interface FileWork<T> {
     T run() throws IOException;
   }
 
-  /** The same without a result. */
+  /** A file operation without a result. */
   interface FileAction {
     void run() throws IOException;
   }
 
-  /** The store that a node is configured with; without one, each use fails and says so. */
+  /** Opens the configured store; if none is configured, every use fails with an explanation. */
   public BackupStore(BackupConfig config) {
     this.encryption = new Encryption(config.keys());
     this.files =
@@ -104,12 +104,12 @@ public final class BackupStore implements StoredBackups {
     return files;
   }
 
-  /** A file of a backup that is being written. */
+  /** Creates a file of a backup. */
   BackupFile create(String backupId, String name) throws IOException {
     return createFile(requireId(backupId), name);
   }
 
-  /** The same in any directory of the store. */
+  /** Creates a file in any directory of the store. */
   BackupFile createFile(String directory, String name) throws IOException {
     return new BackupFile(files().create(directory, name), encryption, directory + "/" + name);
   }
@@ -124,7 +124,7 @@ public final class BackupStore implements StoredBackups {
         () -> {
           String backupId = requireId(manifest.backupId());
           if (isComplete(backupId)) {
-            // Another leader of meta was faster.
+            // Another leader of meta has completed it already.
             return;
           }
           byte[] json = ApiJson.MAPPER.writeValueAsBytes(manifest);
@@ -132,8 +132,8 @@ public final class BackupStore implements StoredBackups {
           for (BackupInfo.Part part : manifest.parts()) {
             lines.append(sum(sums.getOrDefault(part.file(), new byte[0]), part.file()));
           }
-          // Two leaders may write at once, and each overwrite one file of the other's: the last one
-          // finds that.
+          // Two leaders may write at once and each overwrite one of the other's files; the last one
+          // detects that and retries.
           for (int attempt = 0; attempt < ATTEMPTS && !isComplete(backupId); attempt++) {
             write(backupId, SUMS, lines.toString().getBytes(StandardCharsets.UTF_8));
             write(backupId, MANIFEST, json);
@@ -144,8 +144,8 @@ public final class BackupStore implements StoredBackups {
   }
 
   /**
-   * Deletes parts that earlier leaders have written too, or not finished. One of meta stays:
-   * another manifest may be about to name it.
+   * Deletes duplicate or unfinished parts of earlier leaders. Parts of meta stay: another manifest
+   * may be about to name one.
    */
   private void deleteOtherParts(String backupId, Set<String> parts) throws IOException {
     for (String name : files().list(backupId)) {
@@ -157,7 +157,7 @@ public final class BackupStore implements StoredBackups {
     }
   }
 
-  /** Deletes files after a backup that is complete, even if this fails. */
+  /** Runs a cleanup after a backup. A failure is only logged, since the backup is complete. */
   void cleanUp(FileAction action) {
     try {
       run(action);
@@ -166,7 +166,7 @@ public final class BackupStore implements StoredBackups {
     }
   }
 
-  /** Whether there is a manifest that fits its checksum. */
+  /** Whether there is a manifest that matches its checksum. */
   private boolean isComplete(String backupId) throws IOException {
     try {
       var unused = read(backupId, sums(backupId));
@@ -190,7 +190,7 @@ public final class BackupStore implements StoredBackups {
     return HexFormat.of().formatHex(sha256) + "  " + file + "\n";
   }
 
-  /** Deletes what backups have left that were never completed. */
+  /** Deletes the remains of abandoned, incomplete backups. */
   void deleteIncomplete(Predicate<String> isAbandoned) {
     for (String backupId : directories()) {
       if (isAbandoned.test(backupId) && !access(() -> files().list(backupId)).contains(MANIFEST)) {
@@ -200,13 +200,16 @@ public final class BackupStore implements StoredBackups {
     }
   }
 
-  /** Of backups, complete or not. */
+  /** The directories of all backups, complete or not. */
   private List<String> directories() {
     return access(
         () -> files().directories().stream().filter(id -> ID.matcher(id).matches()).toList());
   }
 
-  /** A damaged one is left out and logged. Fails when the store does: none may seem deleted. */
+  /**
+   * Lists the backups, newest first. Damaged ones are logged and skipped. A store failure is
+   * thrown, so that no backup appears deleted.
+   */
   @Override
   public List<BackupInfo> list() {
     return directories().stream()
@@ -237,7 +240,7 @@ public final class BackupStore implements StoredBackups {
     }
   }
 
-  /** A backup's manifest, which is verified; {@link #verify} reads the rest too. */
+  /** Reads and verifies a backup's manifest; {@link #verify} checks the other files too. */
   @Override
   public BackupInfo read(String backupId) {
     return access(() -> read(backupId, sums(backupId)));
@@ -265,7 +268,7 @@ public final class BackupStore implements StoredBackups {
     return manifest;
   }
 
-  /** Of the manifest or the checksums. */
+  /** Reads the manifest or the checksum file. */
   private byte[] content(String backupId, String name) throws IOException {
     try (InputStream in = Channels.newInputStream(files().open(backupId, name))) {
       byte[] content = in.readNBytes(MAX_MANIFEST_BYTES);
@@ -282,16 +285,17 @@ public final class BackupStore implements StoredBackups {
     }
   }
 
-  /** Reads all files of a backup, and fails unless each is as it was written. */
+  /** Reads all files of a backup, and fails unless each matches its checksum. */
   @Override
   public BackupInfo verify(String backupId) {
     return verify(backupId, BackgroundThrottle.unlimited(), () -> false);
   }
 
   /**
-   * The same.
+   * Verifies all files of a backup, under a throttle.
    *
-   * @param cancelled asked while files are read; true makes it throw {@link CancellationException}
+   * @param cancelled checked while files are read; true makes it throw
+   *     {@link CancellationException}
    */
   public BackupInfo verify(
       String backupId, BackgroundThrottle throttle, BooleanSupplier cancelled) {
@@ -301,7 +305,7 @@ public final class BackupStore implements StoredBackups {
           BackupInfo manifest = read(backupId, sums);
           for (BackupInfo.Part part : manifest.parts()) {
             requireSum(backupId, part.file(), sums, () -> throttle.pass(0, cancelled));
-            // Without its key, a file is of no use.
+            // Also check that the file's encryption key is available.
             decrypt(backupId, part.file()).close();
           }
           return manifest;
@@ -334,7 +338,7 @@ public final class BackupStore implements StoredBackups {
     }
   }
 
-  /** A snapshot file, whose blocks are verified as they are read. */
+  /** Opens a snapshot file, whose blocks are verified as they are read. */
   SnapshotReader open(String directory, String name) throws IOException {
     return SnapshotReader.open(decrypt(directory, name));
   }
@@ -344,7 +348,7 @@ public final class BackupStore implements StoredBackups {
   }
 
   /**
-   * The revisions that the groups of a backup had at a later moment, out of the archive, whose
+   * Returns the revision of each of a backup's groups at a later time, from the archive, whose
    * files are verified.
    *
    * @param cancelled as for {@link #verify(String, BackgroundThrottle, BooleanSupplier)}
@@ -365,16 +369,14 @@ public final class BackupStore implements StoredBackups {
         });
   }
 
-  /** When a group had the revision that a part is of. */
+  /** The time at which the group was at a part's revision. */
   long savedMs(BackupInfo backup, BackupInfo.Part part) throws IOException {
     try (SnapshotReader saved = open(backup.backupId(), part.file())) {
       return saved.info().createdAtMs();
     }
   }
 
-  /**
-   * Passes on what a cluster's backup has of its catalog: the name and the bytes of each record.
-   */
+  /** Passes the name and bytes of each catalog record in a cluster backup to the sink. */
   public void forEachCatalogRecord(String backupId, BiConsumer<String, byte[]> sink) {
     run(
         () -> {
@@ -468,7 +470,7 @@ public final class BackupStore implements StoredBackups {
     return ErrorCode.BACKUP_DAMAGED.error("backup " + backupId + " can't be used: " + what);
   }
 
-  /** Runs work on the store's files, and says by its code why they can't be used. */
+  /** Runs a file operation, and maps its failures to error codes. */
   <T> T access(FileWork<T> work) {
     try {
       return work.run();

@@ -41,15 +41,15 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
 /**
- * Writes backups: each group's leader writes a file with its keys of the tenant, as of one revision
- * and while it serves; the leader of {@code meta} writes the manifest. A backup of the tenant
- * {@code system} covers the cluster: it has the keys of all tenants, and their records from {@code
- * meta}. Blocks, with a page of keys in memory.
+ * Writes backups. Each group's leader writes a file with its keys of the tenant, at one revision
+ * and without pausing requests; the leader of {@code meta} writes the manifest. A backup of the
+ * tenant {@code system} covers the cluster: it has the keys of all tenants, and their records from
+ * {@code meta}. Blocks, with a page of keys in memory.
  *
- * <p>A file is a snapshot with keys as the store has them. Its name differs from one attempt to the
- * next, so two leaders never write the same file.
+ * <p>Each file is a snapshot file of store keys. Its name differs between attempts, so two leaders
+ * never write the same file.
  *
- * @param cancelled asked for each block; true makes the call throw {@link CancellationException}
+ * @param cancelled checked for each block; true makes the call throw {@link CancellationException}
  * @param copied counts the keys that are written
  */
 public record BackupWriter(
@@ -59,8 +59,8 @@ public record BackupWriter(
     BooleanSupplier cancelled,
     LongAdder copied) {
   /**
-   * The records of the catalog that a cluster's backup has. Sessions end with the cluster, and
-   * nodes, groups and routes are the next one's own.
+   * The catalog records in a cluster backup. Sessions end with the cluster, and the restoring
+   * cluster has its own nodes, groups and routes.
    */
   static final List<String> CATALOG =
       List.of(
@@ -71,21 +71,21 @@ public record BackupWriter(
           CatalogKeys.TENANTS,
           CatalogKeys.USERS);
 
-  /** The end of a backup's id: digits of its cluster's, and its job. */
+  /** The end of a backup id: six digits of the cluster id, and the job number. */
   private static final Pattern JOB = Pattern.compile(".*-([0-9a-f]{6})-([0-9]{1,18})");
 
-  /** How the name of a part ends whose keys begin with the tenant. */
+  /** The file name suffix of parts whose keys begin with the tenant id. */
   static final String WITH_TENANTS = "-2.qsnap";
 
   static final ScanBudget PAGE = new ScanBudget(1_000, 1 << 20, false, false);
 
   /** Writes a group's part. */
   public BackupPart write(BackupWork work, Group group, CatalogView catalog) {
-    // A new leader may not have applied yet what the last one acknowledged.
+    // A new leader may not yet have applied what the previous one acknowledged.
     var unused = group.readOwn(OwnKeys::revision).toCompletableFuture().join();
     try (StateView view = group.machine().view()) {
       group.keepHistoryFrom(work.getBackupId(), view.position().revision());
-      // A cancellation before that has released nothing.
+      // A cancellation before the history was pinned has not released it.
       BackupStore.throwIfCancelled(cancelled);
       return store.access(() -> write(work, group.groupId(), view, catalog));
     } finally {
@@ -145,7 +145,7 @@ public record BackupWriter(
         .toList();
   }
 
-  /** The keys of some shards, as the store has them. */
+  /** The store key range of a range of shards. */
   static KeyRange keys(int tenantId, int firstShard, int lastShard) {
     return new KeyRange(
         StoreKeys.of(tenantId, firstShard, new byte[0]),
@@ -167,10 +167,10 @@ public record BackupWriter(
   }
 
   /**
-   * Writes the manifest, once all groups have written their parts. A scheduled backup replaces
-   * those that its tenant's schedule does not keep.
+   * Writes the manifest, once all groups have written their parts. A scheduled backup also deletes
+   * the backups that its tenant's schedule does not retain.
    *
-   * @param catalog the present one: schedules may have changed since the backup began
+   * @param catalog the current catalog: schedules may have changed since the backup began
    */
   public void complete(JobRecord job, Group meta, CatalogView catalog) {
     BackupStore.throwIfCancelled(cancelled);
@@ -182,7 +182,7 @@ public record BackupWriter(
       if (work.getGroup().isEmpty()) {
         written.add(write(work, meta, catalog));
       }
-      // One that was made since may lack keys.
+      // A tenant created after the backup began may be incomplete.
       tenants =
           catalog.getTenantsList().stream()
               .filter(one -> one.getShards() > 0)
@@ -252,7 +252,7 @@ public record BackupWriter(
     LongStream.concat(running, complete).min().ifPresent(ms -> pruneArchives(ms, catalog));
   }
 
-  /** Names are reused: a former tenant's backups are not this one's to delete. */
+  /** Tenant names are reused: the backups of a former tenant with this name must stay. */
   private static boolean isOf(TenantRecord tenant, BackupInfo backup) {
     return backup.tenant().equals(tenant.getName())
         && (tenant.getShards() == 0 || backup.tenants().isEmpty() || hasTenant(backup, tenant));
@@ -262,7 +262,7 @@ public record BackupWriter(
     return backup.tenants().stream().anyMatch(one -> one.tenantId() == tenant.getTenantId());
   }
 
-  /** Changes before the oldest backup are of no use. */
+  /** Deletes archived changes that precede the oldest backup. */
   private void pruneArchives(long oldestMs, CatalogView catalog) {
     for (GroupRecord group : catalog.getGroupsList()) {
       Archive archive = new Archive(store, catalog.getCluster().getClusterId(), group.getGroupId());
@@ -270,7 +270,7 @@ public record BackupWriter(
     }
   }
 
-  /** Of this cluster's earlier jobs: one that began later may be writing. */
+  /** Deletes incomplete backups of this cluster's earlier jobs; a later job may be writing. */
   private void deleteIncomplete(String backupId, Predicate<String> inUse) {
     Matcher own = JOB.matcher(backupId);
     if (own.matches()) {

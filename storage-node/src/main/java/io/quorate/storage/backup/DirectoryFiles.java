@@ -33,7 +33,7 @@ record DirectoryFiles(Path root) implements BackupFiles {
     }
   }
 
-  /** The filter is false for an entry that can't be read: a backup must not seem to lack a file. */
+  /** The filter must keep an unreadable entry, so that a backup does not seem to lack a file. */
   private static List<String> names(Path directory, Predicate<Path> filter) throws IOException {
     try (Stream<Path> entries = Files.list(directory)) {
       return entries.filter(filter).map(entry -> String.valueOf(entry.getFileName())).toList();
@@ -42,7 +42,7 @@ record DirectoryFiles(Path root) implements BackupFiles {
 
   @Override
   public NewFile create(String directory, String name) throws IOException {
-    // A mount point without its mount must not be filled.
+    // Never create the root: its file system may not be mounted.
     if (!Files.isDirectory(root)) {
       throw new NoSuchFileException(root.toString());
     }
@@ -77,7 +77,7 @@ record DirectoryFiles(Path root) implements BackupFiles {
     if (!Files.isDirectory(root)) {
       return ErrorCode.BACKUP_STORE_NOT_FOUND;
     }
-    // Java has no exception for it, and a quota leaves space that others may use.
+    // Java has no exception type for a full disk, and an exceeded quota leaves usable space.
     boolean isFull =
         FULL.matcher(String.valueOf(failure.getMessage())).find()
             || root.toFile().getUsableSpace() < FULL_BYTES;

@@ -16,16 +16,16 @@ import java.security.SecureRandom;
 import java.util.Optional;
 
 /**
- * Encrypts files of backups with AES-256-GCM, in segments, so that any part can be read. Each file
- * has a key of its own, which it begins with, encrypted under a master key:
+ * Envelope encryption of backup files with AES-256-GCM, in segments for random access. Each file
+ * begins with its own data key, wrapped by a master key:
  *
  * <pre>
  *   file := magic:i64 sealedKey:69 segments
  * </pre>
  *
- * {@code sealedKey} is as {@link MasterKeys} has it; the segments are those of Tink's {@code
- * AesGcmHkdfStreaming} with HmacSha256 and 16 KiB each. The name of the backup and the file is
- * authenticated by both.
+ * {@code sealedKey} has the format of {@link MasterKeys}; the segments are those of Tink's
+ * {@code AesGcmHkdfStreaming} with HmacSha256 and 16 KiB each. Both authenticate the backup and
+ * file name.
  */
 record Encryption(MasterKeySource keys) {
   /** "QSEAL" and the format. */
@@ -36,15 +36,15 @@ record Encryption(MasterKeySource keys) {
   private static final int HEAD_BYTES = Long.BYTES + SEALED_BYTES;
 
   /**
-   * The JVM only compiles its cipher after many calls, one a segment, and is a hundred times slower
-   * before.
+   * Kept small: the JIT compiles the cipher only after many calls, one per segment, and it is a
+   * hundred times slower until then.
    */
   private static final int SEGMENT_BYTES = 16 << 10;
 
   /**
-   * A stream that encrypts; without master keys, the file as it is.
+   * Returns an encrypting stream, or the file itself when there are no master keys.
    *
-   * @param name of the backup and the file
+   * @param name the backup and file name
    */
   OutputStream encrypt(OutputStream file, String name) throws IOException {
     if (keys.keys().isEmpty()) {
@@ -61,11 +61,11 @@ record Encryption(MasterKeySource keys) {
     }
   }
 
-  /** The content of a file, encrypted or not; closed with it. */
+  /** Returns a channel of the file's plaintext, encrypted or not; closing it closes the file. */
   SeekableByteChannel decrypt(SeekableByteChannel file, String name) throws IOException {
     ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
     while (head.hasRemaining() && file.read(head) >= 0) {
-      // Until the head is whole, or the file ends.
+      // Read until the header is complete or the file ends.
     }
     file.position(0);
     if (head.hasRemaining() || head.getLong(0) != MAGIC) {

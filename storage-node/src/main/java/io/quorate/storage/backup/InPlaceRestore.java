@@ -21,18 +21,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a group's present keys those of a backup, where they differ: both are read in the order of
- * their keys, side by side.
+ * In-place restore: merges a group's current keys with a backup's in key order, and writes the
+ * differences.
  *
- * <p>Only what was saved before is replaced. So whatever others write meanwhile stays, and a leader
- * that begins anew does not undo it; nor are keys touched that have a lease, since clients that
- * live hold them. Blocks; for one thread.
+ * <p>Only versions that were backed up before the restore are replaced. So concurrent writes
+ * survive, even when a new leader starts over. Keys with a lease are left alone, since live clients
+ * hold them. Blocks; not thread-safe.
  */
 final class InPlaceRestore {
-  /** Changes out of the archive are held in memory, to be put in order. */
+  /** Limit on the archived changes that are buffered in memory for sorting. */
   private static final long MAX_CHANGES_BYTES = 32L << 20;
 
-  /** What a change takes beside its key and value. */
+  /** Memory overhead of a change, beyond its key and value. */
   private static final int CHANGE_BYTES = 160;
 
   private final BackupReader reader;
@@ -40,13 +40,13 @@ final class InPlaceRestore {
   private final long savedRevision;
   private final BackupInfo.Part part;
 
-  /** What has changed between the backup and the wanted moment, by key. */
+  /** The changes between the backup and the target time, by key. */
   private final TreeMap<byte[], Version> changes = new TreeMap<>(Arrays::compareUnsigned);
 
   private long changesBytes;
 
   /**
-   * @param savedRevision the group's, as of which the present keys are in another backup
+   * @param savedRevision the group's revision at which its current keys were backed up
    */
   InPlaceRestore(BackupReader reader, BackupInfo backup, String groupId, long savedRevision) {
     this.reader = reader;
@@ -61,13 +61,13 @@ final class InPlaceRestore {
   }
 
   /**
-   * Writes what differs.
+   * Writes the differences.
    *
-   * @param ranges the store's keys that are restored, ascending
+   * @param ranges the store key ranges to restore, ascending
    */
   void run(List<KeyRange> ranges) throws IOException {
     readChanges();
-    // What was acknowledged is applied here.
+    // A linearizable read ensures that all acknowledged writes are applied here.
     var unused = reader.group.readOwn(OwnKeys::revision).toCompletableFuture().join();
     try (StateView view = reader.group.machine().view();
         SnapshotReader file = reader.store.open(backup.backupId(), part.file())) {
@@ -97,7 +97,7 @@ final class InPlaceRestore {
     }
   }
 
-  /** Reads what the archive has, and fails if that is too much. */
+  /** Buffers the archived changes, and fails if they exceed the memory limit. */
   void readChanges() throws IOException {
     reader.forEachChange(
         backup,
@@ -123,7 +123,7 @@ final class InPlaceRestore {
     }
   }
 
-  /** The wanted keys in their order: those of the backup, with the changes over them. */
+  /** Iterates over the target state in key order: the backup, overlaid with the changes. */
   private final class Wanted {
     private final BackupInfo.Tenant source = reader.source(backup);
     private final Iterator<Row> rows;
@@ -173,9 +173,9 @@ final class InPlaceRestore {
   }
 
   /**
-   * Adds the wanted keys that are not there.
+   * Writes the missing target keys below a bound.
    *
-   * @param end the next present key; null: there is none
+   * @param end the next existing key; null: no bound
    */
   private void addBelow(Wanted wanted, byte @Nullable [] end, StateView view) {
     for (KeyVersion next = wanted.next;
@@ -193,11 +193,11 @@ final class InPlaceRestore {
     }
   }
 
-  /** Whether a key that is absent was there when the present ones were saved. */
+  /** Whether a key that is now absent existed at {@code savedRevision}. */
   private boolean wasDeletedMeanwhile(byte[] storeKey, StateView view) {
     if (savedRevision < view.position().compactRevision()
         || savedRevision > view.position().revision()) {
-      // Nothing is known of that moment any more.
+      // The history at that revision is not available.
       return false;
     }
     Version saved = view.get(storeKey, savedRevision);
@@ -205,9 +205,9 @@ final class InPlaceRestore {
   }
 
   /**
-   * Replaces or deletes a present key.
+   * Replaces or deletes an existing key.
    *
-   * @param wanted null: there is to be none
+   * @param wanted the target version; null: delete the key
    */
   private void replace(KeyVersion row, @Nullable Version wanted) {
     Version present = row.version();

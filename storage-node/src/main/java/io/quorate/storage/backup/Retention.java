@@ -13,17 +13,18 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Which backups of a schedule are deleted: all but the last few, the young, and the last one of
- * each of some days, weeks and months. Days without a backup do not count. Pure.
+ * Retention policy of a backup schedule: keeps the last N backups, those younger than a given age,
+ * and the last one of each of N days, weeks and months. Periods without a backup do not count.
+ * Stateless.
  */
 final class Retention {
   private Retention() {}
 
   /**
-   * The backups that no rule keeps.
+   * Returns the backups that no rule keeps.
    *
-   * @param backups of the schedule, newest first
-   * @param now ages are as of then
+   * @param backups the schedule's backups, newest first
+   * @param now the reference time for ages
    */
   static List<BackupInfo> expired(List<BackupInfo> backups, BackupSchedule rules, Instant now) {
     ZoneId zone = ZoneId.of(rules.getTimeZone().isEmpty() ? "UTC" : rules.getTimeZone());
@@ -45,7 +46,7 @@ final class Retention {
     return List.of(day.get(IsoFields.WEEK_BASED_YEAR), day.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR));
   }
 
-  /** Keeps the first backup of each of the first periods. */
+  /** Keeps the newest backup of each of the newest periods. */
   private static <T> void keep(
       List<BackupInfo> backups,
       int periods,

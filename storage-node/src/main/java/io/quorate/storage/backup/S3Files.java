@@ -42,8 +42,8 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /**
- * A backup store in a bucket of S3, or of a store that speaks its protocol. A file is an object,
- * which is uploaded in parts while it is written; reads fetch some megabytes at a time.
+ * A backup store in an S3 or S3-compatible bucket. A file is an object, written by multipart
+ * upload; reads fetch a few megabytes at a time.
  */
 final class S3Files implements BackupFiles {
   /** The protocol allows 10,000 parts: files have up to 160 GB. */
@@ -51,7 +51,7 @@ final class S3Files implements BackupFiles {
 
   private static final int READ_BYTES = 4 << 20;
 
-  /** With the SDK's growing pauses, a store may be away for about a minute. */
+  /** With the SDK's backoff, this covers an outage of about a minute. */
   private static final int ATTEMPTS = 8;
 
   /**
@@ -78,7 +78,7 @@ final class S3Files implements BackupFiles {
     this.prefix = bucket.prefix().replaceFirst("/*$", bucket.prefix().isEmpty() ? "" : "/");
   }
 
-  /** Of the first call on: most nodes never make one, and the SDK takes memory. */
+  /** Creates the client lazily: most nodes never need it, and the SDK takes memory. */
   private synchronized S3Client client() {
     if (client == null) {
       var retries =
@@ -87,7 +87,7 @@ final class S3Files implements BackupFiles {
           S3Client.builder()
               .region(Region.of(bucket.region()))
               .httpClientBuilder(httpClient())
-              // Parts have checksums of ours, and other stores than Amazon's reject the SDK's.
+              // Parts have our own checksums, and non-Amazon stores reject the SDK's.
               .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
               .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
               .overrideConfiguration(
@@ -122,7 +122,7 @@ final class S3Files implements BackupFiles {
     }
   }
 
-  /** Makes a call; its failure is an {@link IOException} with the SDK's as its cause. */
+  /** Makes an S3 call, and wraps the SDK's exceptions in an {@link IOException}. */
   private <T> T call(String key, Function<S3Client, T> call) throws IOException {
     try {
       return call.apply(client());
@@ -236,7 +236,7 @@ final class S3Files implements BackupFiles {
     return "s3://" + bucket.name() + "/" + prefix;
   }
 
-  /** An object that is being written, with one part in memory; a small one is sent at its end. */
+  /** An upload that buffers one part; a small object is sent in one request on commit. */
   private final class Upload extends NewFile {
     private final String key;
     private final ByteWriter part = new ByteWriter(1 << 16);
@@ -315,7 +315,7 @@ final class S3Files implements BackupFiles {
     }
   }
 
-  /** An object that is read, with a piece of it in memory. */
+  /** A download that buffers one byte range of the object. */
   private final class Download implements SeekableByteChannel {
     private final String key;
     private final long size;

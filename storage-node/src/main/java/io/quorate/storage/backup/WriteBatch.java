@@ -23,7 +23,7 @@ import java.util.function.LongSupplier;
  * client writes see little delay, and rejected writes are retried. Blocks; for one thread.
  */
 final class WriteBatch {
-  /** Others' writes wait for a batch that is being applied, on all replicas at the same time. */
+  /** Batch limit under load: client writes wait while all replicas apply a batch. */
   private static final int MAX_KEYS_BESIDE_REQUESTS = 40;
 
   private static final int MAX_KEYS = 200;
@@ -36,13 +36,13 @@ final class WriteBatch {
    */
   private static final int WEIGHT = 6;
 
-  /** Keys that are only read, to be compared or skipped, between two pauses. */
+  /** Keys read (to be compared or skipped) between two throttle pauses. */
   private static final int READ_KEYS = 500;
 
   private static final int MAX_BYTES = 256 << 10;
   private static final long RETRY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** So long a full queue lasts at most, or a full disk that gets space again by itself. */
+  /** How long to retry on overload: a full queue or a temporarily full disk clears by then. */
   private static final long LONGEST_OVERLOAD_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private final Group group;
@@ -50,20 +50,20 @@ final class WriteBatch {
   private final BooleanSupplier cancelled;
   private final LongSupplier nanoTime;
 
-  /** Of several changes of a key, the last one counts. */
+  /** Coalesces the writes to a key: the last one wins. */
   private final Map<Place, Operation> writes = new LinkedHashMap<>();
 
   private int bytes;
   private int readKeys;
 
-  /** The first batches are small: replicas have not compiled yet what they apply them by. */
+  /** The first batches are small, until the replicas' JIT has compiled the apply path. */
   private int fullKeys = FIRST_KEYS;
 
   /** A key of a tenant. */
   private record Place(int tenantId, String key) {}
 
   /**
-   * @param cancelled asked before each batch; true makes it throw {@link CancellationException}
+   * @param cancelled checked before each batch; true makes it throw {@link CancellationException}
    */
   WriteBatch(
       Group group, BackgroundThrottle throttle, BooleanSupplier cancelled, LongSupplier nanoTime) {
@@ -82,7 +82,7 @@ final class WriteBatch {
     }
   }
 
-  /** Counts a key that was read: reading yields to requests too, and ends on cancellation. */
+  /** Counts a key that was read, so that reading is throttled and cancellable too. */
   void keyRead() {
     BackupStore.throwIfCancelled(cancelled);
     if (++readKeys == READ_KEYS) {
@@ -92,8 +92,9 @@ final class WriteBatch {
   }
 
   /**
-   * Returns when all is written. What an election or a full queue or disk rejects is retried; a
-   * disk that stays full ends the restore, whose keys take space that all tenants need.
+   * Blocks until the batch is written. Writes rejected by an election, a full queue or a full disk
+   * are retried. A disk that stays full fails the restore, whose keys take space that all tenants
+   * need.
    */
   void flush() {
     List<Operation> left = List.copyOf(writes.values());
@@ -135,7 +136,7 @@ final class WriteBatch {
     List<Operation> rejected = new ArrayList<>();
     for (int i = 0; i < outcomes.size(); i++) {
       if (outcomes.get(i) instanceof Outcome.Refused refused) {
-        // Until the group has heard that it holds the tenant's shards, their epoch is stale.
+        // The routing epoch is stale until the group learns that it holds the tenant's shards.
         requireRetryable(refused.code());
         rejected.add(batch.get(i));
       }

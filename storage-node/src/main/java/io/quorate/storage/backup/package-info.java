@@ -1,2 +1,2 @@
-/** Backups of tenants: the store that holds them, and the copying of keys there and back. */
+/** Backup and restore of tenants: the backup store, and copying keys to and from it. */
 package io.quorate.storage.backup;

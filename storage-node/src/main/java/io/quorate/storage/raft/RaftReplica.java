@@ -10,31 +10,31 @@ public interface RaftReplica extends AutoCloseable {
   String groupId();
 
   /**
-   * Appends an entry when this replica leads in that term. The proposal's {@link Proposal#rejected}
-   * or {@link Proposal#lost} is called, or the state machine's {@code apply} receives the proposal
-   * with its entry and completes it; exactly one of these happens.
+   * Appends an entry if this replica is the leader in the given term. Exactly one of these follows:
+   * {@link Proposal#rejected} is called, {@link Proposal#lost} is called, or the state machine's
+   * {@code apply} receives the proposal with its entry and completes it.
    *
-   * @param entry given away; not changed afterwards
-   * @param term the leadership in which the entry was made, as the state machine was told it: what
-   *     was decided in an earlier one, its time stamp first of all, must not get into a later one
+   * @param entry must not be modified afterwards
+   * @param term the leader term in which the entry was built, as reported to the state machine:
+   *     decisions of an earlier term, above all the timestamp, must not enter a later one
    */
   void propose(byte[] entry, long term, Proposal proposal);
 
   /**
-   * Confirms leadership by a quorum round that starts after this call, then waits until this
-   * replica has applied everything that was committed at that time, then calls back, once. Each
-   * call is a round with messages of its own: who has many reads lets them share one.
+   * ReadIndex: confirms leadership by a quorum round that starts after this call, waits until this
+   * replica has applied the commit index of that time, then calls back once. Each call sends its
+   * own messages, so callers should batch reads into one round.
    *
-   * <p>May wait shortly for a lock of the replica; calls back within the call when the answer is
-   * known at once. A callback may begin the next round: that neither deepens the stack nor is done
+   * <p>May wait briefly for a lock of the replica, and calls back synchronously when the result is
+   * known at once. A callback may start the next round: that neither deepens the stack nor runs
    * under locks.
    */
   void readIndex(ReadCallback callback);
 
-  /** Whether this replica leads and has applied an entry of its own term. */
+  /** Whether this replica is the leader and has applied an entry of its own term. */
   boolean isLeader();
 
-  /** Whether this replica has no vote, as far as it knows. */
+  /** Whether this replica is a learner (non-voter), as far as it knows. */
   default boolean isLearner() {
     return false;
   }
@@ -42,7 +42,7 @@ public interface RaftReplica extends AutoCloseable {
   /** The node id of the leader as far as known. */
   @Nullable String leaderId();
 
-  /** The same for replies that say where to go; empty when it is not known. */
+  /** The leader's node id for redirects in replies; empty when it is not known. */
   default String leaderHint() {
     String id = leaderId();
     return id == null ? "" : id;
@@ -50,46 +50,48 @@ public interface RaftReplica extends AutoCloseable {
 
   Status status();
 
-  /** What this replica has received of a leader's snapshot, of the last one that it copied. */
+  /** Bytes received of the current or last snapshot transfer from a leader. */
   default long copiedBytes() {
     return 0;
   }
 
-  /** How far the log that was there at the start is applied. */
+  /** Progress of replaying the log that existed at startup. */
   Replay replay();
 
-  /** Completes when {@code targetNodeId} (null: the most caught-up follower) leads; else fails. */
+  /**
+   * Completes when {@code targetNodeId} (null: the most caught-up follower) is leader, or fails.
+   */
   CompletionStage<String> transferLeadership(@Nullable String targetNodeId);
 
   /**
-   * Makes the next membership change towards these members, at the leader. It may take as long as a
+   * Makes the next membership change towards these members, on the leader. It may take as long as a
    * new voter needs to copy the state.
    *
-   * @return completes with false when the group has them already; fails when this replica does not
-   *     lead, another change is in progress, or a new member does not reply
+   * @return completes with false when the group already has these members; fails when this replica
+   *     is not the leader, another change is in progress, or a new member does not reply
    */
   CompletionStage<Boolean> changeMembers(Set<String> voters, Set<String> learners);
 
   /**
-   * Makes this replica the only member of its group, without the agreement of the others: for a
-   * group that has lost its quorum for good. What only the others had is lost. It leads soon after;
-   * repeating it does nothing.
+   * Unsafe recovery for a group that has permanently lost its quorum: makes this replica the only
+   * member, without the agreement of the others. Entries that only the others had are lost. The
+   * replica becomes leader soon after. Idempotent.
    */
   void becomeOnlyMember();
 
-  /** Makes a snapshot now; completes when it is durable. */
+  /** Takes a snapshot now; completes when it is durable. */
   CompletionStage<Void> snapshot();
 
   /** Stops the replica and waits until its threads no longer touch state machine or log. */
   @Override
   void close();
 
-  /** What happens to a proposal that is not applied under its own closure. */
+  /** Callbacks for a proposal that the state machine does not complete. */
   interface Proposal {
     /** The entry was certainly not appended and never will be. */
     void rejected(Rejection reason, String detail);
 
-    /** Leadership or the process's part in the group ended: the entry may be committed or not. */
+    /** Unknown outcome: leadership ended or the replica stopped, and the entry may be committed. */
     void lost(String detail);
   }
 
@@ -104,15 +106,15 @@ public interface RaftReplica extends AutoCloseable {
 
   interface ReadCallback {
     /**
-     * The state machine may be read now. Runs on the thread that found it out: an event loop that
-     * had a peer's reply, the apply thread, the caller's: must not block.
+     * The state machine may be read now. Must not block: runs on the thread that completed the
+     * round, which may be an event loop, the apply thread or the caller's.
      */
     void ready();
 
     void failed(Rejection reason, String detail);
   }
 
-  /** What operators see of a replica. Indexes are of the log. */
+  /** A replica's status for operators. Indexes are log indexes. */
   record Status(
       String role,
       long term,
@@ -132,16 +134,16 @@ public interface RaftReplica extends AutoCloseable {
       return logLastIndex - member.matchIndex() <= SMALL_LAG_ENTRIES;
     }
 
-    /** Whether it has applied all that was committed as far as it knows. */
+    /** Whether the replica has applied everything that it knows to be committed. */
     public boolean isCaughtUp() {
       return leaderId != null && committedIndex > 0 && appliedIndex >= committedIndex;
     }
   }
 
   /**
-   * Progress of a replica that applies its log after a start.
+   * Progress of log replay after a start.
    *
-   * @param entries of the log that the state lacked when the replica was opened
+   * @param entries the number of log entries not yet applied when the replica was opened
    */
   record Replay(long applied, long entries) {
     public boolean isDone() {
@@ -152,7 +154,7 @@ public interface RaftReplica extends AutoCloseable {
   /**
    * A member of the group; matchIndex and nextIndex are known to the leader only, else 0.
    *
-   * @param silentMs since its last reply to the leader; -1: none in this term
+   * @param silentMs time since its last reply to the leader; -1: no reply in this term
    */
   record Member(
       String nodeId,
@@ -162,7 +164,7 @@ public interface RaftReplica extends AutoCloseable {
       boolean alive,
       long silentMs) {
 
-    /** One of which no leader has heard yet. */
+    /** Creates a member that has not replied to a leader yet. */
     public Member(String nodeId, boolean learner, long matchIndex, long nextIndex, boolean alive) {
       this(nodeId, learner, matchIndex, nextIndex, alive, -1);
     }

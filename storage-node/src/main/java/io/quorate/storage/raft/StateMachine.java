@@ -5,10 +5,11 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link RaftReplica} drives. All calls come one at a time on the replica's apply thread.
+ * The replicated state machine that a {@link RaftReplica} drives. Calls come one at a time on the
+ * replica's apply thread.
  *
- * <p>An exception out of {@link #apply} or a snapshot call is a broken invariant: the engine stops
- * the replica for good and calls {@link #failed}.
+ * <p>An exception from {@link #apply} or a snapshot call is a broken invariant: the engine stops
+ * the replica permanently and calls {@link #failed}.
  */
 public interface StateMachine {
 
@@ -19,10 +20,10 @@ public interface StateMachine {
   long appliedIndex();
 
   /**
-   * Applies a run of committed entries, all of them, in order.
+   * Applies a batch of committed entries, all of them, in order.
    *
-   * <p>When it throws, the engine calls {@link Proposal#lost} on every proposal that this run
-   * handed out; one that was completed before ignores it.
+   * <p>If it throws, the engine calls {@link Proposal#lost} on every proposal that the batch handed
+   * out; a proposal that is already completed ignores the call.
    */
   void apply(EntryRun run);
 
@@ -33,22 +34,22 @@ public interface StateMachine {
   void saveSnapshot(Path directory, SnapshotDone done);
 
   /**
-   * Replaces the state by a snapshot, verifying it first, unless the state is already at or beyond
-   * its position.
+   * Verifies a snapshot and replaces the state with it, unless the state is already at or beyond
+   * the snapshot's index.
    *
    * @return false when the snapshot is damaged; the replica then fails
    */
   boolean loadSnapshot(Path directory);
 
-  /** Whether the snapshot is whole; reads all of it and changes nothing. */
+  /** Whether the snapshot is intact; reads all of it and changes nothing. */
   boolean verifySnapshot(Path directory);
 
-  /** This replica leads from now on and has applied all entries of earlier terms. */
+  /** This replica has become leader and has applied all entries of earlier terms. */
   void leaderStarted(long term);
 
   void leaderStopped();
 
-  /** The engine met an error that it does not recover from; the replica serves no more. */
+  /** The engine hit an unrecoverable error; the replica no longer serves requests. */
   void failed(Throwable error);
 
   /** Committed entries, in index order; only data entries, never the engine's own. */

@@ -1,2 +1,2 @@
-/** The port of the consensus engine: one replica of one group, and what it drives. */
+/** The interface (port) of the consensus engine: a group's replica and its state machine. */
 package io.quorate.storage.raft;

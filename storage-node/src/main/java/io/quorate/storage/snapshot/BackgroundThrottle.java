@@ -8,30 +8,30 @@ import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Shares one rate of bytes among all snapshots that a node writes or reads at a time, and the files
- * that it rebuilds, so that they leave the disk and the CPU to requests.
+ * Rate limiter shared by a node's background I/O (snapshots and file rebuilds), so that requests
+ * keep the disk and the CPU.
  *
- * <p>Each caller books its bytes on one time line and waits until they are due: nobody starves, and
- * an idle time is not saved up for a burst. While the machine's cores are busy, callers also pause
- * between their pieces of work, the longer the busier the cores are. For any threads.
+ * <p>Each caller reserves its bytes on one schedule and waits until they are due: no caller
+ * starves, and idle time is not saved up for a burst. Under high CPU load, callers also pause
+ * between units of work, the longer the higher the load. Thread-safe.
  */
 public final class BackgroundThrottle {
   private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /** Of all cores. Above it, more and more requests wait for a core. */
+  /** CPU load over all cores above which requests increasingly wait for a core. */
   private static final double BUSY = 0.5;
 
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /** The share of a lower sample in the load. */
+  /** The weight of a lower sample in the smoothed load. */
   private static final double DECAY = 0.1;
 
-  /** When all cores are busy, as a multiple of the work before it. */
+  /** The pause at full load, as a multiple of the preceding work time. */
   private static final double LONGEST_PAUSE = 10;
 
   /**
-   * A thread that has done other things meanwhile has not worked for longer. It also bounds the
-   * pauses, so that a restore makes progress while the cluster is overloaded.
+   * Cap on the work time counted per call, since a thread may have done other things meanwhile. It
+   * also bounds the pauses, so that a restore makes progress while the cluster is overloaded.
    */
   private static final long LONGEST_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
@@ -45,7 +45,7 @@ public final class BackgroundThrottle {
   private final DoubleSupplier cpuLoad;
   private final LongSupplier logBytes;
 
-  /** When each thread went on. */
+  /** When each thread last resumed. */
   private final ThreadLocal<Long> wentOn = ThreadLocal.withInitial(System::nanoTime);
 
   // Guarded by this.
@@ -67,10 +67,10 @@ public final class BackgroundThrottle {
   }
 
   /**
-   * A throttle that gives way to requests.
+   * Creates a throttle that yields to requests.
    *
-   * @param cpuLoad of the whole machine, from 0 to 1; 0 when there are no requests
-   * @param logBytes how many were written to the node's log so far
+   * @param cpuLoad the machine's CPU load, from 0 to 1; 0 when there are no requests
+   * @param logBytes the total bytes written to the node's log
    */
   public static BackgroundThrottle of(
       long bytesPerSecond, DoubleSupplier cpuLoad, LongSupplier logBytes) {
@@ -81,29 +81,29 @@ public final class BackgroundThrottle {
   }
 
   /**
-   * Waits until so many bytes may pass.
+   * Blocks until the rate limit admits the bytes.
    *
-   * @throws CancellationException as soon as {@code cancelled} says so
+   * @throws CancellationException as soon as {@code cancelled} returns true
    */
   public void pass(int bytes, BooleanSupplier cancelled) {
     pass(bytes, 1, cancelled);
   }
 
   /**
-   * The same for work that causes more of it on other threads or nodes.
+   * Throttles work that causes more work on other threads or nodes.
    *
-   * @param weight how many times the caller's own time since its last call counts as work
+   * @param weight multiplies the caller's work time since its last call
    */
   public void pass(int bytes, int weight, BooleanSupplier cancelled) {
     await(book(bytes, pauseNanos(weight * workedNanos())), cancelled);
   }
 
-  /** The same for a block of a snapshot or a backup. */
+  /** Throttles a block of a snapshot or a backup. */
   void passBlock(int bytes, BooleanSupplier cancelled) {
     await(book(bytes, blockPauseNanos(bytes, workedNanos())), cancelled);
   }
 
-  /** Since this thread's last pause; takes a sample too, when one is due. */
+  /** Returns the time since this thread's last pause, and samples the load if that is due. */
   private synchronized long workedNanos() {
     long now = System.nanoTime();
     if (now - lookedNanos >= LOOK_NANOS) {
@@ -127,7 +127,7 @@ public final class BackgroundThrottle {
     }
   }
 
-  /** Whether requests need the cores, so that only small pieces of work should be done at once. */
+  /** Whether requests need the CPU, so that background work should use small batches. */
   public synchronized boolean isGivingWay() {
     return load > BUSY;
   }
@@ -153,7 +153,7 @@ public final class BackgroundThrottle {
     lookedLogBytes = written;
   }
 
-  /** Longer than other pauses, as far as the log's growth allows. */
+  /** The pause after a block: longer than other pauses, as far as the log's growth allows. */
   synchronized long blockPauseNanos(int bytes, long workedNanos) {
     long usual = pauseNanos(workedNanos);
     long affordable = (long) (bytes / (AHEAD_OF_LOG * logBytesPerNano)) - workedNanos;

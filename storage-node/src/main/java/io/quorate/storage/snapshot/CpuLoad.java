@@ -11,12 +11,12 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * How busy the machine's cores were since the last call, from 0 to 1; 0 if no requests came to this
- * node, which leaves the cores to background work. What the host of a virtual machine takes away
- * (steal) is idle time to the JVM, but nobody can use it. For any threads.
+ * The machine's CPU load since the last call, from 0 to 1; 0 if this node received no requests,
+ * which leaves the cores to background work. Steal time of a virtual machine counts as load,
+ * although the JVM reports it as idle. Thread-safe.
  */
 public final class CpuLoad implements DoubleSupplier {
-  /** Linux has it; without it, nothing is taken away. */
+  /** Linux only; elsewhere steal time counts as 0. */
   private static final Path TIMES = Path.of("/proc/stat");
 
   private static final int STEAL = 7;
@@ -31,7 +31,7 @@ public final class CpuLoad implements DoubleSupplier {
   private long lastRequests;
 
   /**
-   * @param requests how many came to this node so far
+   * @param requests the total number of requests that this node has received
    */
   public CpuLoad(LongSupplier requests) {
     this.requests = requests;
@@ -55,7 +55,7 @@ public final class CpuLoad implements DoubleSupplier {
     }
   }
 
-  /** Of all cores: user, nice, system, idle, iowait, irq, softirq, steal. */
+  /** Parses the CPU times of all cores: user, nice, system, idle, iowait, irq, softirq, steal. */
   static List<Long> parse(String line) {
     return Stream.of(line.split(" +")).skip(1).limit(STEAL + 1).map(Long::valueOf).toList();
   }

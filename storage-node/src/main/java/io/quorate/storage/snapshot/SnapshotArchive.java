@@ -18,12 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a group's last snapshots where operators see them. Raft keeps only its newest and deletes
- * the others; a hard link outlives that and copies nothing.
+ * Retains a group's latest snapshots for operators. Raft keeps only its newest and deletes the
+ * others; a hard link survives that and copies nothing.
  *
  * <p>Files are {@code <group>-<applied index>.qsnap} in one directory per group. The directory is
- * the state: it is listed anew each time, so a restart needs nothing. Other files in it are left
- * alone and reported. For any threads.
+ * the only state and is listed on each use, so a restart needs no recovery. Other files in it are
+ * left alone and reported. Thread-safe.
  */
 public final class SnapshotArchive {
   public static final int DEFAULT_RETAINED = 3;
@@ -53,7 +53,7 @@ public final class SnapshotArchive {
   /** A snapshot in the archive. */
   public record Archived(Path file, long bytes, SnapshotMetadata info) {}
 
-  /** Adds a finished snapshot by a hard link, and lets go of the oldest beyond the limit. */
+  /** Adds a finished snapshot by a hard link, and deletes the oldest beyond the limit. */
   public synchronized Archived add(Path snapshot) throws IOException {
     Archived added = describe(snapshot);
     Files.createDirectories(directory);
@@ -61,7 +61,7 @@ public final class SnapshotArchive {
     try {
       Files.createLink(link, snapshot);
     } catch (FileAlreadyExistsException e) {
-      // The same state again: the later file takes its place.
+      // Same applied index: the newer file replaces the older.
       Path temporary = directory.resolve(link.getFileName() + ".tmp");
       Files.deleteIfExists(temporary);
       Files.createLink(temporary, snapshot);
@@ -71,7 +71,7 @@ public final class SnapshotArchive {
     return new Archived(link, added.bytes, added.info);
   }
 
-  /** Deletes the oldest snapshots. Raft keeps its newest apart. */
+  /** Deletes all but the newest snapshots. Raft's own copy is not affected. */
   public synchronized void deleteAllBut(int newest) throws IOException {
     List<Archived> all = list();
     for (Archived old : all.subList(Math.min(newest, all.size()), all.size())) {
@@ -83,10 +83,10 @@ public final class SnapshotArchive {
   }
 
   /**
-   * Reads a whole snapshot.
+   * Verifies a snapshot by reading all of it.
    *
-   * @param name without the suffix
-   * @throws NoSuchFileException if there is none
+   * @param name the file name without the suffix
+   * @throws NoSuchFileException if there is no such snapshot
    */
   public Archived verify(String name) throws IOException {
     if (!names.matcher(name + SUFFIX).matches()) {
@@ -96,7 +96,7 @@ public final class SnapshotArchive {
     return new Archived(file, Files.size(file), SnapshotReader.verify(file));
   }
 
-  /** The snapshots, newest first, by the heads of the files. What is none of them is left alone. */
+  /** Lists the snapshots, newest first, from their headers. Other files are skipped. */
   public synchronized List<Archived> list() throws IOException {
     List<Archived> snapshots = new ArrayList<>();
     if (Files.isDirectory(directory)) {

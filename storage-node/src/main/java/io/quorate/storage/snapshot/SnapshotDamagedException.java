@@ -1,6 +1,6 @@
 package io.quorate.storage.snapshot;
 
-/** A snapshot file that is not what its writer finished: cut short, changed or extended. */
+/** A snapshot file is corrupt: truncated, modified or extended. */
 public final class SnapshotDamagedException extends RuntimeException {
   public SnapshotDamagedException(String message) {
     super(message);

@@ -13,7 +13,7 @@ import io.quorate.storage.mvcc.Version;
  *   meta    := length:i32 body xxh64(magic and all before)
  *     body  := clusterId groupId createdAtMs:i64 position:7×i64        strings with varint length
  *   block   := packing:u8 packedLength:i32 length:i32 rows:i32 body xxh64(head and packed body)
- *     packing 0: the body is as it is; 1: LZ4 block format
+ *     packing 0: uncompressed; 1: LZ4 block format
  *     body  := row*
  *     row   := shared:varint suffix versions:varint version*     suffix with varint length; key = previous key's first shared
  *              bytes, then the suffix; shared is 0 in a block's first row
@@ -28,8 +28,8 @@ import io.quorate.storage.mvcc.Version;
  *   trailer := indexOffset:i64 rows:i64 versions:i64 xxh64(all before it) magic:i64
  * </pre>
  *
- * XXH64 with seed 0. The checksum over the whole file is what a file is accepted by; those of the
- * blocks say where it is damaged, and protect a reader that starts at a block.
+ * XXH64 with seed 0. The whole-file checksum decides whether a file is accepted; block checksums
+ * locate damage, and protect a reader that starts at a block.
  */
 final class SnapshotFormat {
   /** "QSNAP" and the format. */
@@ -44,9 +44,7 @@ final class SnapshotFormat {
   /** A block is closed when it reaches this; a row of large values makes a larger one. */
   static final int BLOCK_BYTES = 48 << 10;
 
-  /**
-   * A row is closed when it reaches this, and what is left of its key's versions begins another.
-   */
+  /** A row is closed at this size; the key's remaining versions start a new row. */
   static final int ROW_BYTES = 4 << 20;
 
   /** No block is larger, in older files either. */

@@ -3,19 +3,19 @@ package io.quorate.storage.snapshot;
 import io.quorate.storage.mvcc.Position;
 
 /**
- * What a snapshot says of itself.
+ * A snapshot's header.
  *
  * @param clusterId the cluster that it was taken in
  * @param groupId the group whose state it is
- * @param createdAtMs when it was begun by the clock of the node that wrote it, Unix milliseconds;
+ * @param createdAtMs when it was started, by the writing node's clock, in Unix milliseconds;
  *     informative only
- * @param position where the group's state stood
+ * @param position the position of the group's state, such as its applied index and revision
  */
 public record SnapshotMetadata(
     String clusterId, String groupId, long createdAtMs, Position position) {
   static final int MAX_ID_BYTES = 256;
 
-  /** Chars of UTF-16 take at most three bytes each. */
+  /** A UTF-16 char takes at most three bytes in UTF-8. */
   private static final int MAX_ID_CHARS = MAX_ID_BYTES / 3;
 
   public SnapshotMetadata {

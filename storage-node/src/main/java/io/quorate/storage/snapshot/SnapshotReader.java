@@ -25,16 +25,16 @@ import net.jpountz.xxhash.StreamingXXHash64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a snapshot file ({@link SnapshotFormat}). Opening checks the head and the trailer; rows
- * check their block; {@link #verify} checks all of it, and comes before a state is replaced by a
- * snapshot. Damage is a {@link SnapshotDamagedException}, whatever was changed; nothing is
- * allocated that the file's size does not account for. For one thread.
+ * Reads a snapshot file ({@link SnapshotFormat}). Opening checks the header and the trailer;
+ * reading rows checks their blocks; {@link #verify} checks the whole file, and must run before a
+ * snapshot replaces a state. Any corruption throws {@link SnapshotDamagedException}, and
+ * allocations are bounded by the file's size. Not thread-safe.
  */
 public final class SnapshotReader implements AutoCloseable {
   private static final LZ4SafeDecompressor LZ4 =
       LZ4Factory.fastestJavaInstance().safeDecompressor();
 
-  /** LZ4 makes at most 255 bytes out of one. */
+  /** LZ4's maximum compression ratio. */
   private static final long LZ4_MOST = 255;
 
   private final SeekableByteChannel channel;
@@ -80,7 +80,7 @@ public final class SnapshotReader implements AutoCloseable {
     return open(Files.newByteChannel(file));
   }
 
-  /** Closes the channel with the reader, or when it has no snapshot. */
+  /** Opens a snapshot. The channel is closed with the reader, or at once if opening fails. */
   public static SnapshotReader open(SeekableByteChannel channel) throws IOException {
     try {
       return new SnapshotReader(channel);
@@ -93,7 +93,7 @@ public final class SnapshotReader implements AutoCloseable {
     }
   }
 
-  /** {@link #verify()} of a file. */
+  /** Runs {@link #verify()} on a file. */
   public static SnapshotMetadata verify(Path file) throws IOException {
     try (SnapshotReader reader = open(file)) {
       return reader.verify();
@@ -101,9 +101,9 @@ public final class SnapshotReader implements AutoCloseable {
   }
 
   /**
-   * Reads the whole file, and returns what it says of itself if every byte is as it was written.
+   * Verifies the whole file and returns its metadata.
    *
-   * @throws SnapshotDamagedException if not
+   * @throws SnapshotDamagedException if any byte differs from what was written
    */
   public SnapshotMetadata verify() throws IOException {
     verifyChecksum();
@@ -139,10 +139,10 @@ public final class SnapshotReader implements AutoCloseable {
   }
 
   /**
-   * The rows of the blocks that can have keys of some ranges, ascending; it reads no others. There
-   * may be some of other keys.
+   * Returns the rows of the blocks that may overlap the ranges, ascending, and reads no other
+   * blocks. The result may include keys outside the ranges.
    *
-   * @param ranges with an end each
+   * @param ranges each must have an end key
    */
   public Iterator<Row> rows(List<KeyRange> ranges) throws IOException {
     try {
@@ -156,7 +156,7 @@ public final class SnapshotReader implements AutoCloseable {
     }
   }
 
-  /** Goes through the index, and says where the next block is that can have wanted keys. */
+  /** Walks the index to find the next block that may overlap the ranges. */
   private final class Blocks {
     private final ByteReader index;
     private final List<KeyRange> ranges;
@@ -221,7 +221,7 @@ public final class SnapshotReader implements AutoCloseable {
     }
   }
 
-  /** Bytes with the checksum that follows them, which is checked. */
+  /** Reads a range and the checksum that follows it, and verifies it. */
   private byte[] checked(long offset, int length, String what) throws IOException {
     byte[] bytes = bytes(offset, Math.addExact(length, SnapshotFormat.HASH_BYTES));
     long written = new ByteReader(bytes, length, SnapshotFormat.HASH_BYTES).i64();

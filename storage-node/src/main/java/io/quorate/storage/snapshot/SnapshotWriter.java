@@ -20,8 +20,8 @@ import net.jpountz.xxhash.StreamingXXHash64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a snapshot file ({@link SnapshotFormat}) row by row, one block in memory. The file gets
- * its name when it is finished and synced; closing earlier leaves nothing. For one thread.
+ * Writes a snapshot file ({@link SnapshotFormat}) row by row, with one block in memory. The file
+ * gets its final name once it is finished and synced; closing earlier discards it. Not thread-safe.
  */
 public final class SnapshotWriter implements AutoCloseable {
   private static final LZ4Compressor LZ4 = LZ4Factory.fastestJavaInstance().fastCompressor();
@@ -40,7 +40,7 @@ public final class SnapshotWriter implements AutoCloseable {
   private final ByteWriter index = new ByteWriter(1 << 10);
   private byte[] packed = new byte[0];
 
-  /** Blocks that did not get smaller, one after another; then so many are not even tried. */
+  /** Consecutive incompressible blocks; compression is skipped with exponential backoff. */
   private int failures;
 
   private int plainBlocks;
@@ -61,12 +61,12 @@ public final class SnapshotWriter implements AutoCloseable {
   }
 
   /**
-   * Begins a file.
+   * Starts a file.
    *
    * @param file committed when the snapshot is finished; closed with the writer
-   * @param compress packs blocks with LZ4 where that saves something
-   * @param cancelled asked before each block; true makes the call throw {@link
-   *     CancellationException}
+   * @param compress whether to compress blocks with LZ4 where that saves space
+   * @param cancelled checked before each block; true makes the call throw
+   *     {@link CancellationException}
    */
   public static SnapshotWriter create(
       NewFile file,
@@ -113,7 +113,7 @@ public final class SnapshotWriter implements AutoCloseable {
     }
   }
 
-  /** What was written. */
+  /** The totals of a finished file. */
   public record Summary(long bytes, long rows, long versions) {}
 
   private void writeMeta(SnapshotMetadata info) throws IOException {
@@ -128,7 +128,7 @@ public final class SnapshotWriter implements AutoCloseable {
   /**
    * Adds a key.
    *
-   * @param key above all keys so far
+   * @param key greater than all earlier keys
    * @param rowVersions newest first, at least one
    */
   public void add(byte[] key, List<Version> rowVersions) throws IOException {
@@ -205,7 +205,7 @@ public final class SnapshotWriter implements AutoCloseable {
     blockRows = 0;
   }
 
-  /** Ends the file and commits it. */
+  /** Writes the index and the trailer, and commits the file. */
   public Summary finish() throws IOException {
     endBlock();
     long indexOffset = offset;
@@ -230,7 +230,7 @@ public final class SnapshotWriter implements AutoCloseable {
     offset += length;
   }
 
-  /** Without {@link #finish}, removes what was written. */
+  /** Discards the file unless {@link #finish} was called. */
   @Override
   public void close() throws IOException {
     fileHash.close();

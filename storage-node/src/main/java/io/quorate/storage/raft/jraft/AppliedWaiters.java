@@ -11,22 +11,20 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Confirmed read rounds that wait until their replica has applied an index.
+ * Confirmed ReadIndex rounds that wait for the applied index to reach their read index.
  *
- * <p>Nearly always it has: then nothing here takes a lock. A run of entries that is applied looks
- * at a counter, and takes the lock when a round waits. The order makes sure that no round is
- * forgotten: a round registers, then looks at the index again; the apply thread raises the index,
- * then looks who is registered.
+ * <p>Nearly always it already has, and no lock is taken. After each batch the apply thread checks a
+ * counter, and takes the lock only if a round is waiting. The order prevents lost wake-ups: a round
+ * registers, then rereads the index; the apply thread raises the index, then checks for waiters.
  *
- * <p>Entries without data (the one with which a term begins) are applied by JRaft alone, which
- * tells nobody. So while a round waits, JRaft's own index is looked at every few milliseconds, by
- * one timer for all.
+ * <p>JRaft applies entries without data (the first entry of a term) itself, with no callback. So
+ * while a round waits, one shared timer polls JRaft's applied index every few milliseconds.
  *
- * <p>Thread-safe. Callbacks run on the thread that finds them due: the caller's, the apply thread
- * or the timer's; never under the lock.
+ * <p>Thread-safe. Callbacks run on the thread that finds them due (the caller's, the apply thread
+ * or the timer's), never under the lock.
  */
 final class AppliedWaiters {
-  /** {@code ReadRounds} begins one at a time, and another each time one takes too long. */
+  /** {@code ReadRounds} starts one round at a time, and another whenever one takes too long. */
   static final int MAX_WAITING = 1_024;
 
   private final LongSupplier raftIndex;
@@ -35,17 +33,17 @@ final class AppliedWaiters {
   // The highest index that is known to be applied.
   private final AtomicLong applied = new AtomicLong();
 
-  // Guarded by this; the count and the end are also read without.
+  // Guarded by this; count and ended are also read without the lock.
   private final List<Waiting> waiting = new ArrayList<>();
   private boolean looksLater;
   private volatile int count;
   private volatile @Nullable Ended ended;
 
   /**
-   * @param raftIndex what JRaft counts as applied; may throw {@link IllegalStateException} when its
-   *     node is not active
-   * @param maxLag a round whose index is further ahead fails; negative: none does
-   * @param later runs what it gets some milliseconds later, on another thread
+   * @param raftIndex JRaft's applied index; may throw {@link IllegalStateException} when its node
+   *     is not active
+   * @param maxLag a round fails if its index is further ahead than this; negative: no limit
+   * @param later runs a task a few milliseconds later, on another thread
    */
   AppliedWaiters(LongSupplier raftIndex, int maxLag, Consumer<Runnable> later) {
     this.raftIndex = raftIndex;
@@ -53,7 +51,7 @@ final class AppliedWaiters {
     this.later = later;
   }
 
-  /** Why no round is let through any more. */
+  /** Why all rounds are rejected from now on. */
   record Ended(Rejection reason, String detail) {}
 
   private record Waiting(long index, ReadCallback round) {}
@@ -62,7 +60,7 @@ final class AppliedWaiters {
     return ended;
   }
 
-  /** Calls back once: ready when the index is applied, else failed. */
+  /** Calls back once: ready when the index is applied, or failed. */
   void await(long index, ReadCallback round) {
     Ended end = ended;
     if (end != null) {
@@ -102,7 +100,7 @@ final class AppliedWaiters {
     }
   }
 
-  /** All up to the index is in the state. On the apply thread, after each run of entries. */
+  /** Advances the applied index. Called on the apply thread after each batch of entries. */
   void applied(long index) {
     applied.accumulateAndGet(index, Math::max);
     runDue();
@@ -113,7 +111,7 @@ final class AppliedWaiters {
     try {
       seen = raftIndex.getAsLong();
     } catch (IllegalStateException e) {
-      seen = 0; // The node failed or stops: what was applied before still counts.
+      seen = 0; // The node failed or is stopping: the last known index still holds.
     }
     return applied.accumulateAndGet(seen, Math::max);
   }
@@ -153,7 +151,7 @@ final class AppliedWaiters {
     }
   }
 
-  /** Fails what waits and all that comes. The first reason stays. */
+  /** Fails all pending and future rounds. The first reason is kept. */
   void end(Rejection reason, String detail) {
     List<Waiting> refused;
     synchronized (this) {

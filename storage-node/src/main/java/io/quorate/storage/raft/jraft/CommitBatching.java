@@ -3,10 +3,10 @@ package io.quorate.storage.raft.jraft;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 
 /**
- * Lets a follower apply entries in batches: new entries carry the commit index once per interval
- * only, so its apply thread is not woken for each. Raft allows any older commit index. Heartbeats
- * always carry the current one, so they bound the follower's lag, as they do for a leader's last
- * entry anyway. One per follower of a group.
+ * Lets a follower apply entries in batches: AppendEntries requests carry the commit index only once
+ * per interval, so its apply thread is not woken for each entry. Raft allows any older commit
+ * index. Heartbeats always carry the current one, so they bound the follower's lag, as they do for
+ * a leader's last entry anyway. One instance per follower of a group.
  */
 final class CommitBatching {
   static final long INTERVAL_NANOS = 25_000_000;

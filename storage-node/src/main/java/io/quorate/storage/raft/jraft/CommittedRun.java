@@ -10,16 +10,16 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run of committed entries as the state machine sees it: a part of what JRaft hands over at once,
- * which after a start is the whole log. It ends after {@link #MAX_BYTES}, so that progress is
- * published, and when the replica stops. On the leader entry and proposal come out of the closure
- * that was proposed, uncopied. Used by the apply thread.
+ * A batch of committed entries for the state machine: a slice of what JRaft delivers at once, which
+ * after a start is the whole log. It ends after {@link #MAX_BYTES}, so that progress is published,
+ * or when the replica stops. On the leader, entry and proposal come from the proposal's closure
+ * without a copy. Used by the apply thread.
  */
 final class CommittedRun implements EntryRun {
   static final int MAX_BYTES = 4 << 20;
 
   private final Iterator entries;
-  // Entries at or before it are in the state already.
+  // Entries up to this index are already applied.
   private final long appliedIndex;
   private final List<Proposal> taken = new ArrayList<>();
   private final BooleanSupplier stopped;
@@ -51,7 +51,7 @@ final class CommittedRun implements EntryRun {
     return true;
   }
 
-  /** Whether the state machine took all of it. */
+  /** Whether the state machine consumed the whole batch. */
   boolean hasEnded() {
     return ended;
   }
@@ -71,7 +71,7 @@ final class CommittedRun implements EntryRun {
     }
   }
 
-  /** Uncopied if the buffer is a whole array. */
+  /** Returns the buffer's bytes, without a copy if it wraps a whole array. */
   static byte[] bytes(ByteBuffer data) {
     if (data.hasArray() && data.arrayOffset() == 0 && data.remaining() == data.array().length) {
       return data.array();
@@ -81,7 +81,7 @@ final class CommittedRun implements EntryRun {
     return copy;
   }
 
-  /** The state machine threw: whatever it took is lost to its proposers. */
+  /** Reports an unknown outcome to the proposals handed out, after the state machine threw. */
   void failed(String detail) {
     taken.forEach(p -> p.lost(detail));
   }

@@ -7,22 +7,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds back the ends of read rounds until their thread has left JRaft.
+ * Defers the completion callbacks of ReadIndex rounds until their thread has left JRaft.
  *
- * <p>JRaft tells an end where it finds it: under its node's lock, or under the monitor in which it
- * counts a round's replies. Reads that ran there would keep followers' replies and votes waiting,
- * and the next round, begun from within this one's end, would take locks under locks, one frame
- * deeper each time. A hand-over to another thread costs more than most reads do. So a call into
- * JRaft that may end a round is made {@link #during} this, and ends run on the same thread once it
- * returns.
+ * <p>JRaft completes a round under its node lock, or under the monitor that counts the round's
+ * replies. Reads running there would delay followers' replies and votes, and a round started from
+ * the callback would nest locks, one frame deeper each time. Handing off to another thread costs
+ * more than most reads. So a call into JRaft that may complete a round is wrapped in
+ * {@link #during}, and the callbacks run on the same thread once it returns.
  *
- * <p>State is per thread. An end on a thread without such a call (JRaft's own, when a message could
- * not be sent) is handed over after all: it may be under a lock, and it is a refusal.
+ * <p>State is per thread. A callback outside such a call (on JRaft's own thread, when a message
+ * could not be sent) is handed off after all: it may be under a lock, and it is a rejection.
  */
 final class DeferredCallbacks {
   private static final Logger LOG = LoggerFactory.getLogger(DeferredCallbacks.class);
 
-  /** More in a row than a round for each thread that reads; a queue for the others is fair then. */
+  /** More callbacks in a row than one per reading thread; beyond it, queueing is fair. */
   static final int MANY = 32;
 
   private static final ThreadLocal<DeferredCallbacks> OF_THREAD =
@@ -34,7 +33,7 @@ final class DeferredCallbacks {
 
   private DeferredCallbacks() {}
 
-  /** Makes the call, then runs the ends that it brought and those that come of them. */
+  /** Runs the call, then the callbacks that it deferred and those that they defer in turn. */
   static void during(Runnable call) {
     DeferredCallbacks mine = OF_THREAD.get();
     if (mine.isOpen) {
@@ -50,7 +49,7 @@ final class DeferredCallbacks {
     }
   }
 
-  /** Runs the end when this thread's call returns; when there is none, elsewhere. */
+  /** Defers a callback until this thread's call returns; outside a call, uses the executor. */
   static void run(Runnable end, Executor elsewhere) {
     DeferredCallbacks mine = OF_THREAD.get();
     if (mine.isOpen) {
@@ -66,9 +65,9 @@ final class DeferredCallbacks {
   }
 
   /**
-   * Whether this thread has run ends for so long that what they begin belongs on another: rounds of
-   * a group without other members end at once, and who reads in such a group from several threads
-   * could keep one of them here forever.
+   * Whether this thread has run so many callbacks that new rounds should start on another. Rounds
+   * of a single-member group complete at once, so concurrent readers could otherwise keep one
+   * thread here forever.
    */
   static boolean hasRunMany() {
     DeferredCallbacks mine = OF_THREAD.get();

@@ -21,17 +21,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Elects a new leader at once when the process of the old one is known to be gone.
+ * Starts an election at once when the leader's process is known to be gone.
  *
- * <p>An election timeout has to be longer than a network's or a collector's pauses, and a killed
- * leader costs its group about one and a half of it. But the kernel tells at once when a process
- * ends, and then there is nothing to wait for. Any node may begin an election at any time, by
- * Raft's rules: at worst one that was not needed. So the followers do what a leader's own request
- * to take over makes them do, one after the other, since two that begin together split the vote.
- * Where that happens all the same, on nodes that notice late, each tries again after longer and
- * longer, until ordinary elections come.
+ * <p>An election timeout must exceed network and GC pauses, and a killed leader costs its group
+ * about one and a half timeouts. But the kernel reports the end of a process at once, so there is
+ * nothing to wait for. Raft lets any node start an election at any time; at worst it is
+ * unnecessary. So followers act as if the leader had sent TimeoutNow, staggered to avoid a split
+ * vote. If the vote splits anyway, on nodes that notice late, each retries with exponential backoff
+ * until ordinary elections take over.
  *
- * <p>Thread-safe. What takes the node's lock runs on the engine's timer.
+ * <p>Thread-safe. Work that takes the node's lock runs on the engine's timer.
  */
 record FastFailover(
     String selfId,
@@ -43,10 +42,10 @@ record FastFailover(
 
   private static final Logger LOG = LoggerFactory.getLogger(FastFailover.class);
 
-  /** Time for the one before to be elected and to be heard of. */
+  /** Time for the previous candidate to win and to announce itself. */
   private static final long STAGGER_MS = 150;
 
-  /** A node's process is gone. */
+  /** Schedules an election if the node whose process is gone was the leader. */
   void gone(String nodeId) {
     if (!isLastLeader(nodeId)) {
       return;
@@ -57,15 +56,15 @@ record FastFailover(
     }
   }
 
-  /** Also once another node has begun an election, which may fail: then there is no leader. */
+  /** Stays true without a leader, after another node has started an election, which may fail. */
   private boolean isLastLeader(String nodeId) {
     PeerId leader = node.getLeaderId();
     return nodeId.equals(leader == null ? machine.followedId() : PeerIds.nodeId(leader));
   }
 
   /**
-   * After how many others this replica's turn comes; -1 when it has no vote. Other groups begin
-   * with other nodes, so that not all leaders end up on one.
+   * This replica's position in the order of candidates; -1 when it is not a voter. The order
+   * differs between groups, so that the leaders spread over the nodes.
    */
   private int turn(String gone) {
     List<String> voters =
@@ -78,14 +77,14 @@ record FastFailover(
     return place < 0 ? -1 : Math.floorMod(place - node.getGroupId().hashCode(), voters.size());
   }
 
-  /** What this replica does until there is a leader again, one step after the other. */
+  /** This replica's election attempts, one at a time, until there is a leader again. */
   private final class Candidacy implements Runnable {
     private final String gone;
     private final int turn;
 
     /**
-     * The last one in which this replica gave a vote, as far as is known here. A newer vote is
-     * known before the new leader is, and must not be undone by another election.
+     * The last term in which this replica is known to have voted. A newer vote is visible before
+     * the new leader is, and must not be undone by another election.
      */
     private long votedTerm = machine.leaderTerm();
 
@@ -123,20 +122,20 @@ record FastFailover(
           gone);
       stand(node, vote.term());
       votedTerm = log.vote().term();
-      // Longer each time, and not as long as the others.
+      // Exponential backoff, with a different delay on each node.
       continueAfter(((2 + turn) * STAGGER_MS) << elections);
       elections++;
     }
   }
 
   /**
-   * Begins an election, also when the last one was not won.
+   * Starts an election, even if the replica is still a candidate in the last one.
    *
-   * @param term the newest that the replica knows
+   * @param term the replica's current term
    */
   static void stand(NodeImpl node, long term) {
     if (node.getNodeState() == State.STATE_CANDIDATE) {
-      // A candidate does not listen; it becomes a follower when it hears of a later term.
+      // A candidate ignores TimeoutNow; the first request's later term makes it a follower.
       takeOver(node, term + 1);
       takeOver(node, term + 1);
     } else {
@@ -156,7 +155,7 @@ record FastFailover(
         new RpcRequestClosure(NOBODY, TimeoutNowResponse.getDefaultInstance()));
   }
 
-  /** Nobody asked, so nobody is answered. */
+  /** Context for locally made requests, whose responses are only logged. */
   private static final RpcContext NOBODY =
       new RpcContext() {
         @Override

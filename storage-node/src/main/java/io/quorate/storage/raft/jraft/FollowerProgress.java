@@ -7,12 +7,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far each follower is, as the leader's transport sees it; at a follower, how much it has
- * copied of the leader's snapshot.
+ * Each follower's replication progress, as seen by the leader's transport; on a follower, the bytes
+ * received of the leader's snapshot.
  *
- * <p>JRaft keeps this inside its replicators and shows the lag only through metrics that cost a
- * histogram per message. A reply that accepts entries says the same: the follower's log agrees with
- * ours up to the last of them. Thread-safe.
+ * <p>JRaft keeps this inside its replicators and exposes the lag only through metrics that cost a
+ * histogram update per message. A successful AppendEntries reply gives the same information: the
+ * follower's log matches up to the request's last entry. Thread-safe.
  */
 final class FollowerProgress {
   private final ConcurrentMap<String, Position> positions = new ConcurrentHashMap<>();
@@ -20,13 +20,13 @@ final class FollowerProgress {
   private final AtomicLong copiedBytes = new AtomicLong();
 
   /**
-   * @param matchIndex the follower's log holds ours up to here, durably
+   * @param matchIndex the follower's log durably matches the leader's up to this index
    * @param heardNanos {@link System#nanoTime} of its last reply
    */
   record Position(long term, long matchIndex, long nextIndex, long heardNanos) {}
 
   /**
-   * @param matched the index up to which the reply accepted entries, 0 when it refused
+   * @param matched the index up to which the follower accepted entries, 0 for a rejection
    */
   void replied(String nodeId, long term, long matched) {
     long now = System.nanoTime();
@@ -43,7 +43,7 @@ final class FollowerProgress {
   }
 
   /**
-   * @param isFirst whether a copy begins with it
+   * @param isFirst whether this is the first chunk of a snapshot transfer
    */
   void copied(boolean isFirst, long bytes) {
     if (isFirst) {
@@ -65,7 +65,7 @@ final class FollowerProgress {
     toProbe.add(nodeId);
   }
 
-  /** Whether a probe was asked for since the last call. */
+  /** Whether a probe was requested since the last call. */
   boolean takeProbe(String nodeId) {
     return toProbe.remove(nodeId);
   }

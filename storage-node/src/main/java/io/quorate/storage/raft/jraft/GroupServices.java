@@ -5,7 +5,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 
-/** Gives JRaft a group's log and votes out of the shared log; the rest is JRaft's own. */
+/** Supplies JRaft with log and vote storage on the shared log; other services are its defaults. */
 final class GroupServices extends DefaultJRaftServiceFactory {
   private final JRaftLogStorage log;
   private final JRaftVoteStorage votes;

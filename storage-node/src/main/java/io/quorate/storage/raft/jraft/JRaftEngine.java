@@ -37,10 +37,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 
 /**
- * A node's part in all its Raft groups: the transport and the log that they share, and their
- * replicas.
+ * A node's multi-Raft engine: the replicas of all its groups, and the transport and log they share.
  *
- * <p>Two engines of one process must have different node ids: JRaft keeps its nodes in a static
+ * <p>Two engines in one process must have different node ids: JRaft keeps its nodes in a static
  * registry by group and peer. Thread-safe; opening and closing block.
  */
 public final class JRaftEngine implements AutoCloseable {
@@ -51,32 +50,33 @@ public final class JRaftEngine implements AutoCloseable {
   private static final int SENDER_THREADS = 4;
   private static final long SNAPSHOT_CHECK_SECS = 5;
 
-  /** Of each of a replica's four queues; when full, proposals are rejected as busy. */
+  /** Capacity of each of a replica's four queues; when full, proposals are rejected as busy. */
   private static final int QUEUE_SLOTS = 1_024;
 
-  /** Of one replica, not applied or not stored yet; beyond it proposals are rejected. */
+  /** Limit on a replica's unapplied or unstored entries; beyond it proposals are rejected. */
   private static final int MAX_LOG_BYTES_IN_MEMORY = 64 << 20;
 
   /**
-   * Of entries in one message, or one larger entry. An event loop encodes and writes a message in
-   * one go, while the requests that share it wait: half a megabyte at a time, they feel it when a
-   * new replica is copied to.
+   * Limit on the entries in one message; a single entry may exceed it. An event loop encodes and
+   * writes a message in one go while its other requests wait: at half a megabyte, they are
+   * noticeably delayed while a new replica catches up.
    */
   private static final int MAX_APPEND_BYTES = 128 << 10;
 
   /**
-   * From a leader to one follower of a group. Each may be as large as the largest entry, and an
-   * older follower closes the connection when more than 8 replies wait for an earlier one.
+   * Messages in flight from a leader to one follower of a group. Each may be as large as the
+   * largest entry, and a follower of an older version closes the connection when more than 8
+   * replies wait for an earlier one.
    */
   private static final int MAX_MESSAGES_UNDER_WAY = 8;
 
-  /** Entries that a leader may be behind in applying before it rejects reads. */
+  /** A leader whose applied index lags by more entries than this rejects reads. */
   private static final int MAX_READ_INDEX_LAG = 100_000;
 
-  /** They are per group and follower: what an idle group costs. */
+  /** Heartbeats are sent per group and follower, so they are the cost of an idle group. */
   private static final int HEARTBEATS_PER_ELECTION_TIMEOUT = 4;
 
-  /** Of the look after read rounds that wait for an entry without data, which are rare. */
+  /** Poll interval for the rare read rounds that wait for an entry without data. */
   private static final long APPLIED_CHECK_MS = 5;
 
   private final String selfId;
@@ -91,14 +91,14 @@ public final class JRaftEngine implements AutoCloseable {
   private final ExecutorService copier =
       Executors.newSingleThreadExecutor(new NamedThreadFactory("raft-copier-", true));
   private final ConcurrentMap<String, JRaftReplica> replicas = new ConcurrentHashMap<>();
-  // Shared by threads that open a replica.
+  // Threads that open a replica hold the read lock.
   private final ReadWriteLock opening = new ReentrantReadWriteLock();
   private volatile boolean stopping;
 
   /**
-   * Takes the log, and closes it.
+   * Takes ownership of the log and closes it with the engine.
    *
-   * @param pace waits until so many bytes may be copied to a new replica
+   * @param pace throttle that blocks until the given bytes may be sent to a new replica
    */
   public JRaftEngine(
       RaftTransportOptions transportOptions,
@@ -143,7 +143,7 @@ public final class JRaftEngine implements AutoCloseable {
     return options;
   }
 
-  /** Which groups exist here, and which of them are damaged. */
+  /** The shared log, which knows the groups on this node and their damage. */
   public SharedLog log() {
     return sharedLog;
   }
@@ -151,11 +151,11 @@ public final class JRaftEngine implements AutoCloseable {
   /**
    * Starts a replica whose log was created by {@link SharedLog#create}.
    *
-   * @param initialMembers of a group that begins; empty for a replica that is added to a group; not
-   *     used once the log has members
-   * @param directory of the replica's snapshots
+   * @param initialMembers the members of a new group; empty for a replica that joins a group;
+   *     ignored once the log has a configuration
+   * @param directory holds the replica's snapshots
    * @throws LogDamageException when the replica must not take part in its group
-   * @throws CancellationException when the engine stops
+   * @throws CancellationException when the engine is stopping
    */
   public RaftReplica open(
       String groupId, List<Member> initialMembers, StateMachine machine, Path directory) {
@@ -223,7 +223,7 @@ public final class JRaftEngine implements AutoCloseable {
     return replica;
   }
 
-  /** JRaft's node, but that it takes no lock for the error with which its apply thread stops. */
+  /** A JRaft node that takes no lock for the error that stops its apply thread on shutdown. */
   private static final class StoppableNode extends NodeImpl {
     private final BooleanSupplier stopped;
 
@@ -232,7 +232,7 @@ public final class JRaftEngine implements AutoCloseable {
       this.stopped = stopped;
     }
 
-    /** Whoever shuts it down holds that lock, and may wait for room in the apply thread's queue. */
+    /** The thread in shutdown holds that lock, and may be blocked on the full apply queue. */
     @Override
     public void onError(RaftException error) {
       if (!stopped.getAsBoolean()) {
@@ -276,7 +276,7 @@ public final class JRaftEngine implements AutoCloseable {
     node.setRaftMetaUri("shared");
     node.setDisableCli(true);
     node.setEnableMetrics(false);
-    // Snapshots are made by the size of the log: JRaft's timer knows entries only.
+    // Snapshots are triggered by log size; JRaft's timer only counts entries.
     node.setSnapshotIntervalSecs(0);
     node.setSharedElectionTimer(true);
     node.setSharedVoteTimer(true);
@@ -294,7 +294,7 @@ public final class JRaftEngine implements AutoCloseable {
   private RaftOptions raftOptions() {
     RaftOptions raft = new RaftOptions();
     raft.setSync(true);
-    // Ours are cheaper: see SealedEntries for the disk, and Frames for the wire.
+    // Our checksums are cheaper: see SealedEntries for the disk, RaftFrames for the wire.
     raft.setEnableLogEntryChecksum(false);
     raft.setOpenStatistics(false);
     raft.setReadOnlyOptions(ReadOnlyOption.ReadOnlySafe);
@@ -309,7 +309,7 @@ public final class JRaftEngine implements AutoCloseable {
     return raft;
   }
 
-  /** Has JRaft send a learner the next entries; all learners wait for one thread. */
+  /** Throttles replication to learners; one thread serves all of them. */
   private void copy(Runnable next, int bytes) {
     copier.execute(
         () -> {
@@ -318,22 +318,22 @@ public final class JRaftEngine implements AutoCloseable {
               pace.accept(bytes);
             }
           } catch (CancellationException e) {
-            return; // The node stops.
+            return; // The node is stopping.
           }
           next.run();
         });
   }
 
-  /** Lets no replica open any more. */
+  /** Rejects all later attempts to open a replica. */
   public void endOpening() {
     stopping = true;
   }
 
-  /** Stops replicas first, and joins them, before what they use goes. */
+  /** Stops and joins the replicas before closing the resources they use. */
   @Override
   public void close() {
     endOpening();
-    // Waits for replicas that are being opened; no other begins.
+    // Waits for replicas that are being opened; no new open starts.
     opening.writeLock().lock();
     try {
       List.copyOf(replicas.values()).forEach(JRaftReplica::close);

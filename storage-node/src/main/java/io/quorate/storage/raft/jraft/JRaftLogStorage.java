@@ -14,19 +14,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A group's log as JRaft wants it. JRaft writes from one thread and reads from many. */
+/** Adapts a group's log to JRaft's storage interface. One thread writes, many read. */
 final class JRaftLogStorage implements LogStorage {
   private static final Logger LOG = LoggerFactory.getLogger(JRaftLogStorage.class);
 
   private final GroupLog log;
   private final List<ConfigurationEntry> stored = new ArrayList<>();
-  // The newest in the log: by Raft's rules it is the one in use. Null until there is any.
+  // The newest configuration in the log, which Raft treats as current. Null if there is none.
   private volatile @Nullable Configuration configuration;
   private final RecentEntries recent = new RecentEntries();
 
   /**
-   * Reads the group's members out of the log, which may fail. JRaft must not meet that: a node
-   * whose log storage did not start can't be shut down.
+   * Reads the group's configurations from the log. This may fail, so it is not done in init: a
+   * JRaft node whose log storage did not start can't be shut down.
    */
   JRaftLogStorage(GroupLog log) {
     this.log = log;
@@ -62,7 +62,7 @@ final class JRaftLogStorage implements LogStorage {
     return configuration;
   }
 
-  /** The database is the node's and closes with it. */
+  /** Does nothing: the shared log belongs to the node and closes with it. */
   @Override
   public void shutdown() {}
 
@@ -71,7 +71,7 @@ final class JRaftLogStorage implements LogStorage {
     return log.firstIndex();
   }
 
-  /** JRaft's convention: 0 when empty. It then takes the position from the snapshot. */
+  /** JRaft's convention: 0 when empty. It then takes the index from the snapshot. */
   @Override
   public long getLastLogIndex() {
     long first = log.firstIndex();
@@ -152,9 +152,9 @@ final class JRaftLogStorage implements LogStorage {
   }
 
   /**
-   * JRaft's own storage keeps the entry at {@code nextLogIndex}, or writes an empty one of term 0,
-   * because it can't remember where an empty log goes on. This one can. An entry of an old term at
-   * the end would make this replica's log look older than its snapshot, and let it vote for a
+   * Leaves the log empty. JRaft's own storage keeps the entry at {@code nextLogIndex}, or writes an
+   * empty one of term 0, because it can't persist the next index of an empty log. A last entry of
+   * an old term would make this replica's log look older than its snapshot, and let it vote for a
    * candidate that lacks committed entries.
    */
   @Override

@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A replica driven by JRaft. {@link #status} and {@link #readIndex} may wait shortly for a vote
- * that is being synced: they take the lock of JRaft's node, as the messages of its peers do.
+ * A replica driven by JRaft. {@link #status} and {@link #readIndex} may wait briefly for a vote
+ * that is being synced: they take JRaft's node lock, as messages from peers do.
  */
 final class JRaftReplica implements RaftReplica {
   private static final Logger LOG = LoggerFactory.getLogger(JRaftReplica.class);
@@ -52,7 +52,7 @@ final class JRaftReplica implements RaftReplica {
   private final Runnable onClosed;
   private final FastFailover succession;
   private final ReadIndexRequest readIndexRequest;
-  // Also read by the node and its state machine, which end what they are doing.
+  // Also read by the node and its state machine, which then abort their work.
   private final AtomicBoolean closed;
   private final long appliedAtStart;
   private final long logEndAtStart;
@@ -140,10 +140,10 @@ final class JRaftReplica implements RaftReplica {
   }
 
   /**
-   * Asks JRaft's node itself: its {@code readIndex} would hand the round to a thread of the group,
-   * for batches that our callers make already. A node that has just stopped leading, which the
-   * check before can't see, refuses; or, when it knows the new leader, it asks that for the index,
-   * and a read of this replica is linearizable once it has applied that far.
+   * Calls JRaft's request handler directly: its {@code readIndex} would hand the round to a thread
+   * of the group for batching, which our callers already do. A node that has just lost leadership,
+   * which the check here can miss, rejects the round or gets the read index from the new leader. A
+   * read of this replica is then linearizable once that index is applied.
    */
   private void begin(ReadRound round) {
     Rejection rejection = unfit();
@@ -159,7 +159,7 @@ final class JRaftReplica implements RaftReplica {
     }
   }
 
-  /** Why this replica takes neither proposals nor reads now, or null. */
+  /** Why this replica currently rejects proposals and reads, or null. */
   private @Nullable Rejection unfit() {
     if (closed.get()) {
       return Rejection.SHUTTING_DOWN;
@@ -203,15 +203,13 @@ final class JRaftReplica implements RaftReplica {
         members(state));
   }
 
-  /** The log may be empty behind a snapshot that was copied from a leader. */
+  /** The log may be empty after a snapshot was installed from a leader. */
   private long logLastTerm() {
     LogEntry last = logStorage.getEntry(logStorage.getLastLogIndex());
     return last == null ? machine.leaderTerm() : last.getId().getTerm();
   }
 
-  /**
-   * JRaft gives no positions of a replica that failed or stopped; what we know is then the last.
-   */
+  /** JRaft reports no indexes for a failed or stopped replica; use the last known one then. */
   private static long whileActive(LongSupplier position, long known) {
     try {
       return position.getAsLong();
@@ -272,7 +270,7 @@ final class JRaftReplica implements RaftReplica {
 
   @Override
   public Replay replay() {
-    // A new leader may have cut off the end.
+    // A new leader may have truncated the log's suffix.
     long end = Math.min(logEndAtStart, logStorage.getLastLogIndex());
     long applied = Math.max(machine.appliedIndex(), whileActive(node::getLastAppliedLogIndex, 0));
     return new Replay(Math.max(0, applied - appliedAtStart), Math.max(0, end - appliedAtStart));
@@ -303,7 +301,7 @@ final class JRaftReplica implements RaftReplica {
         });
   }
 
-  /** The process of a node is gone; its groups want other leaders. */
+  /** Starts fast failover if the node whose process is gone was the leader. */
   void peerGone(String nodeId) {
     if (unfit() == Rejection.NOT_LEADER) {
       succession.gone(nodeId);
@@ -326,32 +324,31 @@ final class JRaftReplica implements RaftReplica {
   }
 
   /**
-   * JRaft answers a request with nothing new to it by cutting the log off behind the newest
-   * snapshot. The log behind the one before must stay, for when the newest is damaged.
+   * Avoids requesting a snapshot with no new entries, on which JRaft truncates the log up to the
+   * newest snapshot. The log since the previous one must stay, in case the newest is damaged.
    */
   private void snapshot(SnapshotRequest request) {
     long newest = machine.snapshotIndex();
     if (node.getLastAppliedLogIndex() != newest) {
       node.snapshot(request);
     } else if (machine.appliedIndex() > newest && !closed.get()) {
-      // JRaft notes a run as applied after its proposals were answered: a moment later.
+      // JRaft advances its applied index shortly after a batch's proposals are completed.
       var unused = scheduler.schedule(() -> snapshot(request), 1, TimeUnit.MILLISECONDS);
     } else {
       request.run(com.alipay.sofa.jraft.Status.OK());
     }
   }
 
-  /** From the engine's timer. */
+  /** Periodic upkeep, called by the engine's timer. */
   void tick() {
     standIfPromoted();
     snapshotIfDue();
   }
 
   /**
-   * JRaft starts no election timer in a learner that is opened, and not when it becomes a voter
-   * either, until there is a new term. An election makes one; without it the group could stay
-   * without a leader when the present one dies. It comes a tick later, so that it does not
-   * interrupt the promotion.
+   * JRaft starts no election timer in a replica opened as a learner, even after its promotion,
+   * until there is a new term. An election forces one; otherwise the group could stay leaderless
+   * when the current leader dies. It starts a tick later, so as not to interrupt the promotion.
    */
   private void standIfPromoted() {
     if (!lacksElectionTimer || closed.get()) {
@@ -367,7 +364,7 @@ final class JRaftReplica implements RaftReplica {
     }
   }
 
-  /** Makes a snapshot when enough was appended since the last one. */
+  /** Takes a snapshot when enough was appended since the last one. */
   private void snapshotIfDue() {
     long appended = log.bytesAppended();
     long since = appended - bytesAtSnapshot;
@@ -394,7 +391,7 @@ final class JRaftReplica implements RaftReplica {
         Path.of(node.getOptions().getSnapshotUri()), machine.snapshotIndex());
   }
 
-  /** The shared log failed under another group: this replica must not acknowledge anything. */
+  /** Stops the replica after a failure of the shared log: it must not acknowledge anything. */
   void fail(Throwable error) {
     node.onError(new RaftException(ErrorType.ERROR_TYPE_LOG, RaftError.EIO, String.valueOf(error)));
   }
@@ -413,8 +410,8 @@ final class JRaftReplica implements RaftReplica {
   }
 
   /**
-   * Returns when no thread of the node touches its state machine any more. An interrupt does not
-   * shorten that: the caller is about to unmap files.
+   * Shuts the node down and waits until none of its threads uses the state machine. An interrupt
+   * does not end the wait: the caller is about to unmap files.
    */
   static void end(NodeImpl node) {
     node.shutdown();

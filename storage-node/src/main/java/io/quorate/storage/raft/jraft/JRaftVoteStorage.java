@@ -7,8 +7,8 @@ import io.quorate.storage.raft.log.GroupLog;
 import io.quorate.storage.raft.log.Vote;
 
 /**
- * A group's term and vote as JRaft wants them. JRaft calls under its node lock, and does not look
- * at what is returned: a vote that could not be stored must not be given, so that is an exception.
+ * Adapts a group's term and vote to JRaft's meta storage. JRaft calls it under its node lock and
+ * ignores the return values. A vote that was not stored must not be granted, so a failure throws.
  */
 record JRaftVoteStorage(GroupLog log) implements RaftMetaStorage {
 

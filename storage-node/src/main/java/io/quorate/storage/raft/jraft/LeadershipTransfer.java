@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One try to make another replica lead: JRaft only starts it, so its outcome is watched for. */
+/** One leadership transfer. JRaft only starts it, so this class watches for the outcome. */
 record LeadershipTransfer(
     String selfId,
     NodeImpl node,
@@ -33,7 +33,7 @@ record LeadershipTransfer(
         };
     machine.addLeaderListener(listener);
     var unused = result.whenComplete((leader, error) -> machine.removeLeaderListener(listener));
-    // It takes the node's lock, which may be held while a vote is synced.
+    // JRaft takes the node's lock, which may be held while a vote is synced.
     scheduler.execute(() -> begin(peer, result));
     return result;
   }

@@ -4,8 +4,8 @@ import com.alipay.sofa.jraft.entity.LogEntry;
 import io.quorate.storage.raft.log.SharedLog;
 
 /**
- * Where the log of a replica ends that is not open. Of two replicas, the one with the higher term
- * has more of what was acknowledged; with equal ones, the one with the higher index.
+ * The last log term and index of a replica that is not open. Of two replicas, the one with the
+ * higher term is more up to date; with equal terms, the one with the higher index.
  */
 public record LogEnd(long term, long index) {
 

@@ -15,12 +15,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The next membership change that brings a group to the wanted voters and learners. A new voter is
- * a learner until it has caught up; then voters change in one joint consensus.
+ * The next membership change towards the desired voters and learners. A new voter is a learner
+ * until it has caught up; then the voters change in one joint consensus.
  *
- * <p>JRaft can add voters at once, but gives up on one that takes longer than an election timeout
- * to load a snapshot, and begins to copy it again. It also loses the replicator of a learner that
- * becomes a voter within one change, so the learner leaves first: its log stays on its disk.
+ * <p>JRaft can add voters directly, but gives up on one that takes longer than an election timeout
+ * to load a snapshot, and restarts the transfer. It also loses the replicator of a learner that is
+ * promoted within one change, so the learner is removed first; its log stays on its disk.
  */
 final class MembershipChange {
   private static final long CONNECT_TIMEOUT_MS = 5_000;
@@ -48,8 +48,8 @@ final class MembershipChange {
   }
 
   /**
-   * Completes when the change is committed, or after a while that a learner needs to catch up; with
-   * false when the group has these members, and no change is in progress.
+   * Completes when the change is committed, or after a short wait if a learner is still catching
+   * up. The result is false when the group has these members and no change is in progress.
    */
   CompletableFuture<Boolean> to(Configuration now, Set<String> voters, Set<String> learners) {
     Set<PeerId> wantedVoters = peers(voters);
@@ -66,7 +66,7 @@ final class MembershipChange {
     otherLearners.removeAll(promoted);
     Configuration next = new Configuration(wantedVoters, otherLearners);
     if (!newVoters.isEmpty()) {
-      // What a replica had that was deleted does not count.
+      // Discard the progress of an earlier, deleted replica on the same node.
       newVoters.forEach(peer -> progress.forget(PeerIds.nodeId(peer)));
       run(newVoters, done -> node.addLearners(List.copyOf(newVoters), done));
     } else if (!promoted.isEmpty() && !promoted.stream().allMatch(this::isCaughtUp)) {
@@ -77,7 +77,7 @@ final class MembershipChange {
     } else if (!Set.copyOf(now.getPeers()).equals(wantedVoters)) {
       run(Set.of(), done -> node.changePeers(next, done));
     } else if (now.getLearners().equals(wantedLearners)) {
-      // JRaft refuses it while the last change is not committed.
+      // A no-op change, which JRaft rejects while the previous one is uncommitted.
       changes = false;
       run(added, done -> node.changePeers(now, done));
     } else if (wantedLearners.isEmpty()) {
@@ -109,8 +109,8 @@ final class MembershipChange {
   }
 
   /**
-   * JRaft sees that a new voter has caught up by its next reply. When the last one came just before
-   * JRaft began to wait for it, an idle group has no other, and the change would never end.
+   * JRaft notices that a new voter has caught up only at its next reply. If the last reply came
+   * just before JRaft began to wait, an idle group sends no other, and the change would hang.
    */
   private void probeLater(List<PeerId> newVoters) {
     var unused =
@@ -135,7 +135,7 @@ final class MembershipChange {
     runOnceConnected(added, change, System.nanoTime() + CONNECT_TIMEOUT_MS * 1_000_000);
   }
 
-  /** JRaft gives up on a member that has no connection at once; the first call makes it. */
+  /** JRaft at once rejects a member without a connection; the first call starts connecting. */
   private void runOnceConnected(Set<PeerId> added, Consumer<Closure> change, long deadlineNanos) {
     for (PeerId peer : added) {
       if (!node.getRpcService().connect(peer.getEndpoint())) {

@@ -42,7 +42,7 @@ final class PeerConnection implements Connection, RequestHandler {
     try {
       processors.handle(type, message, context);
     } catch (RuntimeException | AssertionError e) {
-      // A full queue, or a replica that goes away at this moment (JRaft asserts that it exists).
+      // A full queue, or a replica that is just closing (JRaft asserts that it exists).
       LOG.debug("a {} call of node {} was rejected", type, stream.peer(), e);
       context.sendResponse(
           ErrorResponse.newBuilder().setErrorCode(BUSY).setErrorMsg(e.toString()).build());

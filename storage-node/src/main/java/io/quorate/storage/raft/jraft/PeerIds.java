@@ -5,16 +5,16 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import java.util.regex.Pattern;
 
 /**
- * The one place where node ids become JRaft's peer ids, and back.
+ * Converts between node ids and JRaft's peer ids.
  *
- * <p>JRaft wants an address and writes it into its log and its votes. A node's address may change,
- * its id never does: so the id stands where JRaft expects a host name, under a fixed port that
- * nothing listens on, and the transport looks up the real address when it connects.
+ * <p>JRaft identifies a peer by address and persists that in its log and votes. A node's address
+ * may change, but its id never does. So the id takes the place of the host name, with a fixed dummy
+ * port, and the transport resolves the real address when it connects.
  */
 final class PeerIds {
   private static final int PORT = 1;
 
-  /** What JRaft's textual form of peers (colons, commas and slashes separate) lets through. */
+  /** Ids that are safe in JRaft's peer syntax, where colons, commas and slashes are separators. */
   private static final Pattern NODE_ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
 
   private PeerIds() {}

@@ -14,10 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A call of JRaft that waits for its reply.
+ * An outbound JRaft call that awaits its reply.
  *
- * @param executor handles the reply; it may be the event loop that calls, if that is brief: a
- *     hand-over would cost more
+ * @param executor handles the reply; it may run brief work on the calling event loop, since a
+ *     hand-off would cost more
  */
 record PendingCall(RaftMessage type, InvokeCallback callback, @Nullable Executor executor)
     implements ReplyHandler {
@@ -46,7 +46,7 @@ record PendingCall(RaftMessage type, InvokeCallback callback, @Nullable Executor
             : new RemotingException(message));
   }
 
-  /** Never on the caller's thread, which may hold JRaft's locks. */
+  /** Never completes on the thread that made the call, which may hold JRaft's locks. */
   private void complete(@Nullable Executor by, @Nullable Object reply, @Nullable Throwable error) {
     if (by == null) {
       callback.complete(reply, error);

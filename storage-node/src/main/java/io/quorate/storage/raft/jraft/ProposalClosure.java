@@ -9,13 +9,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A proposal on its way through JRaft. It ends once: taken by the state machine with its entry, or
- * by a status.
+ * A proposal in flight in JRaft. It completes once: the state machine takes it with its entry, or
+ * JRaft reports a status.
  *
- * <p>JRaft uses few codes before it appends a task, and EBUSY and ENODESHUTDOWN never afterwards.
- * It says EPERM on both sides of that line: {@code executeApplyingTasks} refuses with one text, and
- * a leader that steps down fails what it appended with another. Only the known texts of the former
- * mean that the entry was not appended; a test compares it with the JRaft that is in use.
+ * <p>JRaft uses few error codes before it appends a task, and never EBUSY or ENODESHUTDOWN
+ * afterwards. EPERM occurs in both phases: {@code executeApplyingTasks} rejects with one message,
+ * and a leader that steps down fails appended entries with another. Only the known messages of the
+ * former mean that the entry was not appended; a test checks them against the JRaft version in use.
  */
 final class ProposalClosure implements Closure {
   static final String NOT_LEADER_TEXT = "Is not leader.";
@@ -34,7 +34,7 @@ final class ProposalClosure implements Closure {
     return entry;
   }
 
-  /** The proposal, to be completed by the state machine; null when it ended before. */
+  /** The proposal, for the state machine to complete; null when it has already completed. */
   @Nullable Proposal take() {
     return ended.compareAndSet(false, true) ? proposal : null;
   }

@@ -22,7 +22,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The calls that nodes make on each other. The numbers are on the wire: never reuse one. */
+/** The Raft RPCs between nodes. The numbers are on the wire: never reuse one. */
 enum RaftMessage {
   PING(1, PingRequest.getDefaultInstance(), ErrorResponse.getDefaultInstance()),
   REQUEST_VOTE(
@@ -43,7 +43,7 @@ enum RaftMessage {
 
   private static final int MAX_NEW_BYTES = 64 << 10;
 
-  /** A group has fewer under way. */
+  /** More entries than a group usually has in flight. */
   private static final int MAX_NEW_ENTRIES = 16;
 
   private static final @Nullable RaftMessage[] BY_NUMBER = new RaftMessage[8];
@@ -75,7 +75,7 @@ enum RaftMessage {
   }
 
   /**
-   * @throws IOException when the payload is no reply to this call
+   * @throws IOException when the payload is not a reply to this RPC
    */
   Message parseReply(int kind, FramePayload payload) throws IOException {
     if (kind == ERROR_REPLY) {
@@ -87,29 +87,29 @@ enum RaftMessage {
     return payload.parse(reply.getParserForType());
   }
 
-  /** The call whose request this is, or null. */
+  /** Returns the RPC type of a request, or null. */
   static @Nullable RaftMessage of(Object request) {
     return BY_REQUEST.get(request.getClass());
   }
 
   /**
-   * Whether a call decides who leads. Such calls don't depend on the order of others: JRaft has
-   * heartbeats outside of its pipeline of entries. (An empty request with data is a probe.)
+   * Whether a request affects leadership: a vote or a heartbeat. These may overtake other requests,
+   * since JRaft sends heartbeats outside its replication pipeline.
    */
   static boolean isUrgent(RaftMessage type, Message request) {
     return type == REQUEST_VOTE
         || (request instanceof AppendEntriesRequest append && isHeartbeat(append));
   }
 
-  /** A probe has no entries either, but data: none. */
+  /** A probe has no entries either, but its data field is set, though empty. */
   static boolean isHeartbeat(AppendEntriesRequest append) {
     return append.getEntriesCount() == 0 && !append.hasData();
   }
 
   /**
-   * Whether the reply is only counted, as are those to heartbeats and to new entries. After a
-   * probe, or many entries, the follower may be behind: its reply makes JRaft read the next ones
-   * from the disk and send them.
+   * Whether the reply is cheap to handle, as for heartbeats and new entries. After a probe or many
+   * entries, the follower may be behind: its reply makes JRaft read the next entries from disk and
+   * send them.
    */
   static boolean hasBriefReply(AppendEntriesRequest append) {
     return append.getData().size() <= MAX_NEW_BYTES

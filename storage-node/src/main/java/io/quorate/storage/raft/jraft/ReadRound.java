@@ -12,12 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One ReadIndex round: JRaft confirms that this replica leads and gives the index that was
- * committed when it was asked; then the round waits until that is applied. It has no timer, which
- * would cost more than the read: a round ends by its RPCs' timeouts.
+ * One ReadIndex round: JRaft confirms leadership and returns the commit index at the time of the
+ * request; the round then waits until that index is applied. It has no timer, which would cost more
+ * than the read: the timeouts of its RPCs bound it.
  *
- * <p>JRaft ends it on any thread, with locks held or without; its callback runs once, without
- * JRaft's locks ({@link DeferredCallbacks} sees to that), and what it throws goes no further.
+ * <p>JRaft completes it on any thread, possibly under locks. The callback runs once, outside
+ * JRaft's locks (see {@link DeferredCallbacks}), and its exceptions are only logged.
  */
 final class ReadRound extends RpcResponseClosureAdapter<ReadIndexResponse> implements ReadCallback {
   private static final Logger LOG = LoggerFactory.getLogger(ReadRound.class);
@@ -38,7 +38,7 @@ final class ReadRound extends RpcResponseClosureAdapter<ReadIndexResponse> imple
     DeferredCallbacks.run(() -> answered(status), elsewhere);
   }
 
-  /** Fails once this thread is out of JRaft, as an answer of JRaft does. */
+  /** Fails the round once this thread has left JRaft, as for JRaft's own results. */
   void refused(Rejection reason, String detail) {
     DeferredCallbacks.run(() -> failed(reason, detail), elsewhere);
   }
@@ -46,7 +46,7 @@ final class ReadRound extends RpcResponseClosureAdapter<ReadIndexResponse> imple
   private void answered(Status status) {
     AppliedWaiters.Ended end = waiters.ended();
     if (end != null) {
-      // JRaft's reason would be that it does not lead any more.
+      // Prefer this reason: JRaft would only report the loss of leadership.
       failed(end.reason(), end.detail());
     } else if (!status.isOk()) {
       failed(reason(status), String.valueOf(status.getErrorMsg()));
@@ -72,7 +72,7 @@ final class ReadRound extends RpcResponseClosureAdapter<ReadIndexResponse> imple
       try {
         call.run();
       } catch (RuntimeException e) {
-        // On the apply thread it would stop the replica.
+        // On the apply thread, the exception would stop the replica.
         LOG.error("a read round's callback failed", e);
       }
     }

@@ -8,12 +8,11 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries that were appended last, until the garbage collector takes them; the very last one
- * stays, if it is small.
+ * Weak-reference cache of recently appended entries; the last one is held strongly if it is small.
  *
- * <p>JRaft drops an entry from its own memory once it is applied. Then it asks for the entry again
- * for each follower that is a little behind, and for the term of the one before the next: out of
- * the log that is a read, a checksum and a decoding each time. One thread adds, any number read.
+ * <p>JRaft evicts an entry from its own memory once it is applied. It then fetches the entry again
+ * for each slightly lagging follower, and for the previous log term of the next request. From the
+ * log, each fetch costs a read, a checksum and decoding. One thread adds, any number read.
  */
 final class RecentEntries {
   /** A power of two. */
@@ -26,7 +25,7 @@ final class RecentEntries {
   private volatile @Nullable LogEntry last;
 
   void add(LogEntry entry) {
-    // Entries that change the members have more than these parts.
+    // Configuration entries have more fields than are copied here.
     if (entry.getType() != EntryType.ENTRY_TYPE_DATA) {
       last = null;
       return;
@@ -48,7 +47,7 @@ final class RecentEntries {
     return entry != null && entry.getId().getIndex() == index ? entry : null;
   }
 
-  /** Forgets all: entries are dropped, and others may come in their place. */
+  /** Clears the cache on truncation, since other entries may reuse the indexes. */
   void clear() {
     last = null;
     for (int i = 0; i < SLOTS; i++) {

@@ -1,11 +1,11 @@
 package io.quorate.storage.raft.jraft;
 
 /**
- * Settings of replicas, the same for all of a node.
+ * Settings shared by all replicas of a node.
  *
  * @param electionTimeoutMs a follower that hears nothing for this long (and up to a third longer)
- *     asks for votes; a killed leader costs about one of it
- * @param snapshotAfterLogBytes a snapshot is made when this much was appended since the last one,
+ *     starts an election; a killed leader costs about one timeout
+ * @param snapshotAfterLogBytes a snapshot is taken when this much was appended since the last one,
  *     or up to eight times as much when the last one is larger than that
  */
 public record ReplicaOptions(int electionTimeoutMs, long snapshotAfterLogBytes) {
@@ -22,11 +22,11 @@ public record ReplicaOptions(int electionTimeoutMs, long snapshotAfterLogBytes) 
   }
 
   /**
-   * Whether a snapshot is worth its cost, which is that of the whole state: a large one waits until
-   * as much was appended, within what a restart can replay in a minute.
+   * Whether a snapshot is worth its cost, which grows with the state. After a large snapshot, the
+   * log must grow by as much, capped at what a restart can replay in a minute.
    *
-   * @param appendedBytes since the last one
-   * @param newestBytes of the last one's files
+   * @param appendedBytes bytes appended since the last snapshot
+   * @param newestBytes the size of the last snapshot's files
    */
   boolean isSnapshotDue(long appendedBytes, long newestBytes) {
     long most = snapshotAfterLogBytes * MOST_TIMES_LOG;

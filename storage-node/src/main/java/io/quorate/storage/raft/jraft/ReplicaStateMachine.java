@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Translates JRaft's callbacks into those of our state machine, and remembers who leads.
+ * Adapts JRaft's callbacks to our state machine, and tracks the current leader.
  *
- * <p>JRaft calls on the replica's apply thread; the getters are for any thread.
+ * <p>JRaft calls on the replica's apply thread; any thread may use the getters.
  */
 final class ReplicaStateMachine extends StateMachineAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaStateMachine.class);
@@ -53,11 +53,11 @@ final class ReplicaStateMachine extends StateMachineAdapter {
   private volatile @Nullable String leaderId;
   private volatile @Nullable String followedId;
   private volatile long leaderTerm;
-  // Set once an entry of the term that this replica leads was applied.
+  // Set once this replica, as leader, has applied an entry of its own term.
   private volatile boolean leading;
   private volatile @Nullable Throwable failure;
   private volatile long snapshotIndex;
-  // Of data entries.
+  // Counts data entries only.
   private volatile long lastIndex;
   private volatile @Nullable Configuration snapshotConfiguration;
 
@@ -78,7 +78,7 @@ final class ReplicaStateMachine extends StateMachineAdapter {
 
   /**
    * Whether this is the apply thread of some replica. It must not wait for a node's or a
-   * replicator's lock: their holders may wait for room in the queue that it empties.
+   * replicator's lock: the holder may be blocked on the full queue that this thread drains.
    */
   static boolean isApplyThread() {
     return Thread.currentThread().getName().startsWith(APPLY_THREAD);
@@ -101,7 +101,7 @@ final class ReplicaStateMachine extends StateMachineAdapter {
     return failure;
   }
 
-  /** The leader that this replica followed last, which may lead no more. */
+  /** The leader that this replica followed last, which may no longer be the leader. */
   @Nullable String followedId() {
     return followedId;
   }
@@ -111,12 +111,12 @@ final class ReplicaStateMachine extends StateMachineAdapter {
     return leaderTerm;
   }
 
-  /** The last data entry that was applied since the start. */
+  /** The index of the last data entry applied since the start. */
   long lastIndex() {
     return lastIndex;
   }
 
-  /** Of the state itself, which is ahead of {@link #lastIndex} while a run is being applied. */
+  /** The state machine's applied index; ahead of {@link #lastIndex} during a batch. */
   long appliedIndex() {
     return machine.appliedIndex();
   }
@@ -140,7 +140,7 @@ final class ReplicaStateMachine extends StateMachineAdapter {
       apply(new CommittedRun(entries, machine.appliedIndex(), stopped));
     }
     if (entries.hasNext()) {
-      // The state stays where it is; JRaft must neither go on nor count the rest as applied.
+      // Stop applying: JRaft must neither continue nor count the rest as applied.
       entries.setErrorAndRollback(1, new Status(RaftError.ESHUTDOWN, "the replica stops"));
     }
   }
@@ -195,7 +195,7 @@ final class ReplicaStateMachine extends StateMachineAdapter {
     leaderListeners.forEach(listener -> listener.accept(nodeId));
   }
 
-  /** Errors of a replica that stops are JRaft's way to end; the state is right as far as it is. */
+  /** Ignores errors during shutdown: JRaft stops that way, and the applied state is valid. */
   @Override
   public void onError(RaftException e) {
     if (stopped.getAsBoolean()) {
@@ -221,7 +221,7 @@ final class ReplicaStateMachine extends StateMachineAdapter {
     }
   }
 
-  /** Whatever happens, done is run: a snapshot without an end blocks all later ones. */
+  /** Always runs {@code done}: a snapshot that never completes blocks all later ones. */
   @Override
   public void onSnapshotSave(SnapshotWriter writer, Closure done) {
     Path directory = Path.of(writer.getPath());

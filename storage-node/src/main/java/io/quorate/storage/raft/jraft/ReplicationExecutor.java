@@ -13,17 +13,16 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs what JRaft wants to have run elsewhere.
+ * Thread pool for JRaft's asynchronous tasks.
  *
- * <p>Most of that is "there is a new entry", told to each follower's replicator: JRaft hands it
- * from the group's apply queue to a pool, which wakes a thread per follower and entry to do a few
- * microseconds of work. When the apply queue's thread tells it, it is done at once on that thread.
- * No deadlock comes of it: that thread holds the node's lock only, and JRaft takes a replicator's
- * lock under the node's in other places (when it steps down), never the other way round. Whatever
- * else there is (closures, snapshots that are copied, read rounds that must not be begun or ended
- * where they are) may block and gets a thread.
+ * <p>Most tasks notify a follower's replicator of a new entry. JRaft submits them from the group's
+ * apply queue, which would wake a thread per follower and entry for a few microseconds of work. So
+ * they run inline when the apply queue's thread submits them. This can't deadlock: that thread
+ * holds only the node's lock, and JRaft also takes a replicator's lock under the node's elsewhere
+ * (when it steps down), never in the reverse order. All other tasks (closures, snapshot transfers,
+ * read rounds that must start or complete on another thread) may block and get a thread.
  *
- * <p>JRaft's registry of pools is static and by group id, so there is one per process.
+ * <p>JRaft's registry of pools is static and keyed by group id, so there is one pool per process.
  */
 final class ReplicationExecutor extends ThreadPoolExecutor {
   private static final int IDLE_THREADS = 2;
@@ -46,14 +45,14 @@ final class ReplicationExecutor extends ThreadPoolExecutor {
         new NamedThreadFactory("raft-tasks-", true));
   }
 
-  /** Before the group's replica is made; any number of times. */
+  /** Registers the pool for a group, before its replica is created. Idempotent. */
   static void serve(String groupId) {
     if (REGISTERED.add(groupId)) {
       ThreadPoolsFactory.registerThreadPool(groupId, INSTANCE);
     }
   }
 
-  /** For what must not run under JRaft's locks, or not on an apply thread. */
+  /** The executor for work that must not run under JRaft's locks or on an apply thread. */
   static Executor threads() {
     return INSTANCE;
   }
@@ -77,7 +76,7 @@ final class ReplicationExecutor extends ThreadPoolExecutor {
     }
   }
 
-  /** A task for the thread that submits it. */
+  /** A task that runs on the submitting thread. */
   private static final class Inline<T> extends FutureTask<T> {
     Inline(Runnable task, T value) {
       super(task, value);

@@ -5,16 +5,16 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Has a follower's replies handled in their order: JRaft holds back those that come too early, and
- * when there are too many sends all of the entries again. Brief ones are handled by the event loop,
- * unless one before them waits for a thread. The event loop of the follower's stream calls.
+ * Handles a follower's replies in order: JRaft buffers out-of-order replies, and resends all the
+ * entries when there are too many. Cheap replies run on the event loop, unless an earlier one is
+ * still pending on a thread. Called by the event loop of the follower's stream.
  */
 final class ReplyOrder {
   /** Replies that wait for a thread, or are being handled by one. */
   private final AtomicInteger elsewhere = new AtomicInteger();
 
   /**
-   * @param thread handles one reply after the other
+   * @param thread a serial executor
    */
   void handle(boolean isBrief, Runnable reply, Executor thread) {
     if (isBrief && elsewhere.get() == 0) {

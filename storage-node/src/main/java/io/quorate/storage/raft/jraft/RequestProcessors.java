@@ -30,16 +30,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands requests of peers to JRaft's processors.
+ * Dispatches requests from peers to JRaft's processors.
  *
- * <p>Appended entries and heartbeats, nearly all there is, are taken on the event loop of the
- * peer's stream, which keeps their order: JRaft notes them in memory and gives them to its log
- * thread, and a hand-over costs more than that does. (JRaft would use a thread per group and peer.)
- * The price: who holds the replica's lock for long, to sync a vote on a slow disk, holds up the
- * loop. All else may wait for disk or network and goes to the shared workers, but for requests to
- * install a snapshot: each holds its thread until the snapshot is copied, and votes must not wait
- * for that. JRaft's CLI requests (which change membership without a word of authorization) have no
- * processor here at all.
+ * <p>AppendEntries requests and heartbeats, nearly all of the traffic, run on the event loop of the
+ * peer's stream, which keeps their order. JRaft only buffers them for its log thread, which costs
+ * less than a hand-off. (JRaft would use a thread per group and peer.) The price: a thread that
+ * holds the replica's lock for long, to sync a vote on a slow disk, stalls the loop. Other requests
+ * may wait for disk or network and go to the shared workers. InstallSnapshot has its own pool: each
+ * request holds a thread until the snapshot is copied, and votes must not wait for that. JRaft's
+ * CLI requests, which change membership without authorization, have no processor here.
  */
 final class RequestProcessors implements PeerListener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RequestProcessors.class);
@@ -54,7 +53,7 @@ final class RequestProcessors implements PeerListener, AutoCloseable {
   private final Consumer<String> gone;
 
   /**
-   * @param gone told the id of a node whose process ended; must not block
+   * @param gone receives the id of a node whose process ended; must not block
    */
   RequestProcessors(Consumer<String> gone) {
     this.gone = gone;
@@ -95,7 +94,7 @@ final class RequestProcessors implements PeerListener, AutoCloseable {
     return new PeerConnection(stream, this);
   }
 
-  /** Leaders start replicators that found no stream. They take locks: not on the event loop. */
+  /** Has leaders start replicators that had no stream. That takes locks, so a worker does it. */
   @Override
   public void connected(String nodeId) {
     for (ReplicatorGroup group : groups) {
@@ -114,9 +113,9 @@ final class RequestProcessors implements PeerListener, AutoCloseable {
   }
 
   /**
-   * Runs the request, here or elsewhere; it replies through the context.
+   * Runs a request inline or on a worker; it replies through the context.
    *
-   * @throws RejectedExecutionException when too many requests wait
+   * @throws RejectedExecutionException when the queue is full
    */
   void handle(RaftMessage type, Message request, RpcContext context) {
     @SuppressWarnings("unchecked")
@@ -132,7 +131,7 @@ final class RequestProcessors implements PeerListener, AutoCloseable {
     }
   }
 
-  /** The peer's stream is over: JRaft forgets which replies it owes. */
+  /** Notifies JRaft that a peer's stream has closed, so that it drops the pending replies. */
   void closed(String peer, Connection connection) {
     closedListener.onClosed(peer, connection);
   }

@@ -18,15 +18,15 @@ import net.jpountz.xxhash.StreamingXXHash64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Entries as the log keeps them: JRaft's own encoding under a checksum.
+ * The stored format of log entries: JRaft's own encoding with a checksum.
  *
  * <pre>
  *   entry = 0x51  version:u8 = 1  JRaft's encoding V2  XXH64 of all before:i64      (big endian)
  * </pre>
  *
- * <p>JRaft has a checksum of its own, which costs a table look-up per byte three times an entry, 6
- * % of a node's CPU under small writes; this one covers more, each bit of an entry's members,
- * position and data, for a tenth. Entries of the time before have JRaft's and are read.
+ * <p>JRaft's own checksum costs a table look-up per byte, three times per entry: 6% of a node's CPU
+ * under small writes. This one costs a tenth of that and covers more: every bit of an entry's
+ * members, term, index and data. Older entries with JRaft's checksum are still read.
  */
 final class SealedEntries {
   private static final byte MAGIC = 0x51;
@@ -34,7 +34,7 @@ final class SealedEntries {
   private static final int HEADER_BYTES = 2;
   private static final int CHECKSUM_BYTES = 8;
 
-  /** Begins the encoding V2: its magic number, version and reserved bytes. */
+  /** The header of encoding V2: its magic number, version and reserved bytes. */
   private static final byte[] JRAFT_HEADER = {(byte) 0xbb, (byte) 0xd2, 1, 0, 0, 0};
 
   private static final int DATA_AT = HEADER_BYTES + JRAFT_HEADER.length;
@@ -44,7 +44,7 @@ final class SealedEntries {
 
   private SealedEntries() {}
 
-  /** In parts, so that the data is not copied: it may be large. */
+  /** Encodes an entry as several arrays, so that its data, which may be large, is not copied. */
   static List<byte[]> seal(LogEntry entry) {
     ByteWriter head = new ByteWriter(48).u8(MAGIC).u8(VERSION);
     byte[] body;
@@ -68,7 +68,7 @@ final class SealedEntries {
     }
   }
 
-  /** Null for what is no entry, or a damaged one. */
+  /** Decodes an entry; null when it is malformed or damaged. */
   static @Nullable LogEntry open(byte[] stored) {
     if (stored.length == 0 || stored[0] != MAGIC) {
       LogEntry entry = DECODER.decode(stored);
@@ -88,7 +88,7 @@ final class SealedEntries {
     }
   }
 
-  /** An entry whose data is a part of what is stored. Null for one with more than data. */
+  /** Decodes a data entry without copying its data. Null for any other entry. */
   private static @Nullable LogEntry data(byte[] stored, int end) throws IOException {
     CodedInputStream in = CodedInputStream.newInstance(stored, DATA_AT, end - DATA_AT);
     LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_DATA);

@@ -15,15 +15,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sees to it that a replica begins from a snapshot that is whole.
+ * Ensures that a replica starts from an intact snapshot, falling back to the previous one.
  *
- * <p>JRaft fails a replica whose newest snapshot is damaged, although the replica has lost nothing
- * that it promised: its log and its vote are elsewhere. JRaft deletes the snapshot before the
- * newest, but keeps the log back to it. So the one before is kept here, by hard links to files that
- * no later snapshot shares, and takes the place of a damaged one; a log that begins at 1 needs
- * none.
+ * <p>JRaft fails a replica whose newest snapshot is damaged, although no acknowledged data is lost:
+ * its log and vote are stored elsewhere. JRaft deletes the previous snapshot, but keeps the log
+ * back to it. So this class keeps the previous one, by hard links to files that no later snapshot
+ * shares, and substitutes it for a damaged one. A log that starts at index 1 needs no snapshot.
  *
- * <p>Blocks; called before the replica's node runs, and by its snapshot thread.
+ * <p>Blocks; called before the replica's node starts, and by its snapshot thread.
  */
 final class SnapshotBase {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotBase.class);
@@ -34,9 +33,9 @@ final class SnapshotBase {
   private final Path previous;
 
   /**
-   * The snapshots of a replica.
+   * Manages the snapshots of a replica.
    *
-   * @param directory the replica's own
+   * @param directory the replica's directory
    */
   SnapshotBase(String groupId, Path directory) {
     this.groupId = groupId;
@@ -48,7 +47,7 @@ final class SnapshotBase {
     return snapshots;
   }
 
-  /** Puts a damaged newest snapshot aside, and the one before in its place when it is needed. */
+  /** Moves a damaged newest snapshot aside, and restores the previous one if it is needed. */
   void prepare(long firstLogIndex, StateMachine machine) {
     try {
       long newest = SnapshotDirectories.newestIndex(snapshots);
@@ -75,8 +74,8 @@ final class SnapshotBase {
   }
 
   /**
-   * Whether one that the damaged one was to replace is in its place: a kill may come between. Takes
-   * away those that are of no use.
+   * Whether a usable older snapshot is still in place, as after a crash before its deletion.
+   * Deletes the unusable ones.
    */
   private boolean hasOlder(long firstLogIndex, StateMachine machine) throws IOException {
     long older = SnapshotDirectories.newestIndex(snapshots);
@@ -117,7 +116,7 @@ final class SnapshotBase {
     }
   }
 
-  /** The list decides what a follower is sent: it must be of the files that are there. */
+  /** The file list decides what a follower is sent, so it must match the directory. */
   private static boolean hasFiles(LocalSnapshotMetaTable table, Path snapshot) throws IOException {
     List<String> listed = table.listFiles().stream().sorted().toList();
     try (Stream<Path> files = Files.list(snapshot)) {
@@ -140,7 +139,7 @@ final class SnapshotBase {
     link(SnapshotDirectories.of(snapshots, newest), SnapshotDirectories.of(previous, newest));
   }
 
-  /** Links are made in a directory of another name first: one that was cut short is no snapshot. */
+  /** Links into a temporary directory first, so that a partial copy never counts as a snapshot. */
   private static void link(Path from, Path to) throws IOException {
     Path partial = to.resolveSibling("partial");
     DurableFiles.deleteTree(partial);

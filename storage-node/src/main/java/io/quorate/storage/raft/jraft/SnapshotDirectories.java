@@ -7,7 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** JRaft's directories of snapshots, as far as they are looked at from outside. */
+/** Read-only access to JRaft's snapshot directories. */
 final class SnapshotDirectories {
   private static final String PREFIX = "snapshot_";
 
@@ -17,7 +17,7 @@ final class SnapshotDirectories {
     return directory.resolve(PREFIX + index);
   }
 
-  /** The bytes of a snapshot's files, 0 when it is not there (any more). */
+  /** The total size of a snapshot's files, 0 when it does not exist. */
   static long bytes(Path directory, long index) {
     Path snapshot = of(directory, index);
     if (!Files.isDirectory(snapshot)) {
@@ -30,7 +30,7 @@ final class SnapshotDirectories {
       }
       return bytes;
     } catch (NoSuchFileException e) {
-      return 0; // Removed while it was looked at: a newer one took its place.
+      return 0; // Deleted concurrently: a newer snapshot replaced it.
     } catch (IOException e) {
       throw new UncheckedIOException("the files of " + snapshot + " can't be listed", e);
     }

@@ -5,7 +5,7 @@ import com.alipay.sofa.jraft.Status;
 import io.quorate.proto.error.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 
-/** Somebody's wait for a snapshot. */
+/** A pending snapshot request, which turns JRaft's status into a future. */
 final class SnapshotRequest implements Closure {
   private final String groupId;
   private final CompletableFuture<Void> result = new CompletableFuture<>();

@@ -12,9 +12,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot's position and members with a checksum, in a file beside the state. JRaft keeps the
- * same in {@code __raft_snapshot_meta} without one: a flipped bit there is another index, so
- * entries that are skipped, or another member.
+ * A checksummed copy of a snapshot's index, term and members, in a file beside the state. JRaft
+ * keeps them in {@code __raft_snapshot_meta} without a checksum: a flipped bit there changes a
+ * member, or the index, which would skip entries.
  *
  * <pre>
  *   seal = crc32c:u32 meta (JRaft's SnapshotMeta, protobuf)
@@ -25,7 +25,7 @@ final class SnapshotSeal {
 
   private SnapshotSeal() {}
 
-  /** Durable when it returns. */
+  /** Writes the seal, which is durable on return. */
   static void write(Path directory, SnapshotMeta meta) throws IOException {
     byte[] bytes = meta.toByteArray();
     ByteBuffer sealed = ByteBuffer.allocate(4 + bytes.length).putInt(crc(bytes)).put(bytes).flip();
@@ -33,7 +33,7 @@ final class SnapshotSeal {
     DurableFiles.syncDirectory(directory);
   }
 
-  /** What was sealed, or null when the seal is gone or broken. */
+  /** Returns the sealed metadata, or null when the seal is missing or damaged. */
   static @Nullable SnapshotMeta read(Path directory) throws IOException {
     try {
       ByteBuffer sealed = ByteBuffer.wrap(Files.readAllBytes(directory.resolve(FILE)));

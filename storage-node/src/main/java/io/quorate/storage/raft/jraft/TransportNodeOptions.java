@@ -6,10 +6,10 @@ import com.alipay.sofa.jraft.rpc.RpcClient;
 import java.util.function.Supplier;
 
 /**
- * JRaft's options with the transport of the node that the replica belongs to.
+ * JRaft's node options, extended with the transport of the replica's node.
  *
- * <p>JRaft finds its RPC factory once per process; this is how that factory knows for which node it
- * makes a client when several nodes live in one process, as they do in tests.
+ * <p>JRaft loads one RPC factory per process. These options tell the factory which node a client is
+ * for when several nodes run in one process, as they do in tests.
  */
 final class TransportNodeOptions extends NodeOptions implements ConfigHelper<RpcClient> {
   /** Election timeouts without a reply from a quorum until a leader steps down. */
@@ -22,9 +22,9 @@ final class TransportNodeOptions extends NodeOptions implements ConfigHelper<Rpc
   }
 
   /**
-   * How long a leader leads without replies from a quorum; JRaft allows one election timeout. No
-   * read relies on this lease and followers elect another leader without it, so a leader whose
-   * followers are slow to reply can stay.
+   * How long a leader stays in office without replies from a quorum; JRaft's default is one
+   * election timeout. No read relies on this lease, and followers elect a new leader regardless of
+   * it, so a leader with slow followers can safely stay.
    */
   @Override
   public int getLeaderLeaseTimeoutMs() {
@@ -37,6 +37,6 @@ final class TransportNodeOptions extends NodeOptions implements ConfigHelper<Rpc
 
   @Override
   public void config(RpcClient made) {
-    // It gets its transport when it is made.
+    // The client gets its transport when it is created.
   }
 }

@@ -27,8 +27,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's view of the node's transport. Nothing here waits for the network: JRaft calls under its
- * node lock, and a peer that is down must not stall a leader (sofa-jraft #1103).
+ * A group's RPC client on the node's transport. Nothing here waits for the network: JRaft calls
+ * under its node lock, and a peer that is down must not stall a leader.
  */
 final class TransportRpcClient implements RpcClient {
   private final RaftTransport transport;
@@ -42,8 +42,9 @@ final class TransportRpcClient implements RpcClient {
   private final AtomicBoolean listening = new AtomicBoolean();
 
   /**
-   * @param learners whether a node is one, and may be copied to
-   * @param copier handles a learner's reply to so many bytes, after which JRaft sends it the next
+   * @param learners tests whether a node is a learner, whose replication is throttled
+   * @param copier handles a learner's reply to a request of the given size, after which JRaft sends
+   *     the next entries
    */
   TransportRpcClient(
       RaftTransport transport,
@@ -96,8 +97,8 @@ final class TransportRpcClient implements RpcClient {
   }
 
   /**
-   * JRaft registers a group before it has initialised it, and telling it then of a connection
-   * fails. A group that sends is past that, and one that never sent leads nobody.
+   * Subscribes to connection events at the first send. JRaft registers a group before it is
+   * initialized, when a notification would fail. A group that never sent has no followers.
    */
   private void listen() {
     ReplicatorGroup registered = group;
@@ -106,7 +107,7 @@ final class TransportRpcClient implements RpcClient {
     }
   }
 
-  /** JRaft pings this way to make a connection; when there is none, it is made meanwhile. */
+  /** Handles JRaft's connection ping; without a connection, starts one and fails at once. */
   @Override
   public Object invokeSync(
       Endpoint endpoint, Object request, @Nullable InvokeContext context, long timeoutMs)
@@ -161,17 +162,17 @@ final class TransportRpcClient implements RpcClient {
     int bytes = isBrief ? 0 : append.getData().size();
     ReplyOrder order = orders.computeIfAbsent(nodeId, id -> new ReplyOrder());
     return reply -> {
-      // Heartbeats' may wait for threads that hold JRaft's lock of the follower, but for no pace.
+      // Heartbeat replies may wait for JRaft's replicator lock, but are never throttled.
       boolean isCopied = !isUrgent && learners.test(nodeId);
       Executor thread = Objects.requireNonNull(callback.executor());
       order.handle(isBrief, reply, isCopied ? next -> copier.accept(next, bytes) : thread);
     };
   }
 
-  /** Notes how far the follower is before JRaft gets to see its reply. */
+  /** Records the follower's progress before JRaft sees its reply. */
   private final class Observed implements InvokeCallback {
     private final String nodeId;
-    // Not the request itself: its entries need not live until the reply.
+    // The request is not kept, so that its entries can be collected before the reply.
     private final long term;
     private final long lastIndex;
     private final boolean isHeartbeat;
@@ -204,7 +205,7 @@ final class TransportRpcClient implements RpcClient {
     }
   }
 
-  /** Counts what this replica copies of its leader's snapshot. */
+  /** Counts the bytes that this replica receives of its leader's snapshot. */
   private final class Copied implements InvokeCallback {
     private final boolean isFirst;
     private final InvokeCallback callback;

@@ -9,8 +9,8 @@ import com.alipay.sofa.jraft.util.SPI;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What JRaft's service loader finds in place of Bolt. Public with a public constructor for the
- * loader's sake only.
+ * The RPC factory that JRaft's service loader picks instead of Bolt. The class and its constructor
+ * are public only for the loader.
  */
 @SPI(name = "quorate", priority = 100)
 public final class TransportRpcFactory implements RaftRpcFactory {

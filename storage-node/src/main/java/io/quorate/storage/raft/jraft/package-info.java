@@ -1,2 +1,2 @@
-/** SOFAJRaft behind the ports of {@code io.quorate.storage.raft}: its only importer. */
+/** The SOFAJRaft adapter for {@code io.quorate.storage.raft}; no other package imports JRaft. */
 package io.quorate.storage.raft.jraft;

@@ -10,20 +10,20 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the records of the log add up to for one group: its bounds, its vote, and in which segment
- * each entry lies.
+ * In-memory index of one group's log: its first and last index, its vote, and the location of each
+ * entry.
  *
- * <p>Thread-safe: the writer changes it, and any thread may look.
+ * <p>Thread-safe: the writer changes it, and any thread may read it.
  */
 final class GroupIndex {
   private static final int LEAST_SLOTS = 64;
 
-  /** Of a record with one small entry, beside the entry. */
+  /** Overhead of a record that holds one small entry. */
   private static final int RECORD_BYTES = 64;
 
   final int number;
   final String groupId;
-  // How many entries of all groups lie in each segment; the writer's.
+  // Live entries of all groups per segment; used by the writer only.
   private final Map<Long, Integer> live;
   private long changes;
   private long first = 1;
@@ -31,7 +31,7 @@ final class GroupIndex {
   private Vote vote = Vote.NONE;
   private long bytes;
   private final TreeSet<Long> configurations = new TreeSet<>();
-  // By the lowest bits of an entry's index: segment and offset, 0 for none, and size.
+  // Ring buffers indexed by the low bits of the log index: segment and offset (0: none), and size.
   private long[] places = new long[LEAST_SLOTS];
   private int[] sizes = new int[LEAST_SLOTS];
 
@@ -41,14 +41,14 @@ final class GroupIndex {
     this.live = live;
   }
 
-  /** Where an entry lies. */
+  /** The location of an entry on disk. */
   record Place(long segment, int at, int size) {}
 
   synchronized long firstIndex() {
     return first;
   }
 
-  /** One less than the first when the log is empty. */
+  /** One less than the first index when the log is empty. */
   synchronized long lastIndex() {
     return last;
   }
@@ -61,17 +61,17 @@ final class GroupIndex {
     return changes;
   }
 
-  /** Of the entries that are kept. */
+  /** The total size of the retained entries. */
   synchronized long bytes() {
     return bytes;
   }
 
-  /** What their copies would take in the log, at most. */
+  /** Upper bound of the log space that copying all retained entries would take. */
   synchronized long recordBytes() {
     return bytes + RECORD_BYTES * (last - first + 1);
   }
 
-  /** The first entry that should be there and is not; 0 when all are. */
+  /** The index of the first missing entry; 0 when none is missing. */
   synchronized long missing() {
     for (long index = first; index <= last; index++) {
       if (places[slot(index)] == 0) {
@@ -81,7 +81,7 @@ final class GroupIndex {
     return 0;
   }
 
-  /** Indexes of the entries that changed the members, ascending. */
+  /** Indexes of the configuration (membership change) entries, ascending. */
   synchronized List<Long> configurations() {
     return new ArrayList<>(configurations);
   }
@@ -98,7 +98,7 @@ final class GroupIndex {
     return place == 0 ? null : new Place(place >>> 32, (int) place, sizes[slot(index)]);
   }
 
-  /** Those that lie in a segment. */
+  /** Indexes of the entries stored in a segment. */
   synchronized List<Long> entriesIn(long segment) {
     List<Long> found = new ArrayList<>();
     for (long index = first; index <= last; index++) {
@@ -114,10 +114,10 @@ final class GroupIndex {
   }
 
   /**
-   * Applies a change of this group.
+   * Applies a change to this group.
    *
-   * @param body what follows the record's change number; its entries need not be there
-   * @param at where the body begins in its segment
+   * @param body the payload after the change number; it may omit the entries' bytes
+   * @param at the offset of the body in its segment
    */
   synchronized void apply(byte kind, long change, ByteBuffer body, long segment, int at) {
     if (change != changes + (kind == LogChange.COPY ? 0 : 1)) {
@@ -167,7 +167,7 @@ final class GroupIndex {
     }
   }
 
-  /** Lets the log end here; entries that are new have no place yet. */
+  /** Sets the last index; new entries have no location yet. */
   private void extend(long index) {
     if (index <= last) {
       keep(first, index);
@@ -179,7 +179,7 @@ final class GroupIndex {
     }
   }
 
-  /** Makes room for all entries, and as many again. */
+  /** Resizes the ring buffers to the smallest power of two above the number of entries. */
   private void resize() {
     long[] oldPlaces = places;
     int[] oldSizes = sizes;
@@ -234,8 +234,8 @@ final class GroupIndex {
   }
 
   /**
-   * Forgets where the entries are. Records are missing here, which may have replaced any of them;
-   * what nobody needs any more does not matter, and the rest is found missing.
+   * Invalidates all entry locations, because lost records may have replaced any of the entries.
+   * Those that are still needed are later reported as missing.
    */
   synchronized void distrust() {
     drop(first, last);
@@ -245,7 +245,7 @@ final class GroupIndex {
     return new Summary(number, groupId, changes, first, last, vote);
   }
 
-  /** Goes on as a later table says, which is news only where records are missing before it. */
+  /** Adopts the state in a later table, which differs only if records before it were lost. */
   synchronized void comply(Summary later) {
     if (later.changes != changes) {
       distrust();

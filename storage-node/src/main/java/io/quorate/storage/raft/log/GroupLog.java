@@ -9,17 +9,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One group's log, term and vote in the log of the node.
+ * One group's entries, term and vote in the node's shared log.
  *
- * <p>One thread appends and truncates, one at a time votes, and many read. What a method reports as
- * done is on disk. An error in reading is not "no entry": it is thrown, and must stop the replica.
+ * <p>One thread appends and truncates, one at a time votes, and many read. A change is durable once
+ * its method reports success. A read error is thrown, never reported as "no entry", and must stop
+ * the replica.
  */
 public final class GroupLog {
   private static final Logger LOG = LoggerFactory.getLogger(GroupLog.class);
 
-  /**
-   * Counted for each entry beside its size: many small ones take memory, until a snapshot is due.
-   */
+  /** Overhead counted per entry: many small entries take memory until a snapshot is due. */
   private static final int ENTRY_BYTES = 256;
 
   private final NodeLog log;
@@ -43,8 +42,8 @@ public final class GroupLog {
   /**
    * An entry to append.
    *
-   * @param parts its bytes, which are read as one array
-   * @param isConfiguration whether {@link #configurations} is to find it
+   * @param parts its bytes, which are read back as one array
+   * @param isConfiguration whether it is a membership change, listed by {@link #configurations}
    */
   public record Entry(List<byte[]> parts, boolean isConfiguration) {
     public Entry(byte[] bytes, boolean isConfiguration) {
@@ -64,22 +63,22 @@ public final class GroupLog {
     return firstIndex;
   }
 
-  /** One less than the first when the log is empty. */
+  /** One less than the first index when the log is empty. */
   public long lastIndex() {
     return lastIndex;
   }
 
-  /** Since it was opened, with an allowance for each entry. */
+  /** Bytes appended since the log was opened, including a fixed overhead per entry. */
   public long bytesAppended() {
     return bytesAppended.get();
   }
 
-  /** How many bytes the entries that are kept take. */
+  /** The total size of the retained entries. */
   public long bytes() {
     return group.bytes();
   }
 
-  /** The entries that changed the group's members, in their order. */
+  /** Passes the configuration (membership change) entries to the sink, in log order. */
   public void configurations(Consumer<byte[]> sink) {
     for (long index : group.configurations()) {
       byte[] entry = get(index);
@@ -101,7 +100,7 @@ public final class GroupLog {
     }
   }
 
-  /** Appends behind the last entry. False when the log failed. */
+  /** Appends after the last entry. Returns false if the write failed. */
   public boolean append(List<Entry> entries) {
     long from = lastIndex + 1;
     boolean appended = write("append at", from, LogChange.append(group.number, from, entries));
@@ -114,8 +113,9 @@ public final class GroupLog {
   }
 
   /**
-   * Durable before files go: their deletion is not undone by a power loss. And a log that was
-   * emptied goes on at {@code firstIndexKept}, which must not be forgotten either.
+   * Drops the entries before an index. The truncation is durable before files are deleted, since a
+   * power loss does not undo their deletion. It also persists that an emptied log continues at
+   * {@code firstIndexKept}.
    */
   public boolean truncatePrefix(long firstIndexKept) {
     if (firstIndexKept <= firstIndex) {
@@ -140,7 +140,7 @@ public final class GroupLog {
     if (lastIndexKept >= lastIndex) {
       return true;
     }
-    // The watermark goes first: a crash in between leaves a log that is longer, not shorter.
+    // Lower the watermark first: a crash in between leaves the log ahead of it, not behind.
     watermark.lowered(lastIndexKept);
     boolean truncated =
         write(

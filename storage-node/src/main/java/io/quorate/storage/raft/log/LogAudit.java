@@ -2,10 +2,10 @@ package io.quorate.storage.raft.log;
 
 import org.jspecify.annotations.Nullable;
 
-/** Compares what was read of a group's log with its watermark, before a replica uses it. */
+/** Checks a group's replayed log against its watermark before a replica uses it. */
 record LogAudit(GroupIndex group) {
 
-  /** What is wrong, or null. */
+  /** Returns the damage found, or null. */
   @Nullable LogDamage damage(WatermarkRecord.Position synced) {
     if (group.lastIndex() < synced.lastIndex()) {
       return damage(
@@ -31,8 +31,8 @@ record LogAudit(GroupIndex group) {
   }
 
   /**
-   * Terms only grow, and in a term a vote is given once: so of two records one is the older. The
-   * log's may be newer, when the process was killed before it noted the vote.
+   * Terms only grow and a replica votes once per term, so any two vote records are ordered. The
+   * log's may be newer if the process was killed before it updated the watermark.
    */
   private static boolean isOlder(Vote vote, WatermarkRecord.Position synced) {
     return vote.term() < synced.term()

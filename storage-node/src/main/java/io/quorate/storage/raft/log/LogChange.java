@@ -7,26 +7,26 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A change of one group's log, as the payload of a record of the {@link WriteAheadLog}:
+ * A change to one group's log, as the payload of a record of the {@link WriteAheadLog}:
  *
  * <pre>
  *   payload = kind:u8 group:u32 change:u64 body
  *   'E'  entries appended:  index of the first:u64 count:u32 size:u32*count, then the entries
- *   'M'  an entry copied from a segment that goes: the same body, with one entry
+ *   'M'  an entry copied from a segment being freed: the same body, with one entry
  *   'P'  prefix dropped:    first index kept:u64
  *   'S'  suffix dropped:    last index kept:u64
  *   'R'  log emptied:       next index:u64
  *   'V'  vote:              term:u64, node voted for (UTF-8, empty for none)
  *   'G'  group created:     group id (UTF-8)
  *   'D'  group destroyed
- *   'T'  all groups as they are, the first record of each segment: see {@link GroupIndex}
+ *   'T'  state of all groups, the first record of each segment: see {@link GroupIndex}
  * </pre>
  *
- * <p>The top bit of a size marks an entry that changed the group's members. Changes of a group are
- * numbered without a gap, so that a lost record shows.
+ * <p>The top bit of a size marks a configuration (membership change) entry. A group's changes are
+ * numbered consecutively, so that a lost record is detected.
  *
- * @param head all but the entries
- * @param entries their bytes, in any parts
+ * @param head the payload without the entries
+ * @param entries the entries' bytes, split into any number of arrays
  */
 record LogChange(byte[] head, List<byte[]> entries) {
   static final byte APPEND = 'E';
@@ -63,7 +63,7 @@ record LogChange(byte[] head, List<byte[]> entries) {
     return new LogChange(head.array(), bytes);
   }
 
-  /** One of those that only have an index. */
+  /** A change whose body is only an index. */
   static LogChange to(byte kind, int group, long index) {
     return new LogChange(head(kind, group, 8).putLong(index).array(), List.of());
   }
@@ -99,12 +99,12 @@ record LogChange(byte[] head, List<byte[]> entries) {
     return ByteBuffer.wrap(head).getInt(1);
   }
 
-  /** Says which change of its group it is, once that is known. */
+  /** Sets the change's sequence number within its group. */
   void number(long change) {
     ByteBuffer.wrap(head).putLong(AT_CHANGE, change);
   }
 
-  /** Which change of its group it is. */
+  /** The change's sequence number within its group. */
   long number() {
     return ByteBuffer.wrap(head).getLong(AT_CHANGE);
   }
@@ -117,7 +117,7 @@ record LogChange(byte[] head, List<byte[]> entries) {
     return bytes;
   }
 
-  /** What remains in a buffer. */
+  /** Decodes the rest of a buffer as UTF-8. */
   static String text(ByteBuffer bytes) {
     byte[] text = new byte[bytes.remaining()];
     bytes.get(text);

@@ -8,17 +8,18 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Lets threads that write at the same time share a commit, without a thread of its own.
+ * Group commit: concurrent writers share one commit, without a dedicated thread.
  *
- * <p>Who comes first commits what waits, then hands over to the first of those who came meanwhile.
- * So a lone writer is never woken by anyone, and each other one once: when it is done or when it is
- * its turn. Nobody is asked to wait for company: what a sync takes is time enough to gather.
+ * <p>The first writer becomes the leader, commits the pending writes, and hands over to the first
+ * writer that arrived meanwhile. So a lone writer never parks, and any other is woken once: when
+ * its write is done or when it becomes the leader. There is no batching delay: writes accumulate
+ * during the previous sync.
  *
- * <p>Thread-safe. An interrupt is kept for the caller and shown to it afterwards, since it would
- * close the files under a commit of many.
+ * <p>Thread-safe. The caller's interrupt flag is cleared and restored afterwards, since an
+ * interrupt would close the files during a shared commit.
  */
 final class LogCommits {
-  /** What one commit takes, but for a single larger write. */
+  /** Size limit of one commit; a single write may exceed it. */
   static final int MAX_BYTES = WriteAheadLog.BUFFER_BYTES / 4 * 3;
 
   private enum Turn {
@@ -27,7 +28,7 @@ final class LogCommits {
     DONE
   }
 
-  /** What a thread wants written. */
+  /** A pending write and its thread. */
   static final class Write {
     final LogChange change;
     private final Thread thread = Thread.currentThread();
@@ -39,19 +40,19 @@ final class LogCommits {
   }
 
   private final Consumer<List<Write>> commit;
-  // Guarded by itself; led too.
+  // The queue's monitor guards the queue and led.
   private final Deque<Write> waiting = new ArrayDeque<>();
   private boolean led;
 
   /**
-   * @param commit called by one thread at a time, in the order in which writes were submitted; how
-   *     it ended is its own affair
+   * @param commit called by one thread at a time, with writes in submission order; it handles its
+   *     own failures
    */
   LogCommits(Consumer<List<Write>> commit) {
     this.commit = commit;
   }
 
-  /** Returns when the commit that has this write has ended. */
+  /** Blocks until the commit that includes this write has finished. */
   void submit(Write write) {
     boolean interrupted = Thread.interrupted();
     synchronized (waiting) {
@@ -73,7 +74,7 @@ final class LogCommits {
     }
   }
 
-  /** The leader's own write is the first that waits. */
+  /** The leader's own write is at the head of the queue. */
   private void lead() {
     List<Write> taken = take();
     try {
@@ -84,7 +85,7 @@ final class LogCommits {
         next = waiting.peek();
         led = next != null;
       }
-      // The disk comes first: it has nothing to do until the next one leads.
+      // Wake the next leader first: the disk is idle until it runs.
       if (next != null) {
         next.turn = Turn.LEADS;
         LockSupport.unpark(next.thread);

@@ -1,25 +1,25 @@
 package io.quorate.storage.raft.log;
 
 /**
- * Why a replica must not take part in its group: what it acknowledged or voted may be gone.
+ * Why a replica must not take part in its group: acknowledged entries or a vote may be lost.
  *
- * @param found for an operator
+ * @param found a description for the operator
  */
 public record LogDamage(String groupId, Kind kind, String found) {
 
-  /** What can have happened to a log. */
+  /** The kinds of damage. */
   public enum Kind {
-    /** The replica was created here, and its log is not there. */
+    /** The replica was created on this node, but its log is missing. */
     LOG_MISSING,
-    /** The log ends before what was synced. */
+    /** The log ends before the last synced entry or change. */
     LOG_TRUNCATED,
     /** The vote record is older than one that was synced. */
     VOTE_ROLLED_BACK,
     /** Entries are missing in the middle. */
     LOG_ENTRY_MISSING,
-    /** The file that says what was synced is gone or damaged, so nothing can be ruled out. */
+    /** The watermark is missing or damaged, so data loss can't be ruled out. */
     WATERMARK_DAMAGED,
-    /** The log begins after a snapshot that is not there. */
+    /** The log begins after a snapshot that is missing. */
     SNAPSHOT_MISSING
   }
 

@@ -1,6 +1,6 @@
 package io.quorate.storage.raft.log;
 
-/** A replica was not started. The process lives on, to tell. */
+/** A replica was not started because of log damage. The process keeps running to report it. */
 public final class LogDamageException extends RuntimeException {
   private final transient LogDamage damage;
 

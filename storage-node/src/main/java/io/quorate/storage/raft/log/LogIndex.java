@@ -11,10 +11,10 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the records of the log add up to, for all groups of a node. Writing a record and reading it
- * after a restart change it in the same way.
+ * In-memory index of the log for all groups of a node. Writing a record and replaying it after a
+ * restart update the index in the same way.
  *
- * <p>One thread at a time changes it; groups can be looked up meanwhile.
+ * <p>One thread at a time changes it; groups can be looked up concurrently.
  */
 final class LogIndex {
   private final Map<Integer, GroupIndex> groups = new ConcurrentSkipListMap<>();
@@ -31,14 +31,14 @@ final class LogIndex {
         .orElse(null);
   }
 
-  /** How many entries in a segment are needed. */
+  /** The number of live entries in a segment. */
   int live(long segment) {
     return live.getOrDefault(segment, 0);
   }
 
-  /** What all entries that are needed would take, copied one by one. */
+  /** The log space that all live entries would take if copied one per record. */
   long liveBytes() {
-    // Each commit asks. A stream would take longer than the rest of its look.
+    // Called on every commit; a stream would cost more than the rest of that check.
     long bytes = 0;
     for (GroupIndex group : groups.values()) {
       bytes += group.recordBytes();
@@ -46,7 +46,7 @@ final class LogIndex {
     return bytes;
   }
 
-  /** Says which change of its group a new one is. */
+  /** Assigns a new change its sequence number within its group. */
   void number(LogChange change) {
     GroupIndex group = groups.get(change.group());
     if (group != null) {
@@ -54,7 +54,7 @@ final class LogIndex {
     }
   }
 
-  /** The first record of a segment: what the records before it added up to, but for the entries. */
+  /** The first record of a segment: a checkpoint of all groups' state, without their entries. */
   LogChange table() {
     List<GroupIndex.Summary> rows = groups.values().stream().map(GroupIndex::summary).toList();
     int bytes = rows.stream().mapToInt(GroupIndex.Summary::bytes).sum();
@@ -66,8 +66,8 @@ final class LogIndex {
   /**
    * Applies a record.
    *
-   * @param payload its entries need not be there
-   * @param at where the payload begins in the segment
+   * @param payload may omit the entries' bytes
+   * @param at the offset of the payload in the segment
    */
   void apply(ByteBuffer payload, long segment, int at) {
     int begin = payload.position();
@@ -83,7 +83,7 @@ final class LogIndex {
       }
       case LogChange.DESTROY -> remove(group);
       default -> {
-        // Else the record of its creation is lost, and the watermarks know it.
+        // Otherwise the group's creation record is lost, which the watermarks detect.
         if (group != null) {
           group.apply(kind, change, payload, segment, at + payload.position() - begin);
         }

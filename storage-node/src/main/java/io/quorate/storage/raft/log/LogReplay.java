@@ -16,12 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the segments that former processes left.
+ * Log recovery: replays the segments that earlier processes left.
  *
- * <p>The last one ends at its first bad record: after a crash that is a torn tail. It can't be told
- * from a damaged one, except by valid records behind it; that is said, and what is lost is found by
- * comparing with the watermarks. The others were forced as a whole, so a bad record there is
- * damage, and reading goes on behind it: the next records tell which groups it belonged to.
+ * <p>The last segment ends at its first bad record, which after a crash is a torn tail. Only valid
+ * records after it suggest damage instead; that is logged, and the watermarks show what was lost.
+ * Earlier segments were fully synced, so a bad record there is damage. Replay continues after it,
+ * and the later records show which groups are affected.
  */
 final class LogReplay {
   private static final Logger LOG = LoggerFactory.getLogger(LogReplay.class);
@@ -66,7 +66,7 @@ final class LogReplay {
     return unused;
   }
 
-  /** The greatest number in any name or header. */
+  /** The greatest segment number in any file name or header. */
   long greatestNumber() {
     return greatestNumber;
   }
@@ -85,9 +85,9 @@ final class LogReplay {
   }
 
   /**
-   * Applies all records in their order. Returns the sequence of the last one.
+   * Applies all records in order. Returns the sequence number of the last one.
    *
-   * @param opener of the segment that is made durable
+   * @param opener opens the last segment to make it durable
    */
   long run(LogIndex index, WalFile.Opener opener) throws IOException {
     long next = 1;
@@ -96,7 +96,7 @@ final class LogReplay {
       boolean isLast = i + 1 == segments.size();
       long end = isLast ? Long.MAX_VALUE : segments.get(i + 1).header().firstSequence();
       if (i > 0 && segment.header().firstSequence() != next) {
-        // Of what was lost, the groups know. But a power loss can also bring back old segments.
+        // The groups detect what they lost. A power loss can also bring back old segments.
         LOG.info("no records {} to {}", next, segment.header().firstSequence() - 1);
       }
       next = read(segment, index, isLast ? opener : null, end);
@@ -105,7 +105,7 @@ final class LogReplay {
   }
 
   /**
-   * Applies the records of a segment. Returns the sequence of the next one.
+   * Applies the records of a segment. Returns the next sequence number.
    *
    * @param opener null for all segments but the last
    */
@@ -143,7 +143,7 @@ final class LogReplay {
     return next;
   }
 
-  /** The first valid record behind a bad one. */
+  /** Finds the first valid record after a bad one. */
   private static WalFormat.@Nullable Entry behind(
       ByteBuffer segment, int from, long incarnation, long next, long end) {
     int last = segment.limit() - WalFormat.RECORD_HEADER_BYTES;
@@ -160,9 +160,9 @@ final class LogReplay {
   }
 
   /**
-   * Rewrites a segment, with zeros after its last record, and syncs it. What a killed process wrote
-   * may be in the page cache only, or have failed to reach the disk, and is acknowledged from now
-   * on. Records after a bad one must not come back when that is gone.
+   * Rewrites a segment, with zeros after its last record, and syncs it. A killed process's writes
+   * may be in the page cache only, or may have failed to reach the disk, yet count as acknowledged
+   * from now on. Records after a bad one must not reappear once that one is gone.
    */
   private static void settle(Path file, ByteBuffer bytes, int end, WalFile.Opener opener)
       throws IOException {
@@ -178,8 +178,8 @@ final class LogReplay {
   /**
    * Reads a file.
    *
-   * @param whole whether a part that can't be read is an error; else it is damage, as if it were
-   *     not there
+   * @param whole whether a read error is thrown; otherwise the unreadable rest counts as damage and
+   *     is left out
    */
   static ByteBuffer read(Path file, int limit, boolean whole) throws IOException {
     try (var channel = Files.newByteChannel(file)) {

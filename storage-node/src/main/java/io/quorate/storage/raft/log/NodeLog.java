@@ -20,24 +20,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one log of a node, with the entries and votes of all its groups: groups that write at the
- * same time share a sync, see {@link LogCommits}.
+ * A node's single log, with the entries and votes of all its groups. Groups that write concurrently
+ * share a sync, see {@link LogCommits}.
  *
- * <p>Entries stay where they were written until a snapshot has them. Files are given up from the
- * oldest on; when the entries of idle groups keep more than half of the space occupied, they are
- * copied to the end of the log.
+ * <p>Entries stay where they were written until a snapshot covers them. Segments are freed oldest
+ * first. When the entries of idle groups pin segments so that more than half of the space is
+ * garbage, they are copied to the end of the log.
  *
- * <p>After a failed write nothing is written any more: what a failed sync left on disk is unknown,
- * and a later write could be acknowledged on top of it. Thread-safe; a thread that writes must not
- * be interrupted, which can cost the node its log.
+ * <p>After a failed write, all writes are rejected: what a failed sync left on disk is unknown, and
+ * a later write could be acknowledged on top of it. Thread-safe; a writing thread must not be
+ * interrupted, since that can fail the node's whole log.
  */
 final class NodeLog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLog.class);
 
-  /** So many segments may be kept for nothing. */
+  /** Segments of garbage that are tolerated before live entries are copied. */
   private static final int SLACK_SEGMENTS = 4;
 
-  /** Writers wait while so much is copied. */
+  /** Bytes copied at a time; writers are blocked meanwhile. */
   private static final int COPY_BYTES = 256 << 10;
 
   private final LogIndex index = new LogIndex();
@@ -53,10 +53,10 @@ final class NodeLog implements AutoCloseable {
   private final Object writing = new Object();
   private final WriteAheadLog wal;
   private boolean cleaning;
-  // After a failure: how large the log must be before there is another attempt.
+  // After a failed cleanup: the log size at which it is retried.
   private long retryBytes;
 
-  /** Reads the log in a directory, or begins one. */
+  /** Opens the log in a directory, or creates it. */
   static NodeLog open(Path directory) throws IOException {
     Files.createDirectories(directory);
     DurableFiles.syncDirectory(directory.resolveSibling(""));
@@ -67,12 +67,12 @@ final class NodeLog implements AutoCloseable {
     LogReplay replay = new LogReplay(directory);
     long last = replay.run(index, opener);
     pool = new WalPool(directory, opener, segmentBytes, replay.greatestNumber() + 1);
-    // Not used again: records may lie in them that a power loss took the header of.
+    // Not reused: they may hold records whose segment header was lost in a power failure.
     for (Path file : replay.unused()) {
       Files.delete(file);
     }
     wal = new WriteAheadLog(pool, index, replay.segments(), replay.greatestIncarnation() + 1, last);
-    // Each start begins a segment; processes that end soon would leave ever more of them.
+    // Every start adds a segment, so short-lived processes would accumulate them.
     clean();
   }
 
@@ -84,11 +84,11 @@ final class NodeLog implements AutoCloseable {
     return index.find(groupId);
   }
 
-  /** Durable when it returns. */
+  /** Writes a change, which is durable on return. */
   void write(LogChange change) throws IOException {
     throwIfFailed();
     commits.submit(new LogCommits.Write(change));
-    // Its own commit may have failed, or one that it overlapped with.
+    // This write's commit may have failed, or a concurrent one.
     throwIfFailed();
   }
 
@@ -120,12 +120,12 @@ final class NodeLog implements AutoCloseable {
     return writtenBytes.get();
   }
 
-  /** Is told how long each sync took. */
+  /** Sets the listener that receives the duration of each sync, in nanoseconds. */
   void onSync(LongConsumer listener) {
     syncListener = listener;
   }
 
-  /** Throws when nothing can be written any more. */
+  /** Throws if the log has failed or is closed. */
   void throwIfFailed() throws IOException {
     Throwable first = failure;
     if (first != null) {
@@ -143,7 +143,7 @@ final class NodeLog implements AutoCloseable {
     failureListeners.add(listener);
   }
 
-  /** A written entry; null when the log does not have it. */
+  /** Reads an entry; null when the log does not have it. */
   byte @Nullable [] read(GroupIndex group, long entry) throws IOException {
     return wal.read(group, entry);
   }
@@ -171,7 +171,7 @@ final class NodeLog implements AutoCloseable {
       synchronized (writing) {
         retryBytes = wal.bytes() + pool.segmentBytes();
       }
-      // Else the log was closed, or that was told.
+      // Otherwise the log is closed, or the failure is already logged.
       if (failure == null) {
         LOG.warn("no space of the log could be given back, or prepared", e);
       }
@@ -182,7 +182,7 @@ final class NodeLog implements AutoCloseable {
     }
   }
 
-  /** Gives up the oldest segment, if that is due; whether it did. */
+  /** Frees the oldest segment if that is due, and returns whether it did. */
   private boolean cleanOldest() throws IOException {
     WalSegment oldest;
     List<Kept> kept = new ArrayList<>();
@@ -220,7 +220,7 @@ final class NodeLog implements AutoCloseable {
 
   private record Kept(GroupIndex group, long entry) {}
 
-  /** Copies some of the entries that are still needed. Returns which is next. */
+  /** Copies a batch of live entries. Returns the position in {@code kept} to continue at. */
   private int copy(long segment, List<Kept> kept, int from) throws IOException {
     synchronized (writing) {
       throwIfFailed();
@@ -246,7 +246,7 @@ final class NodeLog implements AutoCloseable {
     }
   }
 
-  /** Replicas that read get an error from then on. */
+  /** Closes the log; later reads by replicas fail. */
   @Override
   public void close() {
     cleaner.shutdown();

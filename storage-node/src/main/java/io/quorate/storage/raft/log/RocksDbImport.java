@@ -27,12 +27,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Converts the log of releases that kept it in RocksDB, at the first start. An interrupted
- * conversion starts over at the next one; the old files are deleted when it is complete.
+ * Migrates the RocksDB log of earlier releases at the first start. An interrupted migration starts
+ * over at the next start; the old files are deleted once it is complete.
  *
  * <pre>
  *   'E' group:u32 index:u64    an entry, as the Raft engine serialized it
- *   'C' group:u32 index:u64    a copy of an entry that changed the members
+ *   'C' group:u32 index:u64    a copy of a configuration entry
  *   'F' group:u32              index of the first entry kept: u64
  *   'V' group:u32              term:u64, node voted for (UTF-8, empty for none)
  *   'G' group id               the group's number: u32
@@ -46,9 +46,9 @@ record RocksDbImport(RocksDB db, NodeLog log) {
   private static final int BATCH_BYTES = 512 << 10;
 
   /**
-   * @param old the database's directory, which is seldom there
+   * @param old the database's directory, which usually does not exist
    * @param segments the directory of the new log
-   * @throws IOException when the database can't be used for a reason that is not damage
+   * @throws IOException when the database can't be used for a reason other than damage
    */
   static void run(Path old, Path segments) throws IOException {
     if (!Files.exists(old)) {
@@ -96,7 +96,7 @@ record RocksDbImport(RocksDB db, NodeLog log) {
         && !state.contains("Too many open files");
   }
 
-  /** Brings the database to where its write-ahead log ends: at the first bad record. */
+  /** Replays the old write-ahead log into the database, up to the first bad record. */
   private void replay(Path wal) throws IOException, RocksDBException {
     byte[] stored = db.get(new byte[] {'W'});
     if (stored == null || !Files.exists(wal)) {
@@ -134,7 +134,7 @@ record RocksDbImport(RocksDB db, NodeLog log) {
     }
   }
 
-  /** Of a damaged group nothing is taken over: the watermarks know that it was there. */
+  /** A damaged group is not imported; the watermarks still record that it existed. */
   private void copyGroups() throws IOException, RocksDBException {
     List<Integer> numbers = new ArrayList<>();
     scan(
@@ -176,7 +176,7 @@ record RocksDbImport(RocksDB db, NodeLog log) {
     entries.write();
   }
 
-  /** Entries that are next, until there are enough of them for a write. */
+  /** Buffers consecutive entries until they fill a write. */
   private final class Entries {
     private final int number;
     private final List<GroupLog.Entry> waiting = new ArrayList<>();
@@ -188,7 +188,7 @@ record RocksDbImport(RocksDB db, NodeLog log) {
       this.next = first;
     }
 
-    /** Behind a gap nothing is taken over, which the watermark shows. */
+    /** Entries after a gap are skipped; the watermark check detects the loss. */
     void add(long index, byte[] entry, boolean isConfiguration) throws IOException {
       if (index != next) {
         return;
@@ -218,7 +218,6 @@ record RocksDbImport(RocksDB db, NodeLog log) {
     return ByteBuffer.wrap(key).getLong(5);
   }
 
-  /** Takes a key and its value. */
   private interface Visitor {
     void visit(byte[] key, byte[] value) throws IOException;
   }

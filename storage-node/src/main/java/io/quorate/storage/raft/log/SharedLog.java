@@ -14,11 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The logs and votes of all groups of a node, and whether they can be trusted.
+ * The logs and votes of all groups of a node, with damage detection.
  *
- * <p>A replica that lost its log may have acknowledged entries or voted, so a lost log and a new
- * one must never look alike: groups are created once, and both the log and the watermark file know
- * which were. What one of them lost is found when the log opens; it is reported, never repaired.
+ * <p>A replica that lost its log may have acknowledged entries or voted, so a lost log must never
+ * look like a new one. Each group is created once, and both the log and the watermark file record
+ * it. A loss in either is detected when the log opens; it is reported, never repaired.
  *
  * <p>Thread-safe. Opening it reads the whole log.
  */
@@ -35,9 +35,9 @@ public final class SharedLog implements AutoCloseable {
   }
 
   /**
-   * Opens the files in a directory, or makes them.
+   * Opens the files in a directory, or creates them.
    *
-   * @throws UncheckedIOException when the files can't be used for a reason that is not damage:
+   * @throws UncheckedIOException when the files can't be used for a reason other than damage:
    *     another process has them open, the disk is full, permissions
    */
   public static SharedLog open(Path directory) {
@@ -54,7 +54,7 @@ public final class SharedLog implements AutoCloseable {
     }
   }
 
-  /** Finishes what a kill interrupted, and notes what only one side knows. */
+  /** Reconciles the log and the watermarks after a crash, and records mismatches as damage. */
   private synchronized void compareGroups() throws IOException {
     for (String groupId : watermarks.groups()) {
       WatermarkRecord record = record(groupId);
@@ -99,18 +99,18 @@ public final class SharedLog implements AutoCloseable {
     return new LogDamageException(damage);
   }
 
-  /** Whether a replica of the group was created here, be its log usable or not. */
+  /** Whether a replica of the group was created here, even if its log is unusable. */
   public synchronized boolean exists(String groupId) {
     return watermarks.find(groupId) != null || log.find(groupId) != null;
   }
 
-  /** What was found so far, for health. */
+  /** The damage found so far, for health checks. */
   public synchronized List<LogDamage> damages() {
     return new ArrayList<>(damages.values());
   }
 
   /**
-   * Begins a new, empty log. Durable when it returns.
+   * Creates an empty log for a group. Durable when it returns.
    *
    * @throws IllegalStateException when the group exists
    */
@@ -118,7 +118,7 @@ public final class SharedLog implements AutoCloseable {
     if (exists(groupId)) {
       throw new IllegalStateException("the log of group " + groupId + " exists");
     }
-    // The order tells the cases apart after a kill: see compareGroups.
+    // This order lets compareGroups distinguish the cases after a crash.
     WatermarkRecord record = watermarks.create(groupId);
     try {
       int number = log.groups().stream().mapToInt(group -> group.number).max().orElse(0) + 1;
@@ -131,10 +131,10 @@ public final class SharedLog implements AutoCloseable {
   }
 
   /**
-   * Opens the log of a group that exists.
+   * Opens the log of an existing group.
    *
-   * @throws LogDamageException when it must not be used; also when the group was never created
-   *     here, since the caller has reason to think that it was
+   * @throws LogDamageException when the log must not be used; also when the group was never created
+   *     here, since the caller expects it to exist
    */
   public synchronized GroupLog openGroup(String groupId) {
     LogDamage known = damages.get(groupId);
@@ -148,7 +148,7 @@ public final class SharedLog implements AutoCloseable {
           new LogDamage(groupId, LogDamage.Kind.LOG_MISSING, "there is no log of the group"));
     }
     try {
-      // Else the index may have what never reached the disk.
+      // After a failure, the index may hold changes that never reached the disk.
       log.throwIfFailed();
     } catch (IOException e) {
       throw new IllegalStateException("group " + groupId + " can't be opened", e);
@@ -160,12 +160,12 @@ public final class SharedLog implements AutoCloseable {
     return new GroupLog(log, group, record);
   }
 
-  /** Also notes damage that was found elsewhere, such as a missing snapshot. */
+  /** Records damage that was found elsewhere, such as a missing snapshot. */
   public synchronized LogDamageException damaged(LogDamage damage) {
     return note(damage);
   }
 
-  /** Forgets a group and its log, damaged or not. Its replica must be closed. */
+  /** Deletes a group and its log, damaged or not. Its replica must be closed. */
   public synchronized void destroy(String groupId) {
     WatermarkRecord record = watermarks.find(groupId);
     if (record != null) {
@@ -187,22 +187,22 @@ public final class SharedLog implements AutoCloseable {
     watermarks.free(groupId);
   }
 
-  /** Called once, when a write failed and all groups of the node must stop. */
+  /** Adds a listener, called once when a write fails and all groups of the node must stop. */
   public void onFailure(Consumer<Throwable> listener) {
     log.onFailure(listener);
   }
 
-  /** Of all groups, since it was opened. */
+  /** Bytes written for all groups since the log was opened. */
   public long writtenBytes() {
     return log.writtenBytes();
   }
 
-  /** Is told how long each sync took, in nanoseconds. */
+  /** Sets the listener that receives the duration of each sync, in nanoseconds. */
   public void onSync(LongConsumer listener) {
     log.onSync(listener);
   }
 
-  /** Replicas must be closed before. */
+  /** Closes the log. Replicas must be closed first. */
   @Override
   public synchronized void close() {
     log.close();

@@ -1,9 +1,9 @@
 package io.quorate.storage.raft.log;
 
 /**
- * A replica's term and whom it voted for in it.
+ * A replica's term and its vote in that term.
  *
- * @param votedFor the engine's name of the peer, empty for nobody
+ * @param votedFor the engine's name of the peer, empty for no vote
  */
 public record Vote(long term, String votedFor) {
   static final Vote NONE = new Vote(0, "");

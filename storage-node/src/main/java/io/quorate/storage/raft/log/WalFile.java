@@ -7,10 +7,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** A file that a segment is written to: the place where tests let disks fail. Not thread-safe. */
+/** A segment file open for writing; tests inject disk faults here. Not thread-safe. */
 interface WalFile extends Closeable {
 
-  /** Opens a file, or makes it. */
+  /** Opens a file, creating it if necessary. */
   interface Opener {
     WalFile open(Path path) throws IOException;
   }
@@ -18,7 +18,7 @@ interface WalFile extends Closeable {
   /** Writes all that remains in the buffer. */
   void write(ByteBuffer bytes, long position) throws IOException;
 
-  /** What was written is on disk when it returns. */
+  /** Syncs all earlier writes to disk. */
   void force() throws IOException;
 
   static WalFile open(Path path) throws IOException {

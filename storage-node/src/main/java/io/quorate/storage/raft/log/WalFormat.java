@@ -5,8 +5,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the log lies on disk; all numbers are big-endian. Payloads are {@link LogChange}s; those of
- * version 1 were batches for RocksDB: see {@link RocksDbImport}.
+ * The on-disk format of the log; all numbers are big-endian. Payloads are {@link LogChange}s; those
+ * of version 1 were RocksDB write batches: see {@link RocksDbImport}.
  *
  * <pre>
  *   segment = header:64 record*
@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  *   record  = crc32c:u32 length:u32 incarnation:u64 sequence:u64 payload, zeros to 8 bytes
  * </pre>
  *
- * <p>A checksum covers what follows it, but not a record's zeros at the end. Files are used again
- * without being emptied, so whole records of former times lie behind the newest one: they differ in
- * the incarnation, which is the opening of the log that wrote them, or in the sequence, which goes
- * on over all segments and never back. Stateless.
+ * <p>A checksum covers what follows it, except a record's padding. Files are recycled without being
+ * erased, so valid stale records follow the newest one. They differ in the incarnation, which
+ * identifies the opening of the log that wrote them, or in the sequence number, which increases
+ * across all segments. Stateless.
  */
 final class WalFormat {
   static final int VERSION = 2;
@@ -29,13 +29,13 @@ final class WalFormat {
   private static final int AT_HEADER_CRC = 8;
   private static final int AT_VERSION = 12;
 
-  /** What a segment says of itself. */
+  /** A segment's header. */
   record Header(int version, long incarnation, long number, long firstSequence) {}
 
   /**
-   * A whole record.
+   * A valid record.
    *
-   * @param end where the next one begins
+   * @param end the offset of the next record
    */
   record Entry(long sequence, int payloadAt, int length, int end) {
     byte[] payload(ByteBuffer segment) {
@@ -55,7 +55,7 @@ final class WalFormat {
     return header.array();
   }
 
-  /** Null when there is none, or a damaged one. Of an unknown version only that is known. */
+  /** Null when the header is missing or damaged. With an unknown version, only that is valid. */
   static @Nullable Header header(ByteBuffer segment) {
     if (segment.limit() < HEADER_BYTES
         || segment.getLong(0) != MAGIC
@@ -66,12 +66,12 @@ final class WalFormat {
         segment.getInt(AT_VERSION), segment.getLong(16), segment.getLong(24), segment.getLong(32));
   }
 
-  /** How many bytes a record takes. */
+  /** The size of a record, including its header and padding. */
   static long recordBytes(int payloadBytes) {
     return (RECORD_HEADER_BYTES + (long) payloadBytes + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
   }
 
-  /** What stands before a payload. */
+  /** Encodes the record header for a payload. */
   static byte[] recordHeader(long incarnation, long sequence, LogChange payload) {
     ByteBuffer header = ByteBuffer.allocate(RECORD_HEADER_BYTES);
     header.putInt(0).putInt(payload.bytes()).putLong(incarnation).putLong(sequence);
@@ -83,12 +83,12 @@ final class WalFormat {
     return header.array();
   }
 
-  /** The sequence of the record that may lie here. */
+  /** Reads the sequence number at a possible record offset, without validation. */
   static long sequence(ByteBuffer segment, int at) {
     return segment.getLong(at + 16);
   }
 
-  /** The record of an incarnation that lies here; null when there is no whole one. */
+  /** Parses the record at an offset; null unless it is valid and of this incarnation. */
   static @Nullable Entry record(ByteBuffer segment, int at, long incarnation) {
     if (at + RECORD_HEADER_BYTES > segment.limit() || segment.getLong(at + 8) != incarnation) {
       return null;

@@ -10,28 +10,27 @@ import java.util.Deque;
 import java.util.Locale;
 
 /**
- * The files of the log that are not in use.
+ * Pool of spare segment files, preallocated or recycled.
  *
- * <p>To overwrite a file costs half of what it costs to let one grow, since the file system has
- * nothing to note. So files are used again, and new ones are filled with zeros, unless the syncs
- * are so large that this would cost more than it saves. A file's name is for people: its header
- * says what it contains, so renaming needs no sync, and a name that a power loss took back misleads
- * nobody.
+ * <p>Overwriting a file costs half as much as extending one, since the file system has no metadata
+ * to update. So files are recycled, and new ones are filled with zeros, unless syncs are so large
+ * that this would cost more than it saves. File names are informative only: the header identifies a
+ * segment, so a rename needs no sync and may be undone by a power loss.
  *
- * <p>Thread-safe: the writer takes files, the cleaner brings them back.
+ * <p>Thread-safe: the writer takes files, the cleaner returns them.
  */
 final class WalPool {
   static final String IN_USE = ".wal";
   static final String SPARE = ".spare";
 
-  // A snapshot releases many segments at once. Each that is not kept is written twice: the next
-  // one is filled with zeros first. So many are kept while the disk has ample space.
+  // A snapshot frees many segments at once. Each one that is deleted doubles the writes, since its
+  // replacement is zero-filled first. So many spares are kept while the disk has ample space.
   private static final int MIN_SPARES = 4;
   private static final int MAX_SPARES = 32;
   private static final long AMPLE_BYTES = 8L << 30;
 
   private static final int MAX_SEGMENT_BYTES = 8 << 20;
-  // The reserve that writes leave free on a small disk must hold some segments.
+  // On a small disk, the reserved free space must hold several segments.
   private static final int SEGMENTS_PER_DISK = 128;
   private static final int ZEROS_BYTES = 64 << 10;
   private static final int LARGE_SYNC_BYTES = 48 << 10;
@@ -43,10 +42,10 @@ final class WalPool {
   private final Deque<Path> spares = new ArrayDeque<>();
   private long nextNumber;
 
-  /** The average in the last segment. */
+  /** The average over the previous segment. */
   private volatile long bytesPerSync;
 
-  /** A file that is open for writing, with the number that its header must say. */
+  /** A file open for writing, with the segment number for its header. */
   record Taken(Path path, long number, long bytes, WalFile file) {}
 
   WalPool(Path directory, WalFile.Opener opener, int segmentBytes, long nextNumber) {
@@ -54,7 +53,7 @@ final class WalPool {
   }
 
   /**
-   * @param ampleBytes the free space above which the disk's space counts as ample
+   * @param ampleBytes the free disk space above which space counts as ample
    */
   WalPool(
       Path directory, WalFile.Opener opener, int segmentBytes, long nextNumber, long ampleBytes) {
@@ -65,7 +64,7 @@ final class WalPool {
     this.nextNumber = nextNumber;
   }
 
-  /** A size that suits the disk of a directory. */
+  /** Chooses a segment size for the disk that holds the directory. */
   static int segmentBytes(Path directory) throws IOException {
     long share = Files.getFileStore(directory).getTotalSpace() / SEGMENTS_PER_DISK;
     return (int) Math.max(4 * ZEROS_BYTES, Math.min(MAX_SEGMENT_BYTES, share)) & -ZEROS_BYTES;
@@ -79,7 +78,7 @@ final class WalPool {
     bytesPerSync = bytes;
   }
 
-  /** A file of at least this size. */
+  /** Takes a file of at least this size. */
   synchronized Taken take(long atLeast) throws IOException {
     long number = nextNumber++;
     Path path = directory.resolve(name(number, IN_USE));
@@ -93,7 +92,7 @@ final class WalPool {
     return new Taken(path, number, segmentBytes, opener.open(path));
   }
 
-  /** Makes a spare file when there is none, so that no writer has to wait for one. */
+  /** Preallocates a spare file if there is none, so that no writer has to wait for one. */
   synchronized void prepare() throws IOException {
     if (spares.isEmpty()) {
       Path path = directory.resolve(name(nextNumber++, SPARE));
@@ -116,21 +115,21 @@ final class WalPool {
       }
       file.force();
     } catch (IOException e) {
-      // Mostly a full disk, which half a spare file would keep full.
+      // Usually the disk is full, and a partial file would keep it full.
       Files.deleteIfExists(path);
       throw e;
     }
     DurableFiles.syncDirectory(directory);
   }
 
-  /** Takes a file back whose records nobody needs any more. */
+  /** Recycles or deletes a segment file whose records are no longer needed. */
   synchronized void recycle(Path path) throws IOException {
     if (spares.size() >= (hasAmpleSpace() ? MAX_SPARES : MIN_SPARES)
         || Files.size(path) != segmentBytes) {
       Files.delete(path);
       return;
     }
-    // Needs no sync: if it comes back, reading it again changes nothing.
+    // No sync needed: if the old header comes back, replaying the segment changes nothing.
     try (WalFile file = opener.open(path)) {
       file.write(ByteBuffer.allocate(WalFormat.HEADER_BYTES), 0);
     }

@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file of the log, for reading. Thread-safe.
+ * A segment file, for reading. Thread-safe.
  *
- * <p>Not by a channel: an interrupted reader would close it for all.
+ * <p>Uses no {@code FileChannel}: an interrupted reader would close it for all threads.
  */
 final class WalSegment implements AutoCloseable {
   private final Path path;
@@ -37,7 +37,7 @@ final class WalSegment implements AutoCloseable {
     return bytes;
   }
 
-  /** Null once it is closed. */
+  /** Reads a range; returns null once the segment is closed. */
   synchronized byte @Nullable [] read(long at, int length) throws IOException {
     if (closed) {
       return null;

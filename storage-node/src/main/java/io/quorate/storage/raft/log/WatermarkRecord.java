@@ -7,16 +7,16 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's record in the watermark file: that the group exists here, and two slots that are
- * written in turns, so that a kill in the middle of a store leaves the other one.
+ * A group's record in the watermark file. It marks the group as existing here and has two slots
+ * that are written alternately, so that a kill during a write leaves the other intact.
  *
  * <pre>
- *   slot = sequence:u64 lastIndex:u64 term:u64 votedFor:u64 (a hash, 0 for nobody) crc32c:u32
+ *   slot = sequence:u64 lastIndex:u64 term:u64 votedFor:u64 (a hash, 0 for none) crc32c:u32
  *          unused:u32 changes:u64 crc32c:u32 (of all fields)
  * </pre>
  *
- * <p>A sequence with bit 62 says that the slot has a second checksum. Older files lack the bit, and
- * may lack that checksum and the changes: both are 0 then.
+ * <p>Bit 62 of the sequence marks a slot that has the second checksum. Older files lack the bit,
+ * and may lack that checksum and the changes field: both are 0 then.
  */
 final class WatermarkRecord {
   static final int BYTES = 256;
@@ -32,17 +32,17 @@ final class WatermarkRecord {
   private static final int AT_CHANGES_CRC = 48;
   private static final long HAS_CHANGES = 1L << 62;
 
-  /** States are words that no single flipped bit turns into another. */
+  /** Each state is stored as a word that no single bit flip turns into another state's. */
   enum State {
     FREE(0),
-    /** The record is there and the database's may be. */
+    /** The record exists; the group may not be in the log yet. */
     CREATING(0x4352_4541),
     CREATED(0x4c49_5645),
-    /** The database's record may be gone. */
+    /** The group may already be removed from the log. */
     REMOVING(0x474f_4e45),
-    /** Its slots were found damaged once: that is not forgotten by writing them anew. */
+    /** The slots were found damaged; rewriting them does not clear this state. */
     BAD(0x4241_4421),
-    /** No word that was ever written. */
+    /** The stored word matches no state. */
     UNKNOWN(-1);
 
     private final int word;
@@ -53,9 +53,9 @@ final class WatermarkRecord {
   }
 
   /**
-   * What was synced.
+   * The synced state of a group's log.
    *
-   * @param changes the number of the last change of the group's log
+   * @param changes the number of the last change to the group's log
    */
   record Position(long lastIndex, long term, long votedForHash, long changes) {
     private static final Position NOTHING = new Position(0, 0, 0, 0);
@@ -108,7 +108,7 @@ final class WatermarkRecord {
     map.put(at + AT_GROUP, id);
     map.putInt(at + AT_GROUP_CRC, crc(at + AT_LENGTH, AT_GROUP_CRC - AT_LENGTH));
     settle();
-    // The state comes last: a record with a state is whole.
+    // The state is written last, so a record with a state is complete.
     force();
     become(State.CREATING);
   }
@@ -129,39 +129,39 @@ final class WatermarkRecord {
     map.force(at, BYTES);
   }
 
-  /** The log ends here, durably. */
+  /** Records the last durable log index. */
   synchronized void appended(long lastIndex) {
     store(position.endingAt(lastIndex));
   }
 
-  /** This change is durable, and with it all before. */
+  /** Records that this change and all earlier ones are durable. */
   synchronized void changed(long change) {
     if (change > position.changes) {
       store(new Position(position.lastIndex, position.term, position.votedForHash, change));
     }
   }
 
-  /** The log is about to be truncated to here. Durable when it returns. */
+  /** Lowers the last index before the log is truncated. Durable when it returns. */
   synchronized void lowered(long lastIndex) {
     if (lastIndex < position.lastIndex) {
       store(position.endingAt(lastIndex));
-      // Both slots: the older one, too, is ahead of the log from now on.
+      // Write both slots: the older one would be ahead of the truncated log too.
       store(position);
       force();
     }
   }
 
-  /** This vote is durable. */
+  /** Records that this vote is durable. */
   synchronized void voted(Vote vote) {
     store(new Position(position.lastIndex, vote.term(), hash(vote.votedFor()), position.changes));
   }
 
-  /** What was synced, as read when the file was opened and kept since. */
+  /** The synced state, as read when the file was opened and updated since. */
   synchronized Position position() {
     return position;
   }
 
-  /** Writes both slots alike, so that a flipped bit in either is noticed. */
+  /** Writes the same state to both slots, so that a flipped bit in either is noticed. */
   synchronized void settle() {
     store(position);
     store(position);
@@ -181,9 +181,9 @@ final class WatermarkRecord {
   }
 
   /**
-   * Reads the newest whole slot, to go on from there.
+   * Loads the newest valid slot.
    *
-   * @param bothWhole whether a bad slot can't be a store that was cut off
+   * @param bothWhole whether both slots must be valid, because a torn write is ruled out
    * @return false when the record is damaged
    */
   synchronized boolean read(boolean bothWhole) {
@@ -225,7 +225,7 @@ final class WatermarkRecord {
     return (int) crc.getValue();
   }
 
-  /** 64 bits of FNV-1a; 0 stands for nobody. */
+  /** 64-bit FNV-1a; 0 stands for no vote. */
   static long hash(String votedFor) {
     if (votedFor.isEmpty()) {
       return 0;

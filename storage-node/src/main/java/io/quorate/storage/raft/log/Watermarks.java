@@ -19,14 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What was synced, noted outside of the database that may forget it: a small mapped file with a
- * record per group.
+ * Durability watermarks: what was synced, recorded outside the log so that its loss is detected. A
+ * small memory-mapped file with a record per group.
  *
  * <p>A write-ahead log ends at its first bad record, which may be a crash's torn tail or damage to
- * what was acknowledged. So each sync is followed by a store into this file. The stores need no
- * sync of their own: after a killed process the page cache has them, and after a power loss the
- * file may be older than the log but never ahead of it. Only what makes a record go back, and what
- * says which groups exist, is forced to disk, before the log follows.
+ * acknowledged data. So each sync is followed by a write to this file. These writes need no sync of
+ * their own: the page cache survives a killed process, and after a power loss the file may be
+ * behind the log but never ahead of it. Only lowered watermarks and the creation and removal of
+ * groups are synced, before the log changes.
  *
  * <pre>
  *   file   = header:4096 record*1024
@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
  *   record = state:u32 length:u32 group:64 crc32c:u32 ... (128 bytes), then two slots of 64 bytes
  * </pre>
  *
- * <p>Thread-safe. The file is written in full when it is made: a mapped store into a hole of a full
- * disk would kill the process.
+ * <p>Thread-safe. The file is fully allocated when it is created: a mapped write into a hole on a
+ * full disk would kill the process.
  */
 final class Watermarks implements AutoCloseable {
   static final int MAX_GROUPS = 1024;
@@ -56,7 +56,7 @@ final class Watermarks implements AutoCloseable {
     this.map = map;
   }
 
-  /** Opens the file; makes a new one when there is none, or one that is not such a file. */
+  /** Opens the file; creates a new one when it is missing or not a watermark file. */
   static Watermarks open(Path file) throws IOException {
     if (Files.exists(file) && !isWatermarkFile(file)) {
       Path aside = file.resolveSibling(file.getFileName() + ".damaged");
@@ -97,7 +97,7 @@ final class Watermarks implements AutoCloseable {
           record.become(WatermarkRecord.State.BAD);
         }
       } else if (record.state() != WatermarkRecord.State.FREE) {
-        // Its group is told apart by the database's list, where this record is then missing.
+        // The group is detected later: the log lists it, but it has no watermark.
         LOG.error("record {} of {} is damaged and cleared", i, file);
         record.clear();
       }
@@ -118,7 +118,7 @@ final class Watermarks implements AutoCloseable {
     return records.get(groupId);
   }
 
-  /** A record for a new group, in the state CREATING, on disk. */
+  /** Creates a durable record for a new group, in the state CREATING. */
   synchronized WatermarkRecord create(String groupId) {
     if (records.containsKey(groupId)) {
       throw new IllegalStateException("group " + groupId + " has a watermark");
@@ -144,7 +144,7 @@ final class Watermarks implements AutoCloseable {
     }
   }
 
-  /** The database was closed and everything in it is synced. */
+  /** Marks a clean shutdown. The log must be synced and closed first. */
   @Override
   public synchronized void close() {
     records.values().forEach(WatermarkRecord::settle);

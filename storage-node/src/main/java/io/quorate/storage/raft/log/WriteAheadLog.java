@@ -7,12 +7,12 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The segments, the last of which is written.
+ * The write-ahead log: a sequence of segments, of which the last is appended to.
  *
- * <p>Records gather in a buffer, so that a commit is one write. One that does not fit the buffer is
- * written in several: whether it is whole is what its checksum says. A segment that is left is
- * forced first: a force of the next one then covers all that was written, and no hole can lie
- * before a record that was acknowledged.
+ * <p>Records are buffered, so that a commit is one write. A record larger than the buffer takes
+ * several writes; its checksum shows whether it is complete. A segment is synced before the next
+ * one begins, so syncing the last one covers all writes, and no hole can precede an acknowledged
+ * record.
  *
  * <p>One thread at a time uses it, but any may {@link #read}. After an exception nothing may be
  * appended.
@@ -29,7 +29,7 @@ final class WriteAheadLog implements AutoCloseable {
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
   private long sequence;
   private long bytes;
-  // Of the last segment.
+  // State of the last segment.
   private @Nullable WalFile file;
   private long fileBytes;
   private long position;
@@ -37,12 +37,12 @@ final class WriteAheadLog implements AutoCloseable {
   private int syncs;
 
   /**
-   * Begins a segment, durably: the incarnation is on disk before any record of it.
+   * Starts a segment and syncs it, so the incarnation is on disk before any of its records.
    *
-   * @param index of all records before
-   * @param before segments that former processes wrote
+   * @param index the index of all earlier records
+   * @param before segments that earlier processes wrote
    * @param incarnation greater than that of any record in any file
-   * @param sequence of the last record before
+   * @param sequence the sequence number of the last existing record
    */
   WriteAheadLog(
       WalPool pool, LogIndex index, Collection<WalSegment> before, long incarnation, long sequence)
@@ -59,7 +59,7 @@ final class WriteAheadLog implements AutoCloseable {
     sync();
   }
 
-  /** Adds a record and applies it to the index; {@link #sync} gives it to the disk. */
+  /** Appends a record and applies it to the index; {@link #sync} makes it durable. */
   void append(LogChange change) throws IOException {
     if (position + buffer.position() + WalFormat.recordBytes(change.bytes()) > fileBytes) {
       begin(change.bytes());
@@ -67,7 +67,7 @@ final class WriteAheadLog implements AutoCloseable {
     index.number(change);
     int at = put(change);
     if (change.kind() == LogChange.COPY) {
-      // Its entry may be read at once, unlike those whose writers wait for the sync.
+      // A copied entry may be read at once, unlike new ones, whose writers wait for the sync.
       write();
     }
     index.apply(ByteBuffer.wrap(change.head()), segments.lastKey(), at);
@@ -95,7 +95,7 @@ final class WriteAheadLog implements AutoCloseable {
     var unused = put(table);
   }
 
-  /** Returns where the payload begins in the segment. */
+  /** Buffers a record and returns the offset of its payload in the segment. */
   private int put(LogChange change) throws IOException {
     sequence++;
     put(WalFormat.recordHeader(incarnation, sequence, change), WalFormat.RECORD_HEADER_BYTES);
@@ -132,7 +132,7 @@ final class WriteAheadLog implements AutoCloseable {
     }
   }
 
-  /** What was appended is on disk when it returns. */
+  /** Makes all appended records durable. */
   void sync() throws IOException {
     write();
     force();
@@ -146,7 +146,7 @@ final class WriteAheadLog implements AutoCloseable {
     }
   }
 
-  /** A synced entry; null when the log does not have it. */
+  /** Reads a synced entry; null when the log does not have it. */
   byte @Nullable [] read(GroupIndex group, long entry) throws IOException {
     while (true) {
       GroupIndex.Place place = group.place(entry);
@@ -155,7 +155,7 @@ final class WriteAheadLog implements AutoCloseable {
       }
       WalSegment segment = segments.get(place.segment());
       byte[] read = segment == null ? null : segment.read(place.at(), place.size());
-      // Its segment may have been given up meanwhile, and overwritten: then it lies elsewhere.
+      // Retry if the entry has moved: its segment may have been recycled during the read.
       if (place.equals(group.place(entry))) {
         if (read == null) {
           throw new IOException("the log is closed");
@@ -170,21 +170,21 @@ final class WriteAheadLog implements AutoCloseable {
     return bytes;
   }
 
-  /** The first segment; null when it is the one that is written. */
+  /** The oldest segment; null when it is the active one. */
   @Nullable WalSegment oldest() {
     return segments.size() == 1 ? null : segments.firstEntry().getValue();
   }
 
-  /** Gives up the oldest segment, whose entries nobody needs. */
+  /** Removes the oldest segment, which must have no live entries. */
   WalSegment release() throws IOException {
-    // What they were dropped or copied by is durable before they go.
+    // The records that dropped or copied its entries must be durable first.
     sync();
     WalSegment oldest = segments.pollFirstEntry().getValue();
     bytes -= oldest.bytes();
     return oldest;
   }
 
-  /** Writes nothing more. */
+  /** Closes the files without flushing. */
   @Override
   public void close() throws IOException {
     if (file != null) {

@@ -1,5 +1,5 @@
 /**
- * The logs and votes of all Raft groups of a node, in segment files that they share, and the
- * watermarks that detect damage. Knows no Raft engine.
+ * The logs and votes of all Raft groups of a node, in shared segment files, and the watermarks that
+ * detect damage. Independent of the Raft engine.
  */
 package io.quorate.storage.raft.log;

@@ -17,10 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One open stream to a peer, after its handshake: our calls go out, their replies come back.
+ * An outbound stream to a peer, after the handshake: sends requests and receives their replies.
  *
- * <p>Calls come from any thread; everything else happens on the stream's event loop. Each call ends
- * once: by its reply, its deadline, or the stream's end.
+ * <p>Calls come from any thread; everything else happens on the stream's event loop. Each call
+ * completes once: by its reply, its deadline, or the closing of the stream.
  */
 final class ClientStream {
   private static final Logger LOG = LoggerFactory.getLogger(ClientStream.class);
@@ -30,7 +30,7 @@ final class ClientStream {
   private static final long PING_AFTER_NANOS = 1_000_000_000L;
   private static final long DEAD_AFTER_NANOS = 4_000_000_000L;
 
-  /** A call that waits for its reply. Ended by whoever removes it from the table. */
+  /** A call awaiting its reply. The thread that removes it from {@code pending} completes it. */
   private record PendingCall(ReplyHandler handler, long deadlineNanos) {}
 
   private final String peer;
@@ -60,7 +60,7 @@ final class ClientStream {
         new FrameWriter(context, request, MAX_QUEUED_BYTES, e -> close("writing failed: " + e));
   }
 
-  /** A full queue rejects calls by itself, but for the urgent ones. */
+  /** True even when the send queue is full, which rejects non-urgent calls by itself. */
   boolean isOpen() {
     return !closed.get();
   }
@@ -77,14 +77,14 @@ final class ClientStream {
     pending.put(call, waiting);
     boolean offered = urgent ? writer.offerUrgent(frame) : writer.offer(frame);
     if (!offered || closed.get()) {
-      // When the stream's end has failed the call meanwhile, throwing too would end it twice.
+      // If close() has already failed the call, throwing too would complete it twice.
       if (pending.remove(call, waiting)) {
         throw new IOException("the stream to node " + peer + " is closed or full");
       }
     }
   }
 
-  /** A batch from the peer. On the event loop. */
+  /** Handles a batch of frames from the peer. Runs on the event loop. */
   void receive(Buffer batch) {
     heardNanos = System.nanoTime();
     try {
@@ -101,7 +101,7 @@ final class ClientStream {
     }
   }
 
-  /** Ends calls that are overdue, and the stream when its peer is silent. From a timer. */
+  /** Fails overdue calls, pings an idle peer and closes a dead stream. Called by a timer. */
   void tick(long nowNanos) {
     for (var entry : pending.entrySet()) {
       PendingCall waiting = entry.getValue();
@@ -110,7 +110,7 @@ final class ClientStream {
       }
     }
     if (nowNanos - tickedNanos > PING_AFTER_NANOS) {
-      // This process paused: what the peer has sent meanwhile may not be read yet.
+      // This process was paused, so data from the peer may still be unread.
       heardNanos = nowNanos;
     }
     tickedNanos = nowNanos;
@@ -134,7 +134,7 @@ final class ClientStream {
         .onFailure(e -> close("ping failed: " + e.getMessage()));
   }
 
-  /** From any thread, any number of times. */
+  /** Closes the stream and fails pending calls. Thread-safe and idempotent. */
   void close(String reason) {
     if (!closed.compareAndSet(false, true)) {
       return;

@@ -9,7 +9,7 @@ import java.io.IOException;
 /** The message of a frame, still serialized. */
 public record FramePayload(byte[] bytes, int offset, int length) {
   public <M extends Message> M parse(Parser<M> parser) throws IOException {
-    // Of a bare array, byte strings would be copied.
+    // Parsing a plain array would copy the byte strings.
     CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes, offset, length).newCodedInput();
     in.enableAliasing(true);
     M message = parser.parseFrom(in);

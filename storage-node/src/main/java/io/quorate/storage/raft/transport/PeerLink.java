@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a stream to one peer: connects, shakes hands, and connects again after a pause.
+ * Maintains the outbound stream to one peer: connect, handshake, and reconnect with backoff.
  *
  * <pre>
  *   idle ──connect──> connecting ──hello accepted──> ready
@@ -31,10 +31,10 @@ import org.slf4j.LoggerFactory;
  *                       pausing <──────────────────────┘
  * </pre>
  *
- * <p>A stream that ends, and then a port at which nobody listens, is a process that is gone, and is
- * told at once; a network that fails never looks like that.
+ * <p>A closed stream followed by a refused connection means that the peer's process is gone, which
+ * is reported at once; a network failure never looks like that.
  *
- * <p>Raft engines ask for connections under their locks, so nothing here waits: a call without a
+ * <p>Raft engines request connections under their locks, so nothing here blocks: a call without a
  * ready stream fails at once. The state changes on this link's event loop only; {@link #stream} is
  * read from any thread.
  */
@@ -47,10 +47,10 @@ final class PeerLink {
   private static final long NO_ADDRESS_PAUSE_MS = 250;
   private static final long REFUSED_PAUSE_MS = 3_000;
 
-  /** Of the first attempt; the next ones have three times as long, for a busy machine. */
+  /** Timeout of the first attempt; retries get three times as long, for a busy machine. */
   private static final long HANDSHAKE_MS = 3_000;
 
-  /** What was written can't be overtaken any more. */
+  /** Urgent frames can't overtake bytes that are already in this queue. */
   private static final int WRITE_QUEUE_BYTES = 1 << 20;
 
   private enum State {
@@ -72,13 +72,13 @@ final class PeerLink {
   // Confined to the context.
   private State state = State.IDLE;
   private long pauseMs = FIRST_PAUSE_MS;
-  // Attempts without a stream: each makes the next one try another address of the peer.
+  // Failed attempts; each one moves on to the peer's next address.
   private int misses;
-  // Why the last stream was refused: the same reason is logged once.
+  // Why the last stream was rejected, so that a repeated reason is logged once.
   private String lastRefusal = "";
   // Counts connection attempts, so that a timer or handler of an old one does nothing.
   private long attempt;
-  // The attempt that follows the end of a stream.
+  // The number of the first attempt after a stream has closed.
   private long probe;
   private @Nullable GrpcClientRequest<Buffer, Buffer> greeting;
 
@@ -112,21 +112,21 @@ final class PeerLink {
     current.call(kind, request, urgent, handler, timeoutMs);
   }
 
-  /** Begins to connect unless that is under way. Never waits. */
+  /** Starts connecting if the link is idle. Never blocks. */
   void connect() {
     if (stream == null) {
       context.runOnContext(ignored -> start(false));
     }
   }
 
-  /** The peer was heard of: a pause before the next attempt makes no sense. */
+  /** Connects without waiting for the backoff, because the peer is known to be up. */
   void connectNow() {
     if (stream == null) {
       context.runOnContext(ignored -> start(true));
     }
   }
 
-  /** Gives up the current stream; the next use makes another. */
+  /** Closes the current stream; the link then reconnects. */
   void disconnect(String reason) {
     ClientStream current = stream;
     if (current != null) {
@@ -224,7 +224,7 @@ final class PeerLink {
         ignored -> {
           if (mine == attempt && state == State.READY) {
             stream = null;
-            // The pause makes this attempt number two on.
+            // pause() and open() each increment the attempt number.
             probe = attempt + 2;
             pause(PROBE_PAUSE_MS, reason);
           }
@@ -250,7 +250,7 @@ final class PeerLink {
         });
   }
 
-  /** One attempt from the sent hello to the peer's, and then the way of its batches. */
+  /** The handshake of one attempt; afterwards it forwards received batches to the stream. */
   private final class Handshake {
     private final long mine;
     private final GrpcClientRequest<Buffer, Buffer> request;

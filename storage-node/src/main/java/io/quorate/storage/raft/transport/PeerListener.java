@@ -1,11 +1,11 @@
 package io.quorate.storage.raft.transport;
 
-/** What the transport's owner learns of the other nodes. Called on event loops: must not block. */
+/** Receives the transport's events about peers. Called on event loops: must not block. */
 public interface PeerListener {
   /** A peer whose identity was verified opened a stream. */
   RequestHandler accepted(ServerStream stream);
 
-  /** Calls to a node go out from now on. */
+  /** The outbound stream to a node is ready for calls. */
   void connected(String nodeId);
 
   /** The process of a node ended. */

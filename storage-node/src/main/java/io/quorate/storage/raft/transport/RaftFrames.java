@@ -13,19 +13,19 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
 /**
- * Frames of the Raft stream, as raft.proto describes them.
+ * Codec for the frames of the Raft stream, as raft.proto describes them.
  *
- * <p>A message is serialized once, behind its header, on the thread that sends it; reading parses
- * out of the received array without copying its byte strings. TCP's checksum misses what busy
- * networks damage in years, so each frame has one that does not.
+ * <p>A message is serialized once, after its header, on the sending thread; decoding parses the
+ * received array without copying byte strings. Each frame has its own checksum, because over the
+ * years TCP's misses some corruption on busy networks.
  */
 final class RaftFrames {
-  /** Said in each hello, so that nodes of versions that frame in another way find out at once. */
+  /** Sent in each hello, so that nodes with different frame formats notice at once. */
   static final int FORMAT = 1;
 
   private static final int CHECKSUM_BYTES = 8;
 
-  /** Where kind and call begin in a frame: the length shows itself to be right. */
+  /** The checksum starts at the kind and call id; a wrong length makes it fail anyway. */
   private static final int COVERED_FROM = 4;
 
   private static final VarHandle LONG =
@@ -33,7 +33,7 @@ final class RaftFrames {
 
   private RaftFrames() {}
 
-  /** Takes the frames of a batch. */
+  /** Receives the frames of a batch. */
   interface Sink {
     void frame(int kind, long call, FramePayload payload) throws IOException;
   }

@@ -22,12 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raft messages between nodes: one gRPC stream per ordered pair of nodes, on the node's one port,
- * for all groups.
+ * Raft transport: one gRPC stream per ordered pair of nodes, shared by all groups, on the node's
+ * single port.
  *
- * <p>SOFAJRaft's own transport is a port of its own with a connection per pair, a deserializer that
- * makes arbitrary objects, and requests that change membership. This one carries Raft's messages
- * only, between nodes whose identity was checked on both sides.
+ * <p>SOFAJRaft's own transport needs a separate port with a connection per pair, deserializes
+ * arbitrary objects, and accepts membership change requests. This one carries Raft messages only,
+ * between mutually authenticated nodes.
  *
  * <p>Thread-safe.
  */
@@ -42,7 +42,7 @@ public final class RaftTransport implements AutoCloseable {
   private final ConcurrentMap<String, PeerLink> links = new ConcurrentHashMap<>();
   private final ConcurrentMap<String, ServerStream> accepted = new ConcurrentHashMap<>();
 
-  /** Why a node's last stream was refused. */
+  /** Why each node's last stream was rejected. */
   private final ConcurrentMap<String, String> refusals = new ConcurrentHashMap<>();
 
   private final long ticker;
@@ -60,21 +60,21 @@ public final class RaftTransport implements AutoCloseable {
     server.callHandler(Methods.RAFT_EXCHANGE.server(), this::accept);
   }
 
-  /** Whether calls to a node would go out now. */
+  /** Whether the stream to a node is ready for calls. */
   public boolean isConnected(String nodeId) {
     PeerLink link = links.get(nodeId);
     return link != null && link.isReady();
   }
 
-  /** Begins to connect to a node and keeps the stream from then on. */
+  /** Starts connecting to a node and keeps the stream open from then on. */
   public void connect(String nodeId) {
     link(nodeId).connect();
   }
 
   /**
-   * Sends a request. Never waits: without a ready stream the call fails, and one is opened.
+   * Sends a request. Never blocks: without a ready stream the call fails, and one is opened.
    *
-   * @param urgent whether the request overtakes others that wait to be sent
+   * @param urgent whether the request overtakes queued ones
    * @throws IOException when the request was not sent; the handler is then not called
    */
   public void call(
@@ -119,7 +119,7 @@ public final class RaftTransport implements AutoCloseable {
     request.endHandler(ignored -> greeting.ended("ended by the peer"));
   }
 
-  /** An inbound stream from the peer's hello on. Confined to its event loop. */
+  /** Handles an inbound stream, starting with the peer's hello. Confined to its event loop. */
   private final class Greeting {
     private final GrpcServerRequest<Buffer, Buffer> request;
     private @Nullable ServerStream stream;
@@ -149,7 +149,7 @@ public final class RaftTransport implements AutoCloseable {
       RaftHello.Builder answer = options.hello();
       GrpcServerResponse<Buffer, Buffer> response = request.response();
       if (refusal != null) {
-        // A removed node that still runs tries again and again.
+        // Log once: a removed node that is still running keeps retrying.
         if (!refusal.equals(refusals.put(peer, refusal))) {
           LOG.warn("a Raft stream of node {} was rejected: {}", peer, refusal);
         }
@@ -173,7 +173,7 @@ public final class RaftTransport implements AutoCloseable {
       link(peer).connectNow();
     }
 
-    /** Whoever holds the key of a gateway, or of another node, must not vote as this one. */
+    /** The holder of a gateway's or another node's key must not vote as the node in the hello. */
     private @Nullable String refusal(RaftHello hello) {
       String impostor = ClusterCertificate.refusalAsNode(request.connection(), hello.getNodeId());
       return impostor != null ? impostor : options.refusal(hello);
@@ -190,7 +190,7 @@ public final class RaftTransport implements AutoCloseable {
     return Buffer.buffer(hello.build().toByteArray());
   }
 
-  /** Ends all streams. Replicas must be closed before. */
+  /** Closes all streams. Replicas must be closed first. */
   @Override
   public void close() {
     closed = true;

@@ -17,14 +17,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the transport is given by the wiring of the node.
+ * The transport's configuration and dependencies.
  *
- * @param self what this node says of itself; asked at each handshake, as the cluster's id comes
- *     with the bootstrap
- * @param verifier why a node may not exchange messages with this one, on streams of both
- *     directions; the other node gets to see it. Called on event loops: must not block
- * @param addressBook where a node may be, the likeliest address first; none when it is not known
- *     (yet)
+ * @param self this node's hello; fetched at each handshake, since the cluster id is only known
+ *     after bootstrap
+ * @param verifier returns why a peer is rejected, for streams in both directions; the reason is
+ *     sent to the peer. Called on event loops: must not block
+ * @param addressBook a node's addresses, the likeliest first; empty when none is known (yet)
  * @param http options for streams to peers, such as TLS; see {@link #httpClientOptions}
  */
 public record RaftTransportOptions(
@@ -41,10 +40,10 @@ public record RaftTransportOptions(
   private static final int STREAM_WINDOW_BYTES = 4 << 20;
   private static final int CONNECTION_WINDOW_BYTES = 8 << 20;
 
-  /** For large messages in one piece: several are joined in a buffer that grows. */
+  /** Lets a large message arrive in one frame: several are joined in a growing buffer. */
   private static final int MAX_HTTP_FRAME_BYTES = 2 << 20;
 
-  /** Without TLS; set it on what is returned. */
+  /** Returns client options without TLS, which the caller may add. */
   public static HttpClientOptions httpClientOptions() {
     return new HttpClientOptions()
         .setProtocolVersion(HttpVersion.HTTP_2)
@@ -55,7 +54,7 @@ public record RaftTransportOptions(
         .setHttp2ConnectionWindowSize(CONNECTION_WINDOW_BYTES);
   }
 
-  /** Sets on the node's server what the streams of its peers need. */
+  /** Applies the settings that peer streams need to the node's server options. */
   public static HttpServerOptions tuneServer(HttpServerOptions server) {
     server.getInitialSettings().setMaxConcurrentStreams(100_000);
     settings(server.getInitialSettings());
@@ -66,7 +65,7 @@ public record RaftTransportOptions(
     return settings.setInitialWindowSize(STREAM_WINDOW_BYTES).setMaxFrameSize(MAX_HTTP_FRAME_BYTES);
   }
 
-  /** Why this node exchanges no messages with who says this; null when it does. */
+  /** Returns why the sender of this hello is rejected, or null if it is accepted. */
   @Nullable String refusal(RaftHello hello) {
     if (hello.getFrameFormat() != RaftFrames.FORMAT) {
       return "frames of format "
@@ -77,7 +76,7 @@ public record RaftTransportOptions(
     return verifier.apply(hello).orElse(null);
   }
 
-  /** Opens each stream, in both directions. */
+  /** The first message of each stream, in both directions. */
   RaftHello.Builder hello() {
     return self.get().toBuilder().setFrameFormat(RaftFrames.FORMAT);
   }

@@ -5,13 +5,13 @@ import java.io.IOException;
 /** Handles the requests of one accepted stream; replies go to {@link ServerStream#reply}. */
 public interface RequestHandler {
   /**
-   * A request. On the stream's event loop, in the order in which the peer sent them.
+   * Handles a request. Runs on the stream's event loop, in the order in which the peer sent them.
    *
-   * @param call to reply to, once
+   * @param call the call id to reply to, once
    * @throws IOException when the request is malformed; the stream is then closed
    */
   void request(long call, int kind, FramePayload request) throws IOException;
 
-  /** The stream is over. Called once, on any thread. */
+  /** The stream has closed. Called once, on any thread. */
   void closed();
 }

@@ -13,11 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One accepted stream of a peer: its calls come in, our replies go out.
+ * An inbound stream from a peer: receives its requests and sends the replies.
  *
- * <p>Frames are read on the stream's event loop and handled elsewhere; replies come from any
- * thread. What the peer may have under way is bounded: beyond that its stream is not read, and the
- * peer's own queue fills.
+ * <p>Frames are read on the stream's event loop; replies come from any thread. Backpressure: with
+ * too many requests in flight, reading pauses and the peer's own queue fills.
  */
 public final class ServerStream {
   private static final Logger LOG = LoggerFactory.getLogger(ServerStream.class);
@@ -56,7 +55,7 @@ public final class ServerStream {
     return peer;
   }
 
-  /** A batch from the peer. On the event loop. */
+  /** Handles a batch of frames from the peer. Runs on the event loop. */
   void receive(Buffer batch) {
     if (closed.get()) {
       return;
@@ -94,7 +93,7 @@ public final class ServerStream {
     }
   }
 
-  /** From any thread, any number of times. */
+  /** Closes the stream. Thread-safe and idempotent. */
   public void close(String reason) {
     if (!closed.compareAndSet(false, true)) {
       return;

@@ -1,2 +1,2 @@
-/** Streams between nodes that carry the messages of all Raft groups; knows no Raft engine. */
+/** Streams between nodes for the messages of all Raft groups; independent of the Raft engine. */
 package io.quorate.storage.raft.transport;
