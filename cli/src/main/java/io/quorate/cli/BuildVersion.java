@@ -2,7 +2,7 @@ package io.quorate.cli;
 
 import java.util.Objects;
 
-/** The version of this build, as its jar says. */
+/** The version of this build, from the jar manifest. */
 public final class BuildVersion {
   private BuildVersion() {}
 

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** A size as people write it: {@code 256}, {@code 4KiB}, {@code 10GiB}. */
+/** Parses a size argument: {@code 256}, {@code 4KiB}, {@code 10GiB}. */
 public final class ByteSize implements ITypeConverter<Long> {
   private static final Pattern FORM = Pattern.compile("([0-9]{1,12}) *(?:([kmgt])(?:ib)?|b)?");
   private static final String UNITS = "kmgt";

@@ -2,7 +2,7 @@ package io.quorate.cli;
 
 import org.jspecify.annotations.Nullable;
 
-/** Ends a command with a message for a person and a code for a script. */
+/** Fails a command with an error message and an exit code. */
 public final class CliException extends RuntimeException {
   private final int exitCode;
 

@@ -3,14 +3,14 @@ package io.quorate.cli;
 import java.io.Console;
 import picocli.CommandLine.Option;
 
-/** Confirms an action that can't be undone: a person types the name of what it destroys. */
+/** Confirmation prompt for an irreversible action: the user types the name of its target. */
 public final class Confirmation {
   @Option(
       names = {"-y", "--yes"},
       description = "Skip the confirmation.")
   boolean yes;
 
-  /** Returns when the person agreed, or had said so before. */
+  /** Prompts for {@code word} unless {@code --yes} was given; throws if not confirmed. */
   public void ask(Shell shell, String warning, String word) {
     if (yes) {
       return;

@@ -21,7 +21,7 @@ public final class ExitCode {
   public static int of(ErrorCode code) {
     return switch (code) {
       case CONFIRMATION_NEEDED -> CONFIRMATION_NEEDED;
-      // A limit, which stays until a lease ends: not a race that was lost.
+      // A limit that applies until a lease ends, not a write conflict.
       case TOO_MANY_LEASES -> ERROR;
       default ->
           switch (code.httpStatus()) {

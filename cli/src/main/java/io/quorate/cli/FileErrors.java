@@ -6,7 +6,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 
-/** Why a file can't be read or written: the JDK's messages are often the file's name alone. */
+/** Formats I/O errors with their cause: the JDK's message is often only the file name. */
 public final class FileErrors {
   private FileErrors() {}
 

@@ -14,8 +14,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * Files that only their owner may read, replaced atomically: a reader sees the old content or the
- * new, also after a crash.
+ * Writes files atomically, by default with mode 0600. A reader sees the old content or the new,
+ * also after a crash.
  */
 public final class PrivateFiles {
   private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
@@ -30,7 +30,7 @@ public final class PrivateFiles {
     replace(temporary(file, content, OWNER_ONLY), file);
   }
 
-  /** The same for a file that everybody may read. */
+  /** Atomically replaces a world-readable file. */
   public static void publish(Path file, String content) throws IOException {
     replace(temporary(file, content, READABLE), file);
   }
@@ -56,14 +56,14 @@ public final class PrivateFiles {
     }
   }
 
-  /** Writes the content beside the file; leaves nothing when that fails. */
+  /** Writes and syncs a temporary file next to {@code file}; deletes it on failure. */
   private static Path temporary(
       Path file, String content, FileAttribute<Set<PosixFilePermission>> permissions)
       throws IOException {
     Path temporary =
         file.resolveSibling(file.getFileName() + ".tmp" + ProcessHandle.current().pid());
     Files.deleteIfExists(temporary);
-    // Created with its mode: there is no moment at which others could open it.
+    // Set the mode at creation, so that other users can never open a private file.
     Files.createFile(temporary, permissions);
     try (FileOutputStream out = new FileOutputStream(temporary.toFile())) {
       out.write(content.getBytes(StandardCharsets.UTF_8));
@@ -75,7 +75,7 @@ public final class PrivateFiles {
     return temporary;
   }
 
-  /** A password or an API key: the first line of a file. */
+  /** Reads a password or an API key from the first line of a file. */
   public static String readSecret(Path file) throws IOException {
     return firstLine(TextFile.read(file));
   }
@@ -84,12 +84,12 @@ public final class PrivateFiles {
     return text.lines().findFirst().orElse("");
   }
 
-  /** Creates an empty file for its owner only, unless there is one. */
+  /** Creates an empty file with mode 0600, unless it exists. */
   public static void touch(Path file) throws IOException {
     try {
       Files.createFile(file, OWNER_ONLY);
     } catch (FileAlreadyExistsException e) {
-      // That is as good.
+      // An existing file is left unchanged.
     }
   }
 }

@@ -13,19 +13,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What surrounds the process: streams, environment, and which streams are terminals. Commands reach
- * the outside through it alone, so that tests can stand in for a person or a pipe.
+ * The process environment: standard streams, variables, and which streams are terminals. Commands
+ * access them only through this record, so that tests can simulate a user or a pipe.
  *
  * @param out for data, buffered: flushed when the command ends
  * @param err for everything else
- * @param terminals the numbers of the streams that are terminals, such as {@code "012"}
+ * @param terminals the file descriptors that are terminals, such as {@code "012"}
  */
 public record Shell(
     Map<String, String> env, InputStream in, PrintStream out, PrintStream err, String terminals) {
   private static final int OUT_BUFFER_BYTES = 64 << 10;
 
   /**
-   * This process's own. The launcher passes which streams are terminals; Java 17 can't detect it.
+   * Returns the shell of this process. The launcher passes which streams are terminals, because
+   * Java 17 can't detect it.
    */
   public static Shell ofProcess() {
     PrintStream out =
@@ -38,7 +39,7 @@ public record Shell(
     return new Shell(System.getenv(), System.in, out, err, System.getProperty("quorate.tty", ""));
   }
 
-  /** Gives a command the user's locale; the launcher may have replaced it for this JVM. */
+  /** Restores the user's locale for a child process; the launcher may have overridden it. */
   public static void restoreLocale(Map<String, String> environment) {
     String locale = System.getProperty("quorate.locale");
     if (locale != null) {
@@ -46,7 +47,7 @@ public record Shell(
     }
   }
 
-  /** A variable that is set and not empty. */
+  /** Returns an environment variable, if it is set and not empty. */
   public Optional<String> variable(String name) {
     return Optional.ofNullable(env.get(name)).filter(value -> !value.isEmpty());
   }
@@ -63,17 +64,17 @@ public record Shell(
     return terminals.indexOf('2') >= 0;
   }
 
-  /** Whether to colour what goes to stdout. */
+  /** Whether to use colours on stdout. */
   public boolean colour() {
     return outIsTerminal() && variable("NO_COLOR").isEmpty() && !"dumb".equals(env.get("TERM"));
   }
 
-  /** Says something to a person. */
+  /** Prints a message for the user to stderr. */
   public void say(String message) {
     err.println(message);
   }
 
-  /** The console when a person sits at it, for questions. */
+  /** Returns the console for prompts; null unless the session is interactive. */
   public @Nullable Console console() {
     return inIsTerminal() ? System.console() : null;
   }

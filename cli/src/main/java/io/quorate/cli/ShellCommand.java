@@ -1,10 +1,8 @@
 package io.quorate.cli;
 
-/**
- * A command, a group of commands, or a mixin of a command method, with the shell that it runs in.
- */
+/** Base class of commands, command groups and mixins that need the {@link Shell}. */
 public abstract class ShellCommand {
-  /** Set before any option is. */
+  /** Injected before options are parsed. */
   @SuppressWarnings("NullAway.Init")
   protected Shell shell;
 

@@ -12,7 +12,7 @@ public final class Signals {
     try {
       boolean unused = Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
-      // The process is ending: wait for that.
+      // The JVM is shutting down: block until it exits.
       Thread.sleep(Long.MAX_VALUE);
     }
   }

@@ -5,7 +5,7 @@ import java.util.OptionalLong;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** A time as people write it: {@code 10} (seconds), {@code 500ms}, {@code 5m}, {@code 1d}. */
+/** Parses a duration: {@code 10} (seconds), {@code 500ms}, {@code 5m}, {@code 1d}. */
 public final class TimeSpanArgument implements ITypeConverter<Duration> {
   @Override
   public Duration convert(String text) {

@@ -3,11 +3,11 @@ package io.quorate.cli;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Checks of what options may be; what fails is a usage error. */
+/** Validates command-line options; a failed check is a usage error. */
 public final class UsageChecks {
   private UsageChecks() {}
 
-  /** Whether a number is in its range, or was not given. */
+  /** Checks that a number, if given, is in the inclusive range. */
   public static void check(String option, @Nullable Number number, long least, long most) {
     long value = number == null ? least : number.longValue();
     check(

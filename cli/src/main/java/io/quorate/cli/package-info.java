@@ -1,2 +1,2 @@
-/** What all commands share: the shell around the process, exit codes, errors and files. */
+/** Code shared by all commands: the process environment, exit codes, errors and files. */
 package io.quorate.cli;

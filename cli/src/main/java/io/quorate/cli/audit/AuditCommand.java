@@ -260,7 +260,7 @@ public final class AuditCommand extends CommandGroup {
     return options.client(Audience.ANY).admin().audit();
   }
 
-  /** Reads what {@code verify} has printed. */
+  /** Parses the {@code LINE:DIGEST} that {@code verify} prints. */
   static final class NotedConverter implements ITypeConverter<AuditPosition> {
     @Override
     public AuditPosition convert(String text) {

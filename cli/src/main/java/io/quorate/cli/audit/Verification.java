@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class Verification {
   private Verification() {}
 
-  /** An export, by itself. */
+  /** Verifies an exported log offline. */
   static AuditChain ofFile(InputStream lines, List<AuditPosition> noted)
       throws IOException, BrokenException {
     AuditChain chain = new AuditChain(noted);
@@ -31,7 +31,7 @@ final class Verification {
     return chain;
   }
 
-  /** A cluster's log as far as it goes now; it may lose old lines to its retention meanwhile. */
+  /** Verifies a live log up to its current head; retention may prune old entries meanwhile. */
   static AuditChain ofCluster(Audit audit, Map<String, String> log, List<AuditPosition> noted)
       throws IOException, BrokenException {
     AuditHead head = audit.head(log);
@@ -72,10 +72,10 @@ final class Verification {
     }
   }
 
-  /** Whether there was any line. */
+  /** Feeds the lines to the chain; returns whether there were any. */
   private static boolean read(InputStream lines, AuditChain chain)
       throws IOException, BrokenException {
-    // One character a byte: what is compared is bytes.
+    // ISO-8859-1 maps each byte to one character, so the exact bytes are hashed.
     BufferedReader reader =
         new BufferedReader(new InputStreamReader(lines, StandardCharsets.ISO_8859_1));
     boolean any = false;

@@ -1,2 +1,2 @@
-/** {@code quorate audit}: who did what, and that nobody changed the log of it. */
+/** {@code quorate audit}: lists and exports audit logs, and verifies their hash chains. */
 package io.quorate.cli.audit;

@@ -14,19 +14,19 @@ import java.util.List;
 import org.bouncycastle.asn1.x509.GeneralName;
 
 /**
- * An authority in a directory: {@code ca.pem}, {@code ca.key}, and a certificate and a key for each
- * that it made, {@code n1.pem} and {@code n1.key}.
+ * A certificate authority (CA) in a directory: {@code ca.pem}, {@code ca.key}, and each issued
+ * certificate with its key, such as {@code n1.pem} and {@code n1.key}.
  *
- * <p>Whoever trusts {@code ca.pem} trusts all authorities in it; the first one signs. So a new
- * authority takes over without a moment at which two processes don't trust each other: {@link
- * #rotate}, copy {@code ca.pem} everywhere, issue all certificates again, {@link #retire}.
+ * <p>{@code ca.pem} is a bundle of trusted CAs, of which the first one signs. This allows rotation
+ * without downtime: {@link #rotate}, copy {@code ca.pem} everywhere, reissue all certificates,
+ * {@link #retire}.
  *
- * <p>For one process at a time.
+ * <p>Only one process may use the directory at a time.
  */
 public record CertificateAuthority(Path directory) {
   private static final Duration LIFETIME = Duration.ofDays(3_650);
 
-  /** The authorities to trust. */
+  /** Returns the bundle of trusted CA certificates. */
   public Path certificateFile() {
     return directory.resolve("ca.pem");
   }
@@ -39,17 +39,17 @@ public record CertificateAuthority(Path directory) {
     return Files.exists(certificateFile());
   }
 
-  /** Makes the first one; what it replaces is trusted no more. */
+  /** Creates a CA; any previous ones are no longer trusted. */
   public void create() throws IOException {
     write(Signer.authority(LIFETIME), List.of());
   }
 
-  /** Makes a new one that signs from now on; those before it are still trusted. */
+  /** Creates a new signing CA; the previous ones stay trusted. */
   public void rotate() throws IOException {
     write(Signer.authority(LIFETIME), Pem.certificates(certificateFile()));
   }
 
-  /** Ends the trust in all but the one that signs. */
+  /** Removes all CAs but the signing one from the bundle. */
   public void retire() throws IOException {
     PrivateFiles.publish(
         certificateFile(), Pem.of(Pem.certificates(certificateFile()).subList(0, 1)));
@@ -63,10 +63,10 @@ public record CertificateAuthority(Path directory) {
   }
 
   /**
-   * Makes a key and a certificate.
+   * Generates a key and issues a certificate for it.
    *
-   * @param hosts names under which a server is reached; none for clients
-   * @param addresses the same as IP addresses
+   * @param hosts the DNS names of a server; empty for clients
+   * @param addresses the IP addresses of a server; empty for clients
    * @return the certificate's file
    */
   public Path issue(

@@ -9,12 +9,12 @@ public enum CertificateKind {
   NODE,
   GATEWAY,
   /**
-   * A direct client of storage nodes: the certificate allows the connection, the token the
-   * requests.
+   * A direct client of storage nodes. Its certificate authorizes the connection, and its token
+   * authorizes the requests.
    */
   CLIENT;
 
-  /** Only servers get names of hosts: a client's certificate must not pass for a server's. */
+  /** Only servers get host names, so that a client can't impersonate a server. */
   boolean isServer() {
     return this != CLIENT;
   }

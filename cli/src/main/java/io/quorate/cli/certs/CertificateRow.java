@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** A certificate as it is shown. */
+/** An output row of {@code quorate certs show}. */
 record CertificateRow(
     String file,
     String subject,

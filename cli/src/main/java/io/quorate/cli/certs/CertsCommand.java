@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate certs}: an authority for development, and what it signs. */
+/** {@code quorate certs}: manages a development CA and issues certificates. */
 @Command(
     name = "certs",
     header = "Issue certificates for nodes, gateways and clients.",
@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
 public final class CertsCommand extends CommandGroup {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
 
-  /** Where the authority is, and what it has signed. */
+  /** The directory of the CA and its issued certificates. */
   static final class Directory {
     @Option(
         names = "--dir",

@@ -20,7 +20,7 @@ import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 
-/** Certificates and keys as text. */
+/** PEM encoding and decoding of certificates and private keys. */
 final class Pem {
   private Pem() {}
 
@@ -42,7 +42,7 @@ final class Pem {
     return text.toString();
   }
 
-  /** All in a file, in its order; one at least. */
+  /** Reads all certificates of a file, in order; fails if there are none. */
   static List<X509Certificate> certificates(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       List<X509Certificate> all =

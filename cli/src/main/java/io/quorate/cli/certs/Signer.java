@@ -28,9 +28,9 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** Makes keys (ECDSA, P-256) and X.509 certificates for them. */
+/** Generates keys (ECDSA, P-256) and signs X.509 certificates for them. */
 final class Signer {
-  /** Clocks of machines differ: a certificate is good a while before it was made. */
+  /** Certificates are backdated by this much to tolerate clock skew. */
   private static final Duration CLOCK_DIFFERENCE = Duration.ofHours(1);
 
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -40,7 +40,7 @@ final class Signer {
   /** A certificate with its key. */
   record Signed(X509Certificate certificate, PrivateKey key) {}
 
-  /** An authority that signs itself. Its name is unlike any other's, so that two can be told. */
+  /** Creates a self-signed CA. Its name has a random suffix, to distinguish it from other CAs. */
   static Signed authority(Duration lifetime) {
     byte[] tag = new byte[4];
     RANDOM.nextBytes(tag);
@@ -60,9 +60,9 @@ final class Signer {
   }
 
   /**
-   * A certificate that can sign no others.
+   * Issues a leaf certificate.
    *
-   * @param hosts names and addresses under which a server is reached
+   * @param hosts the subject alternative names: a server's DNS names and IP addresses
    */
   static Signed leaf(
       Signed authority,

@@ -1,2 +1,2 @@
-/** A small certificate authority, for development and for clusters that have no better one. */
+/** A minimal certificate authority, for development and for clusters without their own PKI. */
 package io.quorate.cli.certs;

@@ -55,7 +55,7 @@ public final class BackupCommand extends CommandGroup {
   /** Verifying reads all of a backup. */
   private static final int TIMEOUT_SECONDS = 600;
 
-  /** What is backed up. */
+  /** The scope of a backup: a tenant, a group or the cluster. */
   static final class Scope {
     @Option(
         names = "--tenant",
@@ -64,7 +64,7 @@ public final class BackupCommand extends CommandGroup {
     private @Nullable String tenant;
 
     @Option(names = "--cluster", description = "Back up all tenants.")
-    @SuppressWarnings("unused") // it is what remains without the others
+    @SuppressWarnings("unused") // implied when the other options are absent
     private boolean isCluster;
 
     @Option(
@@ -80,7 +80,7 @@ public final class BackupCommand extends CommandGroup {
     }
   }
 
-  /** What programs get: the new backup's id, and the backup, or its job if that goes on. */
+  /** JSON and YAML output: the backup id, with the backup or, if it is incomplete, its job. */
   private record Created<T>(String id, List<T> items) {}
 
   private static Table<BackupInfo> table() {
@@ -310,7 +310,7 @@ public final class BackupCommand extends CommandGroup {
     options.print(schedules(), List.of(admin.call(schedule)));
   }
 
-  /** The request replaces all rules, so one that is not given is that of the present schedule. */
+  /** The request replaces the whole schedule, so an omitted option keeps its current value. */
   private static <T> @Nullable T or(
       @Nullable T given,
       @Nullable BackupScheduleInfo present,

@@ -235,7 +235,7 @@ public final class ClusterCommand extends CommandGroup {
     }
   }
 
-  /** What a person confirms. */
+  /** Returns the confirmation warning for the removal of a node. */
   static String removal(String node) {
     return "This removes %s from the cluster: the other nodes reject it from then on."
         .formatted(node);
@@ -254,12 +254,12 @@ public final class ClusterCommand extends CommandGroup {
     var unused = options.admin().call(new UpdateNode(node, !end));
   }
 
-  /** Of an unreachable node only the catalog's facts are known. */
+  /** Yields null for an unreachable node, for which only catalog data is known. */
   private static <V> Function<NodeInfo, @Nullable V> ifReachable(Function<NodeInfo, V> value) {
     return node -> node.state().equals("unreachable") ? null : value.apply(node);
   }
 
-  /** The same of a replica that does not report itself. */
+  /** Yields null for a replica that does not report its status. */
   private static <V> Function<MemberInfo, @Nullable V> ifPresent(Function<MemberInfo, V> value) {
     return member -> "unknown".equals(member.role()) ? null : value.apply(member);
   }

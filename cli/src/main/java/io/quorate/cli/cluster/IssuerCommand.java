@@ -107,7 +107,7 @@ public final class IssuerCommand extends CommandGroup {
     options.admin().deleteIssuer(name);
   }
 
-  /** The value may have colons; tenants and roles have none. */
+  /** Parses {@code CLAIM=VALUE:TENANT:ROLE,...}. Only the value may contain colons. */
   static final class GrantConverter implements ITypeConverter<IssuerInfo.Grant> {
     private static final Pattern FORM = Pattern.compile("([^=]+)=(.+):([^:]+):([^:]+)");
 

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate job}: long operations of the cluster. */
+/** {@code quorate job}: long-running cluster operations. */
 @Command(
     name = "job",
     header = "List, follow and cancel long operations, as staff (tenant \"system\").",

@@ -16,15 +16,15 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * Follows a job to its end, with its progress on a terminal; elsewhere, such as in a log, there is
- * a line for each phase. It polls, and retries after errors that are retryable.
+ * Polls a job until it ends, and retries after retryable errors. Progress is a status line on a
+ * terminal, and otherwise one line per phase.
  *
- * @param restart called once for each node that the job wants restarted
+ * @param restart called once for each node that the job needs restarted
  */
 record JobWait(Shell shell, Admin admin, Consumer<String> restart) {
   private static final long INTERVAL_MS = 300;
 
-  /** What changes within a phase; names such as n1 are none. */
+  /** Matches the counters that change within a phase, but not names such as n1. */
   private static final Pattern COUNTS = Pattern.compile("\\b\\d+\\b");
 
   JobWait(Shell shell, Admin admin) {
@@ -38,7 +38,7 @@ record JobWait(Shell shell, Admin admin, Consumer<String> restart) {
     return !waits || job.state().equals("ok") ? ExitCode.OK : ExitCode.CONFLICT;
   }
 
-  /** Interrupting it leaves the job running. */
+  /** Waits until the job ends. An interrupt stops the wait, not the job. */
   JobInfo untilEnded(JobInfo job) {
     StatusLine line = new StatusLine(shell);
     JobInfo now = job;
@@ -68,7 +68,7 @@ record JobWait(Shell shell, Admin admin, Consumer<String> restart) {
         line.clear();
         return now;
       } catch (QuorateException e) {
-        // The job goes on while the gateway or the catalog's leader changes.
+        // The job continues during a failover of the gateway or the catalog leader.
         if (!e.code().retryable()) {
           throw e;
         }

@@ -40,23 +40,23 @@ abstract class MembershipCommand extends ResultCommand {
   @Mixin WaitOption waitOption = new WaitOption();
 
   /**
-   * What is sent.
+   * Builds the admin request.
    *
-   * @param planId of the plan that was confirmed; null: none, and whatever the plan is then
+   * @param planId the id of the confirmed plan; null accepts whatever plan the server computes
    */
   abstract AdminRequest<MembershipPlan> request(boolean planOnly, @Nullable String planId);
 
-  /** What a person types to confirm. */
+  /** Returns the text that the user types to confirm. */
   abstract String word();
 
   String warning() {
     return "The members of these groups change.";
   }
 
-  /** The plan that is to be confirmed. */
+  /** Called with the plan after it is shown and before it is confirmed. */
   void shown(MembershipPlan plan) {}
 
-  /** For a command that does more than its plan. */
+  /** Called when the plan is empty, for a command that has further steps to confirm. */
   void confirmEmptyPlan() {}
 
   @Override
@@ -109,7 +109,7 @@ abstract class MembershipCommand extends ResultCommand {
     return text.toString();
   }
 
-  /** A change of one node in one group. */
+  /** A membership change of one node in one group. */
   abstract static class OfGroup extends MembershipCommand {
     @Parameters(paramLabel = "GROUP", description = "The group, such as g1.")
     String group;
@@ -229,7 +229,7 @@ abstract class MembershipCommand extends ResultCommand {
     }
   }
 
-  /** A change in all groups of a node, or in some. */
+  /** A membership change in all groups of a node, or in selected ones. */
   abstract static class OfNode extends MembershipCommand {
     @Parameters(paramLabel = "NODE", description = "The node that leaves its groups.")
     String node;
@@ -345,7 +345,7 @@ abstract class MembershipCommand extends ResultCommand {
       return new CreateGroup(nodes, planOnly);
     }
 
-    /** Nodes may fail meanwhile, and then others would be chosen. */
+    /** Pins the voters of the plan; otherwise a node failure could change the selection. */
     @Override
     void shown(MembershipPlan plan) {
       nodes = plan.groups().get(0).voters();

@@ -26,7 +26,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate restore}: backups into new tenants, in place, or into a new cluster. */
+/** {@code quorate restore}: restores backups into new tenants, in place, or into a new cluster. */
 @Command(
     name = "restore",
     header = "Restore backups, as staff (tenant \"system\") or a tenant's owner.",
@@ -82,7 +82,7 @@ public final class RestoreCommand extends CommandGroup {
     options.print(result, unused -> text(plan));
   }
 
-  /** An owner does not choose the new tenant's name. */
+  /** Adds a tenant column: when an owner restores, the new tenant's name is generated. */
   private static Table<JobInfo> table() {
     return JobCommand.table().text("TENANT", JobInfo::tenant);
   }

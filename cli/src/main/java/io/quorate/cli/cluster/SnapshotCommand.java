@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
     header = "Manage the snapshots of groups, as staff (tenant \"system\").",
     footer = {"  quorate snapshot create g1", "  quorate snapshot list g1"})
 public final class SnapshotCommand extends CommandGroup {
-  /** A snapshot writes all keys of a group: give it more than a small request gets. */
+  /** A snapshot covers all keys of a group, so it needs more than the default timeout. */
   private static final int TIMEOUT_SECONDS = 120;
 
   @Command(

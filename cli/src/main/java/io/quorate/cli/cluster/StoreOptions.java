@@ -22,7 +22,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Where to read backups without a cluster. */
+/** Options that select a backup store to read directly, without a cluster. */
 final class StoreOptions {
   @Option(
       names = "--directory",
@@ -42,13 +42,13 @@ final class StoreOptions {
       description = "Read the backup store named in this node configuration; no cluster is needed.")
   @Nullable Path config;
 
-  /** Reads from the store that is named; without one, sends the request to the cluster. */
+  /** Reads from the selected store; without one, sends the request to the cluster. */
   <T> T readOrCall(
       Function<StoredBackups, T> read, GatewayOptions options, AdminRequest<T> request) {
     return open().map(read).orElseGet(() -> options.admin().call(request));
   }
 
-  /** Empty when no store is named. */
+  /** Opens the selected store; empty if there is none. */
   Optional<StoredBackups> open() {
     UsageChecks.check(
         directory == null ? keyFile == null : config == null,
@@ -71,7 +71,7 @@ final class StoreOptions {
     }
   }
 
-  /** Out of the storage node's jar: commands that need no store start faster without it. */
+  /** Loads the storage node's jar on demand, so that other commands start faster. */
   private static StoredBackups.Opener opener() {
     List<URL> jars = new ArrayList<>();
     String lib = System.getProperty("quorate.lib", "");

@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate cluster transfer}: moves a group's leadership. */
+/** {@code quorate cluster transfer}: transfers a group's leadership. */
 @Command(
     name = "transfer",
     header = "Transfer the leadership of a group.",

@@ -13,7 +13,7 @@ import java.nio.file.StandardCopyOption;
 final class WholeFile {
   private WholeFile() {}
 
-  /** What writes the content. */
+  /** Writes the content of the file. */
   interface Content {
     void writeTo(OutputStream out) throws IOException;
   }

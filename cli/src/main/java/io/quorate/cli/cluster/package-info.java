@@ -1,2 +1,2 @@
-/** The commands on the cluster, for staff. */
+/** Cluster administration commands, for staff. */
 package io.quorate.cli.cluster;

@@ -23,18 +23,18 @@ import picocli.CommandLine.Option;
  * context or from {@code QUORATE_TOKEN}, never from the command line, which others can see.
  */
 public final class ConnectionOptions {
-  /** What a command works on, which decides whose sign-in suits it. */
+  /** The kind of user that a command needs, which determines the context it uses. */
   public enum Audience {
     DATA,
     STAFF,
-    /** Whoever is signed in. */
+    /** Any signed-in user. */
     ANY
   }
 
   /**
    * An open connection.
    *
-   * @param label who is connected to what, such as {@code default@http://127.0.0.1:8080}
+   * @param label the tenant and the gateway, such as {@code default@http://127.0.0.1:8080}
    */
   public record Connection(QuorateClient client, String label) {}
 
@@ -66,14 +66,14 @@ public final class ConnectionOptions {
       description = "Deadline of a request, with its retries (default: ${DEFAULT-VALUE}).")
   int timeoutSeconds;
 
-  /** Whose sign-in the command used, for messages; null before it connects. */
+  /** The identity that the command used, for error messages; null before it connects. */
   private @Nullable String identity;
 
   public Optional<String> identity() {
     return Optional.ofNullable(identity);
   }
 
-  /** A URL as people give it: without a scheme, or copied from a browser that shows the UI. */
+  /** Normalizes a URL: adds a missing scheme, and strips a web UI path copied from a browser. */
   static String address(String given) {
     String url = given.contains("://") ? given : "http://" + given;
     return url.replaceFirst("(?<!/)/ui([/?#].*)?$", "");
@@ -89,7 +89,7 @@ public final class ConnectionOptions {
         Optional.ofNullable(url)
             .or(() -> variable(shell, "QUORATE_URL"))
             .map(ConnectionOptions::address);
-    // With an address beside it, the token is for that cluster.
+    // If QUORATE_URL is set, QUORATE_TOKEN is for that cluster, so --context overrides both.
     boolean isOfAnother = context != null && shell.variable("QUORATE_URL").isPresent();
     Optional<String> token = isOfAnother ? Optional.empty() : shell.variable("QUORATE_TOKEN");
     Optional<String> caFile = Optional.ofNullable(ca).or(() -> variable(shell, "QUORATE_CA"));
@@ -118,7 +118,7 @@ public final class ConnectionOptions {
         chosen.tenant() + "@" + server);
   }
 
-  /** Of the environment, which may be another cluster's than the context that an option names. */
+  /** Reads a variable, unless --context is given: the variable may be for another cluster. */
   private Optional<String> variable(Shell shell, String name) {
     return context == null ? shell.variable(name) : Optional.empty();
   }
@@ -138,7 +138,7 @@ public final class ConnectionOptions {
                 "not signed in; start with: quorate login http://127.0.0.1:8080 --user admin"));
   }
 
-  /** How long one request may take. */
+  /** Returns the deadline of one request, including its retries. */
   public Duration timeout() {
     UsageChecks.check("--timeout", timeoutSeconds, 1, Integer.MAX_VALUE);
     return Duration.ofSeconds(timeoutSeconds);

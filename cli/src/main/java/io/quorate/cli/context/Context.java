@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A saved session in {@code contexts.json}: gateway, user and tokens.
  *
- * @param ca the file of the authorities that sign the server's certificate; null for the JDK's
+ * @param ca the CA bundle that verifies the server's certificate; null for the JDK's trust store
  * @param accessToken null after a logout
  */
 record Context(

@@ -8,13 +8,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate context}: lists sign-ins and changes between them. */
+/** {@code quorate context}: lists saved sessions and switches between them. */
 @Command(
     name = "context",
     header = "List contexts (saved sessions) and switch between them.",
     footer = {"  quorate context list", "  quorate context use staff"})
 public final class ContextCommand extends CommandGroup {
-  /** A context as it is shown: no tokens. */
+  /** An output row: a context without its tokens. */
   private record Row(
       String name, boolean current, String url, String tenant, String username, boolean signedIn) {}
 

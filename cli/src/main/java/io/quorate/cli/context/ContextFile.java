@@ -20,9 +20,8 @@ import java.util.function.UnaryOperator;
 /**
  * {@code contexts.json}: saved sessions with their tokens, readable by the owner only.
  *
- * <p>Several commands can run at once and each may renew tokens. So a change is made under a lock
- * on a file beside it, from what is in the file then, and the file is replaced as a whole. Safe for
- * many threads.
+ * <p>Concurrent commands may each refresh tokens. An update therefore locks {@code contexts.lock},
+ * rereads the file, and replaces it atomically. Thread-safe.
  */
 final class ContextFile {
   private final Path file;
@@ -47,7 +46,7 @@ final class ContextFile {
     }
   }
 
-  /** Replaces the contexts by what {@code change} makes of them, one process at a time. */
+  /** Applies {@code change} to the stored contexts, under an inter-process lock. */
   synchronized Contexts update(UnaryOperator<Contexts> change) {
     try {
       Files.createDirectories(file.getParent());

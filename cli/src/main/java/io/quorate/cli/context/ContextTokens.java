@@ -11,8 +11,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tokens of one context in the file: read once, renewed under the file's lock. Where the file
- * can't be written they are renewed in memory. Safe for many threads.
+ * Token store of one context: tokens are read once and refreshed under the file lock. If the file
+ * can't be written, they are refreshed in memory. Thread-safe.
  */
 final class ContextTokens implements TokenStore {
   private final ContextFile file;
@@ -50,7 +50,7 @@ final class ContextTokens implements TokenStore {
     if (present != null && !present.equals(stale)) {
       return present;
     }
-    // A refresh token is good once: what came for it is kept, whatever becomes of the file.
+    // A refresh token is single-use, so keep the new tokens even if the file write fails.
     AtomicReference<@Nullable Tokens> exchanged = new AtomicReference<>();
     Tokens renewed;
     try {
@@ -75,7 +75,7 @@ final class ContextTokens implements TokenStore {
     return renewed;
   }
 
-  /** An API key, which stands in the place of a refresh token, can be used again. */
+  /** Warns if the stored refresh token is spent. An API key in its place is reusable. */
   private void warn(Tokens stale, Tokens renewed, UncheckedIOException why) {
     if (!Objects.equals(stale.refreshToken(), renewed.refreshToken())) {
       warnings.accept(

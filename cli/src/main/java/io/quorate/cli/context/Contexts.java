@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All contexts, in the order in which they were made.
+ * All contexts, in creation order.
  *
  * @param current the name of the default context
  */
@@ -26,7 +26,7 @@ record Contexts(
     return all.stream().filter(context -> context.name().equals(name)).findFirst();
   }
 
-  /** The same, which must be there. */
+  /** Returns the named context, or fails with {@code exitCode}. */
   Context require(String name, int exitCode) {
     return find(name)
         .orElseThrow(
@@ -41,8 +41,9 @@ record Contexts(
   }
 
   /**
-   * The current context, or the only other one of the same cluster when that suits the command
-   * better: staff have no data, and a tenant's users have no cluster.
+   * Picks the context for a staff or a data command: staff have no data, and tenant users can't
+   * manage the cluster. If the current context is of the wrong kind, and exactly one signed-in
+   * context with the same URL is of the right kind, returns that one; otherwise the current one.
    */
   Optional<Context> suiting(boolean staff) {
     Optional<Context> chosen = chosen();
@@ -58,7 +59,7 @@ record Contexts(
     return others.size() == 1 ? Optional.of(others.get(0)) : chosen;
   }
 
-  /** With that context added, or in place of the one of its name. */
+  /** Returns a copy with the context added, replacing any of the same name. */
   Contexts with(Context context) {
     List<Context> changed = new ArrayList<>(all);
     changed.replaceAll(present -> present.name().equals(context.name()) ? context : present);

@@ -27,7 +27,7 @@ public class GatewayOptions extends ShellCommand {
     return connection.admin(shell);
   }
 
-  /** Raises the deadline of requests that take long; a longer --timeout stays. */
+  /** Raises the deadline for slow requests; a longer --timeout is kept. */
   public void timeoutAtLeast(int seconds) {
     connection.timeoutSeconds = Math.max(connection.timeoutSeconds, seconds);
   }

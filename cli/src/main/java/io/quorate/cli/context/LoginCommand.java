@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate login}: signs in and makes a context of it. */
+/** {@code quorate login}: signs in and saves the session as a context. */
 @Command(
     name = "login",
     header = "Sign in, and save the session as a context.",
@@ -110,7 +110,7 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
     String tenantName =
         Objects.requireNonNullElse(tenant, shell.variable("QUORATE_TENANT").orElse("default"));
     Path authorities = ca == null ? shell.variable("QUORATE_CA").map(Path::of).orElse(null) : ca;
-    // Contexts are used from any directory.
+    // Store an absolute path, because contexts are used from any working directory.
     String caFile =
         authorities == null ? null : authorities.toAbsolutePath().normalize().toString();
     QuorateClient client = ConnectionOptions.build(server, caFile, TokenStore.inMemory(), TIMEOUT);

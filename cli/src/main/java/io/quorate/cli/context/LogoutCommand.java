@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code quorate logout}: ends a context's session and deletes its tokens. */
+/** {@code quorate logout}: revokes a context's session and deletes its tokens. */
 @Command(
     name = "logout",
     header = "End the session of a context and delete its tokens.",
@@ -33,7 +33,7 @@ public final class LogoutCommand extends ShellCommand implements Runnable {
     } catch (QuorateException e) {
       sayNotRevoked(e.detail());
     } catch (CliException e) {
-      // There is no client, such as when the file of the certificate authority is gone.
+      // The client could not be built, for example because the CA file is missing.
       tokens.clear();
       sayNotRevoked(e.getMessage());
     }

@@ -12,7 +12,7 @@ import picocli.CommandLine.Mixin;
 public class ResultOptions extends GatewayOptions {
   @Mixin protected OutputOptions output = new OutputOptions();
 
-  /** The format that was given; null when none was. */
+  /** Returns the requested output format; null if none was given. */
   public @Nullable Format format() {
     return output.format();
   }
@@ -26,7 +26,7 @@ public class ResultOptions extends GatewayOptions {
     output.print(shell, table, rows);
   }
 
-  /** Prints one result: an object for programs, {@code text} for people. */
+  /** Prints one result: with {@code text} by default, or as JSON or YAML if requested. */
   public <T> void print(T result, Function<T, String> text) {
     output.print(shell, result, text);
   }

@@ -1,2 +1,2 @@
-/** Which cluster the commands talk to, and the tokens for it. */
+/** Connection options, login, and contexts (saved sessions with their tokens). */
 package io.quorate.cli.context;

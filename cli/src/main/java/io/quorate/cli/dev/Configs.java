@@ -25,15 +25,15 @@ import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
 /**
- * The configuration files of the processes: written when a cluster is made, and brought up to date
- * at each start. Their paths are relative, so that the cluster's directory can be moved and copied.
+ * The configuration files of a dev cluster: written at creation and updated at each start. Their
+ * paths are relative, so that the cluster's directory can be moved and copied.
  */
 final class Configs {
   private static final int DEFAULT_SHARDS = 16;
   private static final String JOIN = "join";
   private static final String BACKUP = "backup";
 
-  /** YAML is read and written as trees of JSON. */
+  /** YAML is read and written through Jackson's tree model. */
   private static final ObjectMapper YAML = new ObjectMapper();
 
   private final DevLayout layout;
@@ -48,7 +48,7 @@ final class Configs {
     this.cores = cores;
   }
 
-  /** Writes the files of a new cluster; the gateway's comes last and makes it complete. */
+  /** Writes the files of a new cluster. The gateway's is last and marks the set as complete. */
   void create(Topology topology, String adminPasswordHash) throws IOException {
     ObjectNode peers = YAML.createObjectNode();
     topology.nodes().forEach(node -> peers.put(node.id(), node.address()));
@@ -118,8 +118,8 @@ final class Configs {
   }
 
   /**
-   * Brings the files in line: all name the present addresses of all nodes, and absolute paths into
-   * the directory where the cluster was before become relative.
+   * Updates all files with the current node addresses. Absolute paths into the cluster's original
+   * directory become relative.
    */
   void update(Topology topology) throws IOException {
     @Nullable Path origin = origin(topology);
@@ -129,7 +129,7 @@ final class Configs {
       ObjectNode config = load(layout.config(node.id()));
       String address = config.at("/node/advertise").asText(node.address());
       all.add(address);
-      // The initial nodes stay the same for as long as the cluster lives.
+      // The peers are the initial nodes, and are fixed for the lifetime of the cluster.
       if (!config.has(JOIN)) {
         peers.put(node.id(), address);
       }
@@ -158,8 +158,8 @@ final class Configs {
   }
 
   /**
-   * The directory that absolute paths were written for; null when they are relative, or when
-   * somebody chose them, so that they must stay.
+   * Returns the cluster directory that the absolute paths refer to; null if the paths are relative,
+   * or were customized and must be kept.
    */
   private @Nullable Path origin(Topology topology) throws IOException {
     for (Topology.Service node : topology.nodes()) {
@@ -196,14 +196,14 @@ final class Configs {
     }
   }
 
-  /** Comments that somebody wrote into a file stay as long as nothing in it changes. */
+  /** Writes the file only if a setting changed, because rewriting drops the user's comments. */
   private static void rewrite(Path file, ObjectNode config) throws IOException {
     if (!load(file).equals(config)) {
       write(file, config);
     }
   }
 
-  /** The cluster that these files describe; empty when there is none yet. */
+  /** Reads the topology from the files; empty if there is no cluster yet. */
   Optional<Topology> read() throws IOException {
     Path gatewayFile = layout.config(Topology.GATEWAY);
     if (!Files.exists(gatewayFile)) {
@@ -223,15 +223,15 @@ final class Configs {
   }
 
   /**
-   * The processes share this machine's cores. More event loops than a process has cores to itself
-   * only pass work around, and split batches.
+   * Divides the cores between the processes. More event loops than a process's share only add
+   * thread handoffs and split batches.
    */
   private int eventLoops(Topology topology) {
     int processes = topology.nodes().size() + 1;
     return Math.max(1, cores / processes);
   }
 
-  /** A configuration that begins with what all processes of the cluster share. */
+  /** Starts a configuration with the {@code cluster} section that all processes share. */
   private ObjectNode cluster(String service) {
     ObjectNode config = YAML.createObjectNode();
     config
@@ -242,7 +242,7 @@ final class Configs {
     return config;
   }
 
-  /** As a service's configuration names a file. */
+  /** Returns a path relative to the service's directory. */
   private String relative(String service, Path file) {
     return layout.home(service).relativize(file).toString();
   }

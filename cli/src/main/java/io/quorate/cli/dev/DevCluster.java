@@ -23,13 +23,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster of one directory: makes it, starts what does not run, watches it, and stops it.
+ * Manages the dev cluster of one directory: creates, starts, monitors and stops its processes.
  *
- * <p>It keeps no state: {@code cluster.json} and the process table are the truth, so any number of
- * commands can look at the same cluster. Starting and stopping hold the directory's lock. One
- * thread calls it, but for {@link #stopOnSignal}.
+ * <p>{@code cluster.json} and the process table are the source of truth, so any number of commands
+ * can operate on the same cluster. Starting and stopping the cluster hold the directory lock. Not
+ * thread-safe, except for {@link #stopOnSignal}.
  */
-@SuppressWarnings("try") // a lock is held, not used
+@SuppressWarnings("try") // the lock variables are never referenced
 final class DevCluster {
   private static final Duration LOCK_PATIENCE = Duration.ofSeconds(90);
   private static final Duration STOP_PATIENCE = Duration.ofSeconds(10);
@@ -40,13 +40,13 @@ final class DevCluster {
   private final Configs configs;
   private final Consumer<String> progress;
 
-  /** Set while {@link #launch} holds the lock, so that a signal's thread need not wait for it. */
+  /** Set while {@link #launch} holds the lock, so that the shutdown hook need not wait for it. */
   private volatile boolean launching;
 
-  /** Services that end with this process: what it starts, or all when it supervises them. */
+  /** Services to stop on a signal: those this process starts, or all if it is the supervisor. */
   private volatile List<String> own = List.of();
 
-  /** A signal has come. */
+  /** Set when a signal is received. */
   private volatile boolean cancelled;
 
   DevCluster(DevLayout layout, Consumer<String> progress) {
@@ -55,14 +55,14 @@ final class DevCluster {
     this.progress = progress;
   }
 
-  /** What a person asked for; null where they asked for nothing. */
+  /** The requested cluster settings; null for options that were not given. */
   record Wishes(
       @Nullable Integer nodes, @Nullable Integer groups, @Nullable Integer port, boolean tls) {}
 
   /**
-   * What a start did.
+   * The result of a start.
    *
-   * @param started the services that it started; none when all ran already
+   * @param started the services that were started; empty if all were already running
    */
   record Started(Topology topology, List<String> started, boolean supervised) {}
 
@@ -72,8 +72,8 @@ final class DevCluster {
   }
 
   /**
-   * Starts what does not run and waits until the cluster serves. When a new process ends early, or
-   * there is no progress for a time, the processes that this call started are stopped again.
+   * Starts the services that are not running and waits until the cluster is ready. If a new process
+   * exits or startup stalls, the processes that this call started are stopped.
    */
   Started start(
       Wishes wishes, ProcessStarter starter, @Nullable ProcessRecord supervisor, Duration patience)
@@ -83,7 +83,7 @@ final class DevCluster {
     boolean serves = false;
     try {
       Started started = launch(wishes, starter, supervisor, children);
-      // Without the lock: other commands may look at the cluster meanwhile, or stop it.
+      // Wait without the lock, so that other commands can inspect or stop the cluster.
       new ReadinessWait(layout, progress).await(started.topology(), running(), children, patience);
       int nodes = Objects.requireNonNullElse(wishes.nodes(), 0);
       if (nodes > started.topology().nodes().size()) {
@@ -103,7 +103,7 @@ final class DevCluster {
     }
   }
 
-  /** New nodes join as on other machines: with a token that the running cluster gives. */
+  /** Configures new nodes to join as in production, with a join token from the cluster. */
   private void addNodes(Topology topology, int nodeCount) throws IOException {
     Topology grown = topology.withNodes(nodeCount, new Ports());
     List<Topology.Service> added = grown.nodes().subList(topology.nodes().size(), nodeCount);
@@ -148,7 +148,7 @@ final class DevCluster {
         Process child = starter.start(service);
         children.put(service, child);
         cluster = cluster.with(service, ProcessRecord.of(child.toHandle()));
-        // Written at once: whatever happens next, nothing runs that nobody knows of.
+        // Record each process immediately, so that a later failure leaves none untracked.
         cluster.write(layout.clusterFile(), topology);
       }
       return new Started(topology, missing, before.supervised());
@@ -157,7 +157,7 @@ final class DevCluster {
     }
   }
 
-  /** Stops everything; whether there was anything. */
+  /** Stops all processes; returns whether any was running. */
   boolean stop() throws IOException, InterruptedException {
     if (!Files.isDirectory(layout.directory())) {
       return false;
@@ -194,13 +194,13 @@ final class DevCluster {
     }
   }
 
-  /** On a signal: stops what ends with this process, a start that is under way included. */
+  /** Shutdown hook: cancels a start in progress, and stops the services that this process owns. */
   void stopOnSignal() {
     cancelled = true;
     progress.accept("stopping");
     try {
       if (launching) {
-        // No more than one process can still be on its way into the file.
+        // At most one more process is being started; give it time to be recorded.
         TimeUnit.MILLISECONDS.sleep(CANCEL_MS);
         stop(own);
       } else {
@@ -216,7 +216,7 @@ final class DevCluster {
     }
   }
 
-  /** Stops some processes; they can be started again. */
+  /** Stops the given services; they can be restarted. */
   void stop(List<String> services) throws IOException, InterruptedException {
     RunningCluster cluster = running();
     for (String service : services) {
@@ -274,8 +274,8 @@ final class DevCluster {
   }
 
   /**
-   * Gives processes that are to start other ports where somebody else has theirs, which may be the
-   * cluster that this one is a copy of. Clients' port only changes when that was asked for.
+   * Assigns new ports to stopped services whose ports are in use, possibly by the cluster that this
+   * one was copied from. The gateway's client port changes only on request.
    */
   private Topology withFreePorts(Topology topology, @Nullable Integer port, RunningCluster running)
       throws IOException {
@@ -283,7 +283,7 @@ final class DevCluster {
     boolean anyRuns = running.anyAlive();
     Topology moved =
         running.alive(Topology.GATEWAY) ? topology : topology.withGatewayPort(port, ports);
-    // With TLS the certificates of a copy are as good to the original's nodes as their own.
+    // With TLS, keep the node ports: the original cluster would accept a copy's certificates.
     if (!anyRuns && topology.tls()) {
       return moved;
     }
@@ -294,7 +294,7 @@ final class DevCluster {
     if (!nodes.equals(moved.nodes())) {
       progress.accept("some node ports are in use; those nodes now listen on other ports");
       if (!anyRuns) {
-        // The processes of the original and of its copy must not take each other for their own.
+        // Rotate the secret, so that the original and its copy reject each other's processes.
         new Secrets(layout).renewClusterSecret();
       }
     }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code quorate dev}: a whole cluster on this machine, for as long as one wants it. */
+/** {@code quorate dev}: runs a development cluster of local processes. */
 @Command(
     name = "dev",
     header = "Run a cluster on this machine.",
@@ -95,7 +95,7 @@ public final class DevCommand extends ShellCommand implements Callable<Integer> 
         new ProcessStarter(layout, property("quorate.launcher"), property("quorate.lib"));
     Thread onSignal = new Thread(cluster::stopOnSignal, "stop");
     ProcessRecord self = detach ? null : ProcessRecord.of(ProcessHandle.current());
-    // From before the first process is started: Ctrl-C must leave none behind.
+    // Register before the first process starts, so that Ctrl-C leaves no orphans.
     Runtime.getRuntime().addShutdownHook(onSignal);
     long begun = System.nanoTime();
     DevCluster.Wishes wishes = new DevCluster.Wishes(nodes, groups, port, tls);
@@ -132,7 +132,10 @@ public final class DevCommand extends ShellCommand implements Callable<Integer> 
     return Path.of(value);
   }
 
-  /** All processes share this machine's cores: more groups than those only split batches. */
+  /**
+   * One group per core, up to a limit: the processes share the cores, and more groups only split
+   * batches.
+   */
   public static int defaultGroups(int cores) {
     return Math.max(1, Math.min(MOST_DEFAULT_GROUPS, cores));
   }

@@ -3,18 +3,18 @@ package io.quorate.cli.dev;
 import io.quorate.cli.certs.CertificateAuthority;
 import java.nio.file.Path;
 
-/** Where things are in the directory of a cluster. */
+/** The directory layout of a dev cluster. */
 record DevLayout(Path directory) {
   DevLayout {
     directory = directory.toAbsolutePath().normalize();
   }
 
-  /** What runs, for programs; absent when nothing does. */
+  /** The machine-readable list of processes; deleted when the cluster is stopped. */
   Path clusterFile() {
     return directory.resolve("cluster.json");
   }
 
-  /** Held while processes are being started or stopped. */
+  /** Locked while processes are being started or stopped. */
   Path lockFile() {
     return directory.resolve("dev.lock");
   }
@@ -23,12 +23,12 @@ record DevLayout(Path directory) {
     return directory.resolve("cluster.secret");
   }
 
-  /** The authority of a cluster with TLS, and what it signed. */
+  /** The CA of a TLS cluster, with its issued certificates. */
   CertificateAuthority certificates() {
     return new CertificateAuthority(directory.resolve("certs"));
   }
 
-  /** What the secrets in the catalog are encrypted under. */
+  /** The key that encrypts the secrets in the catalog. */
   Path masterKeyFile() {
     return directory.resolve("master.key");
   }
@@ -55,7 +55,7 @@ record DevLayout(Path directory) {
     return home(node).resolve("data");
   }
 
-  /** What the process says on stdout and stderr. */
+  /** The service's stdout and stderr. */
   Path log(String service) {
     return home(service).resolve("log").resolve("process.log");
   }

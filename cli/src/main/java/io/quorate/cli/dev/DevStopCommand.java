@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate dev stop}: ends a cluster, detached or not. */
+/** {@code quorate dev stop}: stops a dev cluster, detached or not. */
 @Command(
     name = "stop",
     header = "Stop the cluster of a directory, or some of its processes.",

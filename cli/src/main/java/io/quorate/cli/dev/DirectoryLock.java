@@ -10,7 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/** Held while a cluster's processes are started or stopped, so that two commands do not mix. */
+/** Inter-process file lock that serializes starting and stopping a cluster's processes. */
 record DirectoryLock(FileChannel channel) implements AutoCloseable {
   private static final long CHECK_INTERVAL_MS = 100;
 
@@ -35,12 +35,12 @@ record DirectoryLock(FileChannel channel) implements AutoCloseable {
     try {
       return channel.tryLock() != null;
     } catch (OverlappingFileLockException heldHere) {
-      // By another thread of this process.
+      // Another thread of this process holds the lock.
       return false;
     }
   }
 
-  /** Closing the file gives the lock back. */
+  /** Closes the file, which releases the lock. */
   @Override
   public void close() throws IOException {
     channel.close();

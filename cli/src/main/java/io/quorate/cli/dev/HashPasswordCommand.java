@@ -9,7 +9,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code quorate hash-password}: nodes of a new cluster never see its first password. */
+/** {@code quorate hash-password}: hashes the initial admin password, so that nodes never see it. */
 @Command(
     name = "hash-password",
     header = "Hash the initial admin password of a new cluster.",

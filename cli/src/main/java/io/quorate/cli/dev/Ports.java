@@ -10,11 +10,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntSupplier;
 
 /**
- * Loopback ports that nobody listens on.
+ * Allocates free loopback ports.
  *
- * <p>They are drawn at random below the range that outgoing connections use, so that a port that is
- * kept for the next start is not taken by a connection meanwhile, and that clusters which are
- * planned at the same time hardly meet.
+ * <p>Ports are below the ephemeral range, so that an outgoing connection can't take one between
+ * restarts. They are random, so that clusters created concurrently rarely collide.
  */
 final class Ports implements IntSupplier {
   private static final String LOOPBACK = "127.0.0.1";
@@ -35,7 +34,7 @@ final class Ports implements IntSupplier {
     throw new IllegalStateException("no free port between " + FIRST + " and " + LAST);
   }
 
-  /** The address itself while nobody listens there, else the same host with another port. */
+  /** Returns the address if it is free, otherwise the same host with a free port. */
   String free(String address) {
     return isFree(address)
         ? address
@@ -48,7 +47,7 @@ final class Ports implements IntSupplier {
         new ServerSocket(wanted.port(), 1, InetAddress.getByName(wanted.host()))) {
       return socket.isBound();
     } catch (IOException e) {
-      // Binding failed: that is the answer, whatever the reason.
+      // Any bind failure means that the address is not usable.
       return false;
     }
   }

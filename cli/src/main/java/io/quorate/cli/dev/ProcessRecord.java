@@ -12,16 +12,16 @@ import java.util.Optional;
  * signalled when both match.
  */
 record ProcessRecord(long pid, Instant startedAt) {
-  /** The clock that start times are computed from can be adjusted by so much. */
+  /** Tolerated adjustment of the clock that start times are computed from. */
   private static final Duration TOLERANCE = Duration.ofSeconds(2);
 
   static ProcessRecord of(ProcessHandle process) {
     return new ProcessRecord(process.pid(), process.info().startInstant().orElseGet(Instant::now));
   }
 
-  /** The process, while it runs. */
+  /** Returns the process, if it is still running. */
   Optional<ProcessHandle> process() {
-    // An ended one that nobody has waited for still counts as alive, but has no executable.
+    // A zombie still counts as alive, but has no executable.
     return ProcessHandle.of(pid)
         .filter(this::isTheSame)
         .filter(process -> process.isAlive() && process.info().command().isPresent());
@@ -31,13 +31,13 @@ record ProcessRecord(long pid, Instant startedAt) {
     return process().isPresent();
   }
 
-  /** Whether that is its working directory; true where the system does not tell. */
+  /** Whether the process has this working directory; true if /proc does not show it. */
   boolean worksIn(Path directory) {
     Path present = Path.of("/proc", Long.toString(pid), "cwd");
     try {
       return !Files.exists(present) || Files.isSameFile(present, directory);
     } catch (IOException e) {
-      // It has ended, or the directory is gone.
+      // The process has exited, or the directory no longer exists.
       return false;
     }
   }

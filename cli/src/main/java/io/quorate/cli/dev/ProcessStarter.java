@@ -8,14 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Starts one process of the cluster, through the launcher: the JVM's flags are written down there
- * and nowhere else.
+ * Starts one process of the cluster through the launcher, the only place that defines JVM flags.
  *
- * <p>Each process leads a session of its own, so that Ctrl-C in the terminal reaches the supervisor
- * only, which then stops the others in order, and that they outlive it when they should.
+ * <p>Each process runs in its own session. Ctrl-C therefore reaches only the supervisor, which
+ * stops the others in order, and detached processes outlive this command.
  */
 record ProcessStarter(DevLayout layout, Path launcher, Path lib) {
-  /** A log that has grown beyond this is put aside when its process starts again. */
+  /** A larger log is rotated when its process restarts. */
   private static final long MAX_LOG_BYTES = 32L << 20;
 
   Process start(String service) throws IOException {
@@ -30,7 +29,7 @@ record ProcessStarter(DevLayout layout, Path launcher, Path lib) {
             .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    // The very jars that this process runs from: no build in between.
+    // Use the same jars as this process, without a rebuild.
     builder.environment().put("QUORATE_LIB", lib.toString());
     return builder.start();
   }
@@ -39,7 +38,7 @@ record ProcessStarter(DevLayout layout, Path launcher, Path lib) {
     List<String> command = new ArrayList<>();
     for (String setsid : List.of("/usr/bin/setsid", "/bin/setsid")) {
       if (command.isEmpty() && Files.isExecutable(Path.of(setsid))) {
-        // Becomes the process itself, since it leads no group: the process id stays.
+        // The child is not a process group leader, so setsid does not fork and the pid is kept.
         command.add(setsid);
       }
     }

@@ -11,7 +11,7 @@ final class ProcessStopper {
 
   private ProcessStopper() {}
 
-  /** The gateway first, so that no request meets a node that is gone; then all nodes at once. */
+  /** Stops the gateway first, so that no request reaches a stopped node, then all nodes at once. */
   static void stop(RunningCluster cluster, Duration patience) throws InterruptedException {
     ProcessRecord gateway = cluster.processes().get(Topology.GATEWAY);
     if (gateway != null) {

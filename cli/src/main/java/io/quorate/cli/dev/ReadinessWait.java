@@ -22,27 +22,27 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Waits until a cluster serves, for as long as its start makes progress: on a busy machine, or with
- * a long log to replay, that can take minutes. Progress is a process that waits for something else
- * than before, or processes that compute.
+ * Waits until a cluster is ready, for as long as startup makes progress. On a busy machine, or with
+ * a long log to replay, that can take minutes. Progress is a change in a readiness check, or CPU
+ * usage by the processes.
  */
 final class ReadinessWait {
   private static final long CHECK_INTERVAL_MS = 100;
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final int LOG_LINES = 15;
 
-  /** Processes that are stuck use less than this part of a core, all together. */
+  /** Startup counts as stalled if all processes together use less than 1/BUSY of a core. */
   private static final int BUSY = 8;
 
   private static final String STARTING = "starting";
 
-  /** A line of {@code /readyz?verbose} for a condition that does not hold. */
+  /** Matches a failed check in the output of {@code /readyz?verbose}. */
   private static final Pattern FAILED_CHECK = Pattern.compile("(?m)^\\[-] \\w+: (.+)$");
 
-  /** That of a node that will never be ready. */
+  /** The failed check of a removed node, which never becomes ready. */
   private static final String REMOVED = "removed from the cluster";
 
-  /** How long to wait for nodes without progress once the gateway serves. */
+  /** How long to wait for stalled nodes once the gateway is ready. */
   private static final Duration NODES = Duration.ofSeconds(30);
 
   private final DevLayout layout;
@@ -59,10 +59,10 @@ final class ReadinessWait {
   }
 
   /**
-   * Returns when the gateway serves and the nodes have started. Nodes that are stuck are only
-   * reported then: a cluster serves with some of its nodes.
+   * Waits until the gateway and the nodes are ready. Once the gateway is ready, stalled nodes are
+   * only reported, because a cluster can serve without some of its nodes.
    *
-   * @param children what was started just now, and must not end
+   * @param children the processes just started; the wait fails if one exits
    * @param patience how long to wait without progress
    */
   void await(
@@ -115,13 +115,13 @@ final class ReadinessWait {
         });
   }
 
-  /** The services that are not ready yet, and what each waits for. */
+  /** Returns the services that are not ready, each with its first failed check. */
   private Map<String, String> pending(Topology topology) throws InterruptedException {
     Map<String, String> pending = new LinkedHashMap<>();
     for (Topology.Service node : topology.nodes()) {
       look(node.id(), node.metrics(), pending);
     }
-    // With TLS its clients' port is left alone: this would need to trust the cluster's authority.
+    // With TLS, probe the metrics port: the client port would require trusting the cluster's CA.
     Topology.Service gateway = topology.gateway();
     look(gateway.id(), topology.tls() ? gateway.metrics() : gateway.address(), pending);
     return pending;
@@ -140,7 +140,7 @@ final class ReadinessWait {
         pending.put(service, failed.find() ? failed.group(1) : STARTING);
       }
     } catch (IOException e) {
-      // It does not listen yet: that is what is being waited for.
+      // The service is not listening yet.
       pending.put(service, STARTING);
     }
   }

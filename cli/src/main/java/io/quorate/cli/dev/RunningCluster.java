@@ -14,10 +14,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code cluster.json} says: the processes by service name, and who supervises them.
+ * The content of {@code cluster.json}: the processes by service name, and their supervisor.
  *
- * @param processes {@code n1}, {@code n2}, … and {@code gateway}; some may have ended
- * @param supervisor the {@code quorate dev} that runs in a foreground; null when detached
+ * @param processes {@code n1}, {@code n2}, … and {@code gateway}; some may have exited
+ * @param supervisor the foreground {@code quorate dev} process; null when detached
  */
 record RunningCluster(Map<String, ProcessRecord> processes, @Nullable ProcessRecord supervisor) {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -38,8 +38,8 @@ record RunningCluster(Map<String, ProcessRecord> processes, @Nullable ProcessRec
   }
 
   /**
-   * Whether its processes are of the cluster in that directory: a copy of the directory has the
-   * file too, and must neither use nor stop them.
+   * Whether the processes belong to the cluster in that directory. A copy of the directory has the
+   * same {@code cluster.json}, but must not use or stop the original's processes.
    */
   boolean belongsTo(DevLayout layout) {
     return processes.entrySet().stream()

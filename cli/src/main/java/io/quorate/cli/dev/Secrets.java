@@ -16,7 +16,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The cluster's secret, its master key, its first password and its certificates, made once. */
+/** Generates a dev cluster's shared secret, master key, admin password and certificates. */
 final class Secrets {
   private static final String PASSWORD_ALPHABET =
       "ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz23456789";
@@ -35,7 +35,7 @@ final class Secrets {
     this.layout = layout;
   }
 
-  /** Writes what is missing and returns the hash of the password, in PHC form. */
+  /** Writes the missing secrets and returns the password's hash, in PHC format. */
   String create() throws IOException {
     if (!Files.exists(layout.secretFile())) {
       renewClusterSecret();
@@ -44,25 +44,25 @@ final class Secrets {
       PrivateFiles.write(layout.masterKeyFile(), MasterKeys.newKey() + "\n");
     }
     if (!Files.exists(layout.passwordFile())) {
-      // No line end: what programs read is the password.
+      // No trailing newline, so that programs can use the whole file as the password.
       PrivateFiles.write(layout.passwordFile(), newPassword());
     }
     return hash(PrivateFiles.readSecret(layout.passwordFile()));
   }
 
-  /** In PHC form. */
+  /** Returns the Argon2id hash of a password, in PHC format. */
   static String hash(String password) {
     return Password.hash(password).addRandomSalt(16).with(ARGON2ID).getResult();
   }
 
-  /** Makes what the processes of one cluster know each other by; none may run. */
+  /** Generates the secret that authenticates processes to each other. All must be stopped. */
   void renewClusterSecret() throws IOException {
     byte[] secret = new byte[32];
     random.nextBytes(secret);
     PrivateFiles.write(layout.secretFile(), HexFormat.of().formatHex(secret));
   }
 
-  /** Certificates of all services of a new cluster, for loopback only. */
+  /** Issues loopback-only certificates for the services, creating the CA if needed. */
   static void certify(CertificateAuthority authority, List<String> services) throws IOException {
     if (!authority.exists()) {
       authority.create();

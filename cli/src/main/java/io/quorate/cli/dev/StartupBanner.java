@@ -3,9 +3,9 @@ package io.quorate.cli.dev;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** What a person needs to know about a cluster that has just come up. */
+/** The URLs, credentials and example commands printed after a cluster starts. */
 final class StartupBanner {
-  /** As it was called, so that what is printed can be pasted. */
+  /** The launcher as the user invoked it, so that the printed commands can be pasted. */
   static final String LAUNCHER = System.getProperty("quorate.command", "quorate");
 
   private StartupBanner() {}

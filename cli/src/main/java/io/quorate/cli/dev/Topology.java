@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The nodes and the gateway of a cluster, with their addresses; kept in the configuration files.
  *
- * @param groups of data, beside {@code meta}
- * @param tls whether the gateway speaks HTTPS, and all processes mutual TLS to each other
+ * @param groups the number of data groups, excluding {@code meta}
+ * @param tls whether the gateway serves HTTPS and the processes use mutual TLS
  */
 record Topology(int groups, List<Service> nodes, Service gateway, boolean tls) {
   static final String GATEWAY = "gateway";
@@ -44,7 +44,7 @@ record Topology(int groups, List<Service> nodes, Service gateway, boolean tls) {
   /**
    * Plans a cluster.
    *
-   * @param freePort gives a port that nobody has, another one each time
+   * @param freePort supplies a different free port on each call
    */
   static Topology plan(
       int nodeCount, int groups, int gatewayPort, boolean tls, IntSupplier freePort) {
@@ -55,9 +55,10 @@ record Topology(int groups, List<Service> nodes, Service gateway, boolean tls) {
   }
 
   /**
-   * The gateway elsewhere.
+   * Returns a copy with the given gateway port.
    *
-   * @param port null: where it is; 0: there if that is free, else on any free port
+   * @param port null keeps the current port; 0 keeps it if it is free, and otherwise picks a free
+   *     one
    */
   Topology withGatewayPort(@Nullable Integer port, Ports ports) {
     String address =
@@ -70,7 +71,7 @@ record Topology(int groups, List<Service> nodes, Service gateway, boolean tls) {
     return new Topology(groups, nodes, moved, tls);
   }
 
-  /** With more nodes, {@code nodeCount} in all. */
+  /** Returns a copy that is extended to {@code nodeCount} nodes. */
   Topology withNodes(int nodeCount, IntSupplier freePort) {
     return new Topology(groups, withMore(nodes, nodeCount, freePort), gateway, tls);
   }

@@ -1,2 +1,2 @@
-/** A cluster on this machine: its directory, its configuration and its processes. */
+/** The local development cluster: its directory, configuration and processes. */
 package io.quorate.cli.dev;

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** What a role allows, on the command line. */
+/** Options that define the grants of a role. */
 final class GrantOptions {
   @Option(
       names = "--read",

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate role}: roles that a tenant makes for its users. */
+/** {@code quorate role}: manages a tenant's custom roles. */
 @Command(
     name = "role",
     header = "Manage roles that grant access to keys, as owner or staff.",
@@ -113,7 +113,7 @@ public final class RoleCommand extends CommandGroup {
     return verbs + " from " + RecordFormatter.text(grant.start()) + " to " + end;
   }
 
-  /** As the API has it. */
+  /** Returns the role in the API's JSON format. */
   private static JsonNode json(RoleInfo role) {
     return ApiJson.MAPPER.valueToTree(
         new RoleDefinition(

@@ -167,7 +167,7 @@ public final class UserCommand extends CommandGroup {
     }
   }
 
-  /** A one-time password is what the command was for: it stands alone on the output. */
+  /** Formats a user. If there is a one-time password, it is the only output. */
   private static String text(UserInfo user) {
     return user.oneTimePassword() != null
         ? user.oneTimePassword()

@@ -4,7 +4,7 @@ import io.quorate.proto.op.Condition;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The condition of a write: at most one of these. */
+/** Mutually exclusive options for the precondition of a write. */
 final class ConditionOptions {
   @Option(names = "--if-absent", description = "Only if the key does not exist.")
   boolean absent;
@@ -18,7 +18,7 @@ final class ConditionOptions {
       description = "Only if the key's revision is N.")
   @Nullable Long revision;
 
-  /** Of a group of options of which none need be given. */
+  /** Returns the condition; {@code given} is null if none of the options was given. */
   static Condition parse(@Nullable ConditionOptions given) {
     if (given == null) {
       return Condition.ALWAYS;

@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate kv delete}: one key, or all that begin with a prefix. */
+/** {@code quorate kv delete}: deletes one key, or all keys with a prefix. */
 @Command(
     name = "delete",
     header = "Delete a key, or all keys with a prefix.",
@@ -47,7 +47,7 @@ final class DeleteCommand extends ResultCommand {
   @Option(names = "--dry-run", description = "Count the keys without deleting them.")
   boolean dryRun;
 
-  /** One of these. */
+  /** Either a key or a prefix. */
   static final class Target {
     @Parameters(paramLabel = "KEY", description = "The key.")
     @Nullable String key;

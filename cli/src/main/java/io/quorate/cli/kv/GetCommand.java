@@ -11,7 +11,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code quorate kv get}: the value, byte for byte. */
+/** {@code quorate kv get}: prints the raw bytes of a value. */
 @Command(
     name = "get",
     header = "Print a key's value.",
@@ -48,7 +48,7 @@ final class GetCommand extends KeyCommand {
       byte[] value = record.requireValue();
       shell.out().write(value, 0, value.length);
       if (shell.outIsTerminal() && value.length > 0 && value[value.length - 1] != '\n') {
-        // Only where a person looks: a prompt on the value's line would seem to be part of it.
+        // Only on a terminal, where the shell prompt would look like part of the value.
         shell.out().println();
       }
     } else if (format == Format.TABLE) {

@@ -53,7 +53,7 @@ final class IncrementCommand extends KeyCommand {
     }
   }
 
-  /** A line end, as echo writes it, can't be seen in what `kv get` prints. */
+  /** Adds the escaped value to the error: a trailing newline is invisible in {@code kv get}. */
   private QuorateException explained(QuorateException refusal, KeyValue present) {
     return refusal
         .code()

@@ -59,10 +59,10 @@ final class RevertCommand extends ResultCommand {
   private final long startNanos = System.nanoTime();
 
   /**
-   * How many keys.
+   * Key counts of a revert.
    *
-   * @param deleted that were created since then
-   * @param skipped that could not be restored
+   * @param deleted keys that were created after the target time
+   * @param skipped keys that could not be reverted
    */
   private record Reverted(long restored, long deleted, long skipped) {
     @Override
@@ -84,10 +84,10 @@ final class RevertCommand extends ResultCommand {
     return ExitCode.OK;
   }
 
-  /** Walks over the keys of then and of now side by side. */
+  /** Merges a historical scan with a current scan; changes keys only if {@code write}. */
   private Reverted revert(Kv kv, boolean write) {
     ScanRequest range = ScanRequest.prefix(keys.bytes(prefix));
-    // The same moment for the plan and for the act, however long the question took.
+    // The plan and the revert read at the same point in time, however long the prompt took.
     Duration age = before.plusNanos(System.nanoTime() - startNanos);
     Scan old = kv.scan(range.withBefore(age));
     Scan present = kv.scan(range.withKeysOnly(true));
@@ -106,7 +106,7 @@ final class RevertCommand extends ResultCommand {
       if (wanted != null && there != null && wanted.modRevision() == there.modRevision()) {
         continue;
       }
-      // Clients that live hold the keys with a lease.
+      // A key with a lease belongs to a live client.
       boolean isHeld = there != null && there.end().leaseId() != 0;
       if (isHeld || (wanted != null && !wanted.end().equals(Entry.End.NEVER))) {
         skipped++;
@@ -125,7 +125,7 @@ final class RevertCommand extends ResultCommand {
     return scan.hasNext() ? scan.next() : null;
   }
 
-  /** Writes one key, unless somebody else has written it since it was read. */
+  /** Reverts one key with compare-and-swap; returns false if it changed since it was read. */
   private static boolean isWritten(Kv kv, @Nullable KeyValue wanted, @Nullable KeyValue there) {
     Condition unchanged =
         there == null

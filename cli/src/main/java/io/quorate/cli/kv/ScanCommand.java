@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate kv scan}: keys in order. */
+/** {@code quorate kv scan}: lists keys in order. */
 @Command(
     name = "scan",
     header = "List keys in order.",
@@ -71,7 +71,7 @@ final class ScanCommand extends ResultCommand {
     range = range.withLimit(limit).withKeysOnly(keysOnly).withReverse(reverse);
     Scan scan = client().kv().scan(range.withBefore(before));
     try (RowWriter<KeyValue> rows = rows(keysOnly ? KEYS : ROWS)) {
-      // A reader that has gone away, as `head` does, ends the scan.
+      // Stop when stdout is closed, for example by `head`.
       while (scan.hasNext() && !shell.out().checkError()) {
         for (int i = 0; i < ScanRequest.DEFAULT_PAGE_SIZE && scan.hasNext(); i++) {
           rows.write(scan.next());

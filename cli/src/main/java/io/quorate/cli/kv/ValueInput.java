@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Where a value comes from: {@code -} for standard input, {@code @file}, or the text itself. */
+/** Reads a value argument: {@code -} for standard input, {@code @file}, or literal text. */
 final class ValueInput {
   private ValueInput() {}
 
@@ -25,7 +25,7 @@ final class ValueInput {
     return argument.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Memory may not hold all of it, and the store does not either. */
+  /** Reads only up to the value size limit, because the input may not fit in memory. */
   private static byte[] read(InputStream in) throws IOException {
     byte[] value = in.readNBytes(Limits.MAX_VALUE_BYTES + 1);
     if (value.length > Limits.MAX_VALUE_BYTES) {

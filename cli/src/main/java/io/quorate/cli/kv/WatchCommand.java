@@ -72,7 +72,7 @@ final class WatchCommand extends GatewayCommand {
   public Integer call() {
     WatchRequest request = request();
     try (Watch watch = client().kv().watch(request)) {
-      // A reader that has gone away, as `head` does, ends the watch.
+      // Stop when stdout is closed, for example by `head`.
       for (long shown = 0; (count == 0 || shown < count) && !shell.out().checkError(); shown++) {
         show(watch.next());
       }

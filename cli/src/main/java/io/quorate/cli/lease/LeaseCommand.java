@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
       "  quorate lease revoke 7312"
     })
 public final class LeaseCommand extends CommandGroup {
-  /** A lease that was granted or renewed, as the API has it. */
+  /** A granted or renewed lease, in the API's JSON format. */
   private record Alive(@JsonFormat(shape = JsonFormat.Shape.STRING) long id, long ttlMs) {}
 
   @Command(

@@ -105,7 +105,7 @@ public final class ElectCommand extends GatewayCommand {
 
   private int listen(Elections elections) {
     try (Observation observed = elections.observe(name)) {
-      // A reader that has gone away, as `head` does, ends it.
+      // Stop when stdout is closed, for example by `head`.
       for (long shown = 0; (count == 0 || shown < count) && !shell.out().checkError(); shown++) {
         Optional<Leader> leader = observed.next();
         if (leader.isPresent()) {

@@ -20,19 +20,18 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /**
- * Runs a command while a lock or a leadership is held, or waits for a signal without one.
+ * Runs a command while holding a lock or leadership; without a command, holds it until a signal.
  *
- * <p>No process of the command may run once another client can hold the lock. So all of them end
- * before it is released, and before the lease can have expired when keep-alives fail. A signal
- * interrupts the thread that waits, holds or runs the command; the process exits after that thread
- * has released.
+ * <p>No process of the command may run once another client can hold the lock. All of them are
+ * therefore terminated before the release and, if keep-alives fail, before the lease can expire. A
+ * signal interrupts the calling thread, and the JVM exits after that thread has released the lock.
  */
 final class GuardedCommand {
   private static final String LEASE_VARIABLE = "QUORATE_LEASE";
   private static final int END_SECONDS = 10;
   private static final int RELEASE_SECONDS = 30;
 
-  /** The last part of a lease's time, in which a command can end after SIGTERM. */
+  /** The last 1/RESERVE_PART of the lease's time is the grace period after SIGTERM. */
   private static final int RESERVE_PART = 10;
 
   private final Shell shell;
@@ -46,8 +45,8 @@ final class GuardedCommand {
   }
 
   /**
-   * Takes something, runs a command to its end while that is held, or none until it is lost, and
-   * releases it.
+   * Acquires a lock or leadership, runs the command to completion, and releases it. Without a
+   * command, holds it until it is lost.
    *
    * @return the command's exit code
    */

@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate lock}: takes a lock, and runs a command while it is held. */
+/** {@code quorate lock}: acquires a lock, and runs a command while it is held. */
 @Command(
     name = "lock",
     header = "Acquire a lock, and run a command while holding it.",

@@ -4,7 +4,7 @@ import io.quorate.cli.TimeSpanArgument;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
-/** How long to wait for a lock or a leadership, and how long it outlives this process. */
+/** The lease TTL and the wait timeout of a lock or an election. */
 final class LockOptions {
   @Option(
       names = "--ttl",

@@ -10,11 +10,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * A command with the processes that it started.
+ * The process tree of a command.
  *
- * <p>Its descendants are known while their parents live. An orphan is found by a variable that it
- * inherited, which Linux shows; one that has started a session of its own is a daemon and stays.
- * For one thread.
+ * <p>Descendants can be listed only while their parents are alive. Orphans are found by an
+ * inherited environment variable, through Linux's {@code /proc}. An orphan in its own session is a
+ * daemon and is left running. Not thread-safe.
  */
 final class ProcessTree {
   private static final long CHECK_INTERVAL_MS = 20;
@@ -24,16 +24,16 @@ final class ProcessTree {
   private final Set<ProcessHandle> running = new HashSet<>();
 
   /**
-   * Of a command that runs.
+   * Tracks a running command.
    *
-   * @param variable of its environment and no other's: {@code NAME=value}
+   * @param variable a {@code NAME=value} that only this command's environment contains
    */
   ProcessTree(Process command, String variable) {
     this.command = command;
     this.variable = '\0' + variable + '\0';
   }
 
-  /** Returns when none of them runs: sends SIGTERM, and SIGKILL once {@code isLate}. */
+  /** Sends SIGTERM, then SIGKILL once {@code isLate}; returns when all processes have exited. */
   void end(BooleanSupplier isLate) throws InterruptedException {
     Set<ProcessHandle> signalled = new HashSet<>();
     while (findRunning()) {
@@ -53,7 +53,7 @@ final class ProcessTree {
     running.add(command.toHandle());
     command.descendants().forEach(running::add);
     ProcessHandle.allProcesses().filter(this::isOrphan).forEach(running::add);
-    // A zombie has no executable any more, but may stay for as long as its parent does.
+    // Ignore zombies, which have no executable and can last as long as their parent.
     running.removeIf(process -> !process.isAlive() || process.info().command().isEmpty());
     return !running.isEmpty();
   }
@@ -63,12 +63,12 @@ final class ProcessTree {
       return ('\0' + read(process, "environ")).contains(variable)
           && session(process).equals(session(ProcessHandle.current()));
     } catch (IOException e) {
-      // It has ended, is another user's, or this is not Linux.
+      // The process has exited or belongs to another user, or this is not Linux.
       return false;
     }
   }
 
-  /** The sixth field, counted from behind the name, which may hold anything. */
+  /** Returns the session id, field 6 of stat. Skips the name, which may contain any character. */
   private static String session(ProcessHandle process) throws IOException {
     String stat = read(process, "stat");
     return stat.substring(stat.lastIndexOf(')')).split(" ", 6)[4];

@@ -6,7 +6,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate completion}: a script that lets a shell complete commands and options. */
+/** {@code quorate completion}: prints a shell completion script. */
 @Command(
     name = "completion",
     header = "Print a completion script for bash or zsh.",
@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
           + " ~/.zshrc"
     })
 final class CompletionCommand extends ShellCommand implements Runnable {
-  /** The one script serves both: under zsh it loads zsh's emulation of bash's completion. */
+  /** Both shells use the same script; zsh runs it with its bash completion emulation. */
   enum Target {
     BASH,
     ZSH

@@ -23,7 +23,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Maps the failures of commands to error messages and exit codes. */
 record Errors(Shell shell) {
-  /** A command line that is wrong. */
+  /** Reports an invalid command line and returns the exit code. */
   int usage(ParameterException error, String[] args) {
     CommandLine command = error.getCommandLine();
     CommandSpec spec = command.getCommandSpec();
@@ -57,7 +57,7 @@ record Errors(Shell shell) {
     return ExitCode.USAGE;
   }
 
-  /** The subcommands of that name, at any depth. */
+  /** Returns the qualified names of all subcommands with this name, at any depth. */
   private static List<String> named(CommandLine command, String name) {
     List<String> all = new ArrayList<>();
     command
@@ -72,9 +72,9 @@ record Errors(Shell shell) {
     return all;
   }
 
-  /** A command that was understood and did not succeed. */
+  /** Reports an exception thrown by a command and returns the exit code. */
   int failed(Exception error, CommandLine command, ParseResult parsed) {
-    // What was written so far comes first.
+    // Flush buffered output, so that it precedes the error.
     shell.out().flush();
     if (error instanceof CliException failure) {
       say(String.valueOf(failure.getMessage()));
@@ -90,7 +90,7 @@ record Errors(Shell shell) {
       say("interrupted");
       return ExitCode.INTERRUPTED;
     }
-    // Files can fail on any thread, and under anything that wraps what it does not know.
+    // An I/O error may come from another thread, or be wrapped in other exceptions.
     for (Throwable cause = error; cause != null; cause = cause.getCause()) {
       if (cause instanceof UncheckedIOException) {
         say(String.valueOf(cause.getMessage()));

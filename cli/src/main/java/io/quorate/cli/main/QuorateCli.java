@@ -70,7 +70,7 @@ import picocli.CommandLine.ScopeType;
       "7 confirmation needed, 8 degraded, 124 timeout, 130 interrupted."
     })
 public final class QuorateCli {
-  /** Of a file's mode, in stat(2). */
+  /** The file type mask of a mode: S_IFMT in stat(2). */
   private static final int FILE_TYPE = 0170000;
 
   private static final int PIPE = 0010000;
@@ -119,7 +119,7 @@ public final class QuorateCli {
   private QuorateCli() {}
 
   public static void main(String[] args) {
-    // Libraries format names, numbers and dates for machines by it too.
+    // Libraries also use the default locale for machine-readable names, numbers and dates.
     Locale.setDefault(Locale.ROOT);
     Shell shell = Shell.ofProcess();
     for (String argument : args) {
@@ -136,8 +136,8 @@ public final class QuorateCli {
   }
 
   /**
-   * Whether arguments arrived as they were typed: bytes that can't be decoded become U+FFFD, which
-   * is a character of its own right too.
+   * Whether an argument was decoded without loss. Undecodable bytes become U+FFFD, which is also a
+   * valid character, so the raw command line is checked.
    */
   private static boolean isWhatWasTyped(String argument) {
     if (argument.indexOf('\ufffd') < 0) {
@@ -148,7 +148,7 @@ public final class QuorateCli {
       return "UTF-8".equals(System.getProperty("sun.jnu.encoding"))
           && TextFile.isUtf8(typed, 0, typed.length);
     } catch (IOException e) {
-      return false; // this system does not tell
+      return false; // the raw command line is not available
     }
   }
 
@@ -170,20 +170,20 @@ public final class QuorateCli {
     return command;
   }
 
-  /** A reader of a pipe may go away early, as `head` does. */
+  /** Whether stdout is a pipe, whose reader may close it early, as {@code head} does. */
   private static boolean isPipe() {
     try {
       Object mode = Files.getAttribute(Path.of("/dev/stdout"), "unix:mode");
       return ((int) mode & FILE_TYPE) == PIPE;
     } catch (IOException | UnsupportedOperationException e) {
-      // Closed, or not on this system.
+      // Stdout is closed, or this platform does not support the check.
       return true;
     }
   }
 
   /**
-   * The command that the first argument names; without one, all of them. Reading the annotations of
-   * all commands takes longer than most commands run.
+   * Builds the parser with only the command that the first argument names, or otherwise with all
+   * commands. Reading the annotations of all commands takes longer than most commands run.
    */
   static CommandLine commandLine(Shell shell, String... args) {
     CommandLine commands = new CommandLine(new QuorateCli(), factory(shell));
@@ -201,7 +201,7 @@ public final class QuorateCli {
                 shell.colour() ? CommandLine.Help.Ansi.ON : CommandLine.Help.Ansi.OFF))
         .setUsageHelpWidth(100)
         .setHelpSectionMap(helpSections(commands))
-        // An argument @file is a value's file, not a file of arguments.
+        // @FILE is the content of a value, not a picocli argument file.
         .setExpandAtFiles(false)
         .setCaseInsensitiveEnumValuesAllowed(true);
   }
@@ -210,7 +210,7 @@ public final class QuorateCli {
     return command.getAnnotation(Command.class).name();
   }
 
-  /** Commands get the shell that they run in. */
+  /** Returns a factory that injects the shell into commands. */
   private static IFactory factory(Shell shell) {
     return new IFactory() {
       @Override
@@ -224,7 +224,7 @@ public final class QuorateCli {
     };
   }
 
-  /** An empty line before and after a description, and a heading over examples. */
+  /** Adds blank lines around the description, and a heading above the examples. */
   private static Map<String, IHelpSectionRenderer> helpSections(CommandLine commands) {
     Map<String, IHelpSectionRenderer> sections = new HashMap<>(commands.getHelpSectionMap());
     sections.put(

@@ -10,8 +10,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * {@code quorate node} and {@code quorate gateway}: known here for their help only. The launcher
- * starts these processes itself, with JVM flags that can't be given to a JVM that already runs.
+ * {@code quorate node} and {@code quorate gateway}: stubs that only provide the help text. The
+ * launcher starts these processes itself, because their JVM flags must be set at startup.
  */
 abstract sealed class ServerCommand implements Callable<Integer> {
   @Spec CommandSpec spec;

@@ -1,2 +1,2 @@
-/** The root command and what belongs to no other: {@link io.quorate.cli.main.QuorateCli}. */
+/** The root command, {@link io.quorate.cli.main.QuorateCli}, and miscellaneous commands. */
 package io.quorate.cli.main;

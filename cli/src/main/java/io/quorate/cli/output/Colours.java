@@ -11,7 +11,7 @@ public final class Colours {
 
   private Colours() {}
 
-  /** A word that names a state is coloured; any other text stays as it is. */
+  /** Colours a state name; returns any other text unchanged. */
   public static String state(Shell shell, String word) {
     if (!shell.colour()) {
       return word;

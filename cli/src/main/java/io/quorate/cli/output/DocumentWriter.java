@@ -10,13 +10,13 @@ import java.util.function.Function;
  */
 final class DocumentWriter<T> implements RowWriter<T> {
   /**
-   * What stands around the rows.
+   * The prefix, separator and suffix around the rows.
    *
-   * @param empty the whole document when there are none
+   * @param empty the whole document when there are no rows
    */
   record Frame(String start, String between, String end, String empty) {}
 
-  /** As the API lists things; a row a line, so that it can be read too. */
+  /** The API's list format, with one row per line for readability. */
   static final Frame JSON = new Frame("{\"items\":[\n  ", ",\n  ", "\n]}\n", "{\"items\":[]}\n");
 
   static final Frame YAML = new Frame("items:\n", "", "", "items: []\n");

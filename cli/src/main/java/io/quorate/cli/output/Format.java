@@ -1,6 +1,6 @@
 package io.quorate.cli.output;
 
-/** Tables are for people and may change; the others are for programs and stay. */
+/** Output formats. Tables are human-readable and may change; the others are stable. */
 public enum Format {
   TABLE,
   JSON,

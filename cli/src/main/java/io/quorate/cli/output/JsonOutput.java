@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import io.quorate.proto.admin.ApiJson;
 
-/** Results as JSON, with the names of the API. What the API leaves out is null here. */
+/** Converts results to JSON with the API's field names. Fields that the API omits are null. */
 public final class JsonOutput {
   private static final ObjectMapper MAPPER =
       ApiJson.MAPPER
@@ -26,7 +26,7 @@ public final class JsonOutput {
     return value instanceof JsonNode node ? node : MAPPER.valueToTree(value);
   }
 
-  /** Bytes as the API shows them: a string when they are UTF-8, else a base64 object. */
+  /** Encodes bytes as the API does: a string if they are UTF-8, else a base64 object. */
   public static JsonNode bytes(byte[] bytes) {
     return MAPPER.valueToTree(bytes);
   }

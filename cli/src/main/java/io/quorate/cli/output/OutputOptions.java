@@ -10,7 +10,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** How results are shown: the options of all commands that show some. */
+/** The output format options of all commands that print results. */
 public final class OutputOptions {
   @Option(
       names = {"-o", "--output"},
@@ -22,12 +22,12 @@ public final class OutputOptions {
   @Option(names = "--json", description = "The same as -o json.")
   boolean json;
 
-  /** What was asked for; null when nothing was. */
+  /** Returns the requested output format; null if none was given. */
   public @Nullable Format format() {
     return json ? Format.JSON : format;
   }
 
-  /** A writer of many rows to stdout; the caller closes it. */
+  /** Returns a writer that streams rows to stdout; the caller closes it. */
   public <T> RowWriter<T> rows(Shell shell, Table<T> table) {
     Format chosen = format();
     PrintStream out = shell.out();
@@ -40,14 +40,14 @@ public final class OutputOptions {
     };
   }
 
-  /** Many rows at once. */
+  /** Prints all rows in the requested format. */
   public <T> void print(Shell shell, Table<T> table, Iterable<? extends T> rows) {
     try (RowWriter<T> writer = rows(shell, table)) {
       rows.forEach(writer::write);
     }
   }
 
-  /** One result: an object for programs, {@code text} for people. */
+  /** Prints one result: with {@code text} by default, or as JSON or YAML if requested. */
   public <T> void print(Shell shell, T result, Function<T, String> text) {
     Format chosen = format();
     switch (chosen == null ? Format.TABLE : chosen) {
@@ -58,7 +58,7 @@ public final class OutputOptions {
     }
   }
 
-  /** Says which formats there are when it is none of them. */
+  /** Parses a format name; the error lists the valid names. */
   static final class FormatConverter implements ITypeConverter<Format> {
     @Override
     public Format convert(String value) {

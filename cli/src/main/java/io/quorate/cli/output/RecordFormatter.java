@@ -15,13 +15,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
 
-/** Records, keys and values for people and for programs. */
+/** Formats records, keys and values as text and as JSON. */
 public final class RecordFormatter {
   private static final int TABLE_VALUE_LENGTH = 60;
 
   private RecordFormatter() {}
 
-  /** As the API's pages show it. */
+  /** Returns a record in the JSON format of the API's scan pages. */
   public static JsonNode json(KeyValue record) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.set("key", JsonOutput.bytes(record.key()));
@@ -41,7 +41,7 @@ public final class RecordFormatter {
     return json;
   }
 
-  /** One result of a transaction, as the API has it. */
+  /** Returns the result of one transaction operation in the API's JSON format. */
   public static JsonNode json(Step step) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     if (step instanceof Got got) {
@@ -61,7 +61,7 @@ public final class RecordFormatter {
         .put("version", write.version());
   }
 
-  /** On one line, with nothing in it that a terminal would obey. */
+  /** Formats bytes on one line, with control characters escaped; as base64 if not UTF-8. */
   public static String text(byte[] bytes) {
     if (!JsonBytes.isUtf8(bytes)) {
       return "base64:" + Base64.getEncoder().encodeToString(bytes);

@@ -1,6 +1,6 @@
 package io.quorate.cli.output;
 
-/** Takes rows one by one, so that a long result is not held in memory. For one thread. */
+/** Streams rows, so that a large result is not held in memory. Not thread-safe. */
 public interface RowWriter<T> extends AutoCloseable {
   void write(T row);
 

@@ -2,10 +2,7 @@ package io.quorate.cli.output;
 
 import io.quorate.cli.Shell;
 
-/**
- * One line on a terminal that is written over again and again; in a pipe or a log it shows nothing.
- * For many threads.
- */
+/** A progress line on stderr that is redrawn in place; shown only on a terminal. Thread-safe. */
 public final class StatusLine {
   private static final String ERASE = "\r\u001b[K";
 

@@ -8,20 +8,20 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the rows of a result look like, to people and to programs.
+ * Defines the output of a result's rows: table columns and JSON.
  *
- * @param json a row as programs get it
+ * @param json converts a row to JSON
  */
 public record Table<T>(List<Column<T>> columns, Function<T, JsonNode> json) {
 
-  /** A column; numbers stand on the right. */
+  /** A column; numbers are right-aligned. */
   record Column<T>(String header, boolean number, Function<T, String> cell) {}
 
   public Table {
     columns = List.copyOf(columns);
   }
 
-  /** A table whose rows are records that become JSON as they are. */
+  /** Creates a table whose rows use the default JSON serialization. */
   public static <T> Table<T> of(Class<T> rows) {
     return new Table<>(List.of(), JsonOutput::tree);
   }
@@ -30,13 +30,13 @@ public record Table<T>(List<Column<T>> columns, Function<T, JsonNode> json) {
     return new Table<>(List.of(), json);
   }
 
-  /** A column of what may be missing: null is a dash. */
+  /** Adds a text column; null is shown as a dash. */
   public Table<T> text(String header, Function<T, ? extends @Nullable String> cell) {
     return with(
         new Column<>(header, false, row -> Objects.requireNonNullElse(cell.apply(row), "-")));
   }
 
-  /** The same of numbers. */
+  /** Adds a numeric column; null is shown as a dash. */
   public Table<T> number(String header, Function<T, ? extends @Nullable Number> cell) {
     return with(new Column<>(header, true, row -> Objects.toString(cell.apply(row), "-")));
   }

@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Rows in columns as wide as the first rows need; later ones that are wider stand out, so that a
- * long result need not be held in memory to be shown.
+ * Streams rows as a text table. The first rows determine the column widths, so that a large result
+ * is not held in memory; wider cells in later rows overflow their column.
  */
 final class TableWriter<T> implements RowWriter<T> {
-  /** So many rows decide on the widths. */
+  /** The number of rows that are buffered to compute the column widths. */
   private static final int SAMPLE = 200;
 
   private static final String GAP = "  ";

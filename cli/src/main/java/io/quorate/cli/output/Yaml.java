@@ -6,7 +6,7 @@ import java.util.Collections;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions;
 
-/** JSON trees as YAML. */
+/** Formats JSON trees as YAML. */
 final class Yaml {
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
@@ -16,7 +16,7 @@ final class Yaml {
     return dump(plain(json));
   }
 
-  /** A sequence of one: several of them in a row are one sequence. */
+  /** Formats a one-item sequence; concatenated results form a single sequence. */
   static String sequenceItem(JsonNode json) {
     return dump(Collections.singletonList(plain(json)));
   }

@@ -1,2 +1,2 @@
-/** How results are shown to people and handed to programs. */
+/** Output formatting: tables, JSON and YAML. */
 package io.quorate.cli.output;

@@ -5,7 +5,7 @@ import io.quorate.client.admin.StorageQuota;
 import io.quorate.client.admin.TenantUsage;
 import org.jspecify.annotations.Nullable;
 
-/** Quotas and usage for people. */
+/** Formats quotas and usage as text. */
 final class Quantities {
   private Quantities() {}
 

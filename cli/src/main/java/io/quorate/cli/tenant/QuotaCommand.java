@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate quota}: what tenants may store. */
+/** {@code quorate quota}: shows and sets storage quotas. */
 @Command(
     name = "quota",
     header = "Show and set tenants' storage quotas, as staff (tenant \"system\").",

@@ -7,7 +7,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** What a tenant may store. */
+/** The storage quota options of a tenant. */
 final class QuotaOptions {
   @Option(
       names = "--max-bytes",
@@ -23,7 +23,7 @@ final class QuotaOptions {
       description = "Quota of keys, or \"none\".")
   @Nullable Long maxKeys;
 
-  /** A limit on the command line; 0 stands for none. */
+  /** Parses a limit. "none" is returned as 0, and a literal 0 is rejected. */
   static final class Limit implements ITypeConverter<Long> {
     @Override
     public Long convert(String text) {
@@ -38,7 +38,7 @@ final class QuotaOptions {
     }
   }
 
-  /** The quota with what is given in place of its own; null when no limit is left. */
+  /** Returns the current quota with the given options applied; null if no limit remains. */
   @Nullable StorageQuota over(@Nullable StorageQuota present, @Nullable Integer warnPercent) {
     StorageQuota old = present == null ? new StorageQuota(null, null, null) : present;
     Long bytes = limit(maxBytes, old.maxBytes());

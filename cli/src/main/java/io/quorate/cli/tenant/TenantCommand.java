@@ -13,7 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate tenant}: tenants and what they are given. */
+/** {@code quorate tenant}: manages tenants and their settings. */
 @Command(
     name = "tenant",
     header = "Manage tenants, as staff (tenant \"system\").",
@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
       "  quorate tenant suspend acme"
     })
 public final class TenantCommand extends CommandGroup {
-  /** Stands for no window of the tenant's own. */
+  /** The history window value that means the cluster's default. */
   private static final String CLUSTERS = "cluster";
 
   @Command(name = "list", header = "List the tenants.", footer = "  quorate tenant list")

@@ -1,2 +1,2 @@
-/** Commands for tenants: who they are, and what they may store. */
+/** Commands that manage tenants and their storage quotas. */
 package io.quorate.cli.tenant;

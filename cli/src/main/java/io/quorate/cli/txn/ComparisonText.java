@@ -4,7 +4,7 @@ import io.quorate.cli.txn.TxnLine.Word;
 import io.quorate.client.Comparisons;
 import io.quorate.proto.op.Compare.Relation;
 
-/** A line such as {@code version("key") >= 3}. */
+/** Parses a comparison such as {@code version("key") >= 3}. */
 final class ComparisonText {
   private ComparisonText() {}
 

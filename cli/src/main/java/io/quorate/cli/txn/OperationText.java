@@ -3,7 +3,7 @@ package io.quorate.cli.txn;
 import io.quorate.cli.txn.TxnLine.Word;
 import io.quorate.client.Operations;
 
-/** A line such as {@code put key "some text"}. */
+/** Parses an operation such as {@code put key "some text"}. */
 final class OperationText {
   private static final String PREFIX = "--prefix";
 
@@ -28,7 +28,7 @@ final class OperationText {
     }
   }
 
-  /** The option stands before or after its prefix. */
+  /** Parses a delete; {@code --prefix} may precede or follow the operand. */
   private static void delete(TxnLine line, Operations operations) throws TxnSyntaxException {
     if (line.skip(PREFIX)) {
       operations.deletePrefix(line.operand("PREFIX").bytes());

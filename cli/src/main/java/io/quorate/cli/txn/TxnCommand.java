@@ -60,7 +60,7 @@ public final class TxnCommand extends ResultCommand {
 
   @Override
   public Integer call() throws IOException {
-    // First: who has no sign-in should not type a transaction to learn of it.
+    // Resolve the context first, so that a missing login fails before the user types any input.
     Kv kv = client().kv();
     Transaction transaction = TxnInput.read(shell, file);
     TransactionResult result = kv.commit(transaction);

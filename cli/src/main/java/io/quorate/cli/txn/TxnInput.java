@@ -17,9 +17,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Where a transaction comes from: a file, standard input, or prompts at a terminal. */
+/** Reads a transaction from a file, standard input, or interactive prompts. */
 final class TxnInput {
-  /** Beyond what a request can be, with room for comments. */
+  /** Larger than the request size limit, to allow for comments. */
   private static final int MAX_BYTES = 8 << 20;
 
   private TxnInput() {}
@@ -27,7 +27,7 @@ final class TxnInput {
   /**
    * Reads a transaction.
    *
-   * @param file {@code -} for standard input; null for that too, but a person there is asked
+   * @param file {@code -} or null for standard input; null prompts if that is a terminal
    */
   static Transaction read(Shell shell, @Nullable String file) throws IOException {
     if (file == null && shell.inIsTerminal()) {
@@ -41,7 +41,7 @@ final class TxnInput {
     }
   }
 
-  /** A part at a time, as etcdctl asks; the end of the input ends all parts. */
+  /** Prompts for one part at a time, like etcdctl; end of input ends all parts. */
   private static Transaction ask(Shell shell) throws IOException {
     BufferedReader in = new BufferedReader(new InputStreamReader(shell.in(), UTF_8.newDecoder()));
     TxnText text = new TxnText();

@@ -11,11 +11,11 @@ import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 
 /**
- * One line of a transaction's text, read from left to right. For one thread.
+ * Tokenizer for one line of a transaction's text. Not thread-safe.
  *
- * <p>Words are read as a shell would: blanks end them, quotes and backslashes keep what would. But
- * a backslash before a letter means something or is rejected, in double quotes and outside of
- * quotes alike: what a shell would drop in silence is a mistake here.
+ * <p>Words follow shell rules: blanks separate them, unless quoted or escaped. Unlike in a shell, a
+ * backslash before a letter or digit must be a known escape sequence, both in double quotes and
+ * outside of quotes; otherwise it is an error.
  */
 final class TxnLine {
   private static final Pattern NUMBER = Pattern.compile("-?[0-9]+");
@@ -26,24 +26,24 @@ final class TxnLine {
   /** The index of the next character. */
   private int at;
 
-  /** A line, without its end, by its number from 1. */
+  /** Takes a 1-based line number and the text without its line terminator. */
   TxnLine(int number, String text) {
     this.number = number;
     this.text = text;
   }
 
   /**
-   * A word. It need be no UTF-8, since {@code \xHH} can be any byte.
+   * A word. It may be invalid UTF-8, since {@code \xHH} can be any byte.
    *
    * @param start the index of its first character
    */
   record Word(byte[] bytes, int start) {
-    /** As a name or a number, which no other bytes can pass for. */
+    /** Decodes the word as UTF-8. Invalid bytes never decode to a keyword or a number. */
     String text() {
       return new String(bytes, UTF_8);
     }
 
-    /** For messages. */
+    /** Returns the word quoted and shortened, for error messages. */
     String shown() {
       return '"' + RecordFormatter.shortText(bytes) + '"';
     }
@@ -53,7 +53,7 @@ final class TxnLine {
     return c == ' ' || c == '\t' || c == '\r';
   }
 
-  /** Moves over characters of one kind; returns them. */
+  /** Consumes and returns the characters that match {@code kind}. */
   String take(IntPredicate kind) {
     int start = at;
     while (at < text.length() && kind.test(text.charAt(at))) {
@@ -62,7 +62,7 @@ final class TxnLine {
     return text.substring(start, at);
   }
 
-  /** Skips blanks; returns the index of what comes next. */
+  /** Skips blanks; returns the index of the next character. */
   int next() {
     take(TxnLine::isBlank);
     return at;
@@ -72,17 +72,17 @@ final class TxnLine {
     return next() == text.length();
   }
 
-  /** Whether the line is there for people only. */
+  /** Whether the first non-blank character is {@code #}. */
   boolean isComment() {
     return text.startsWith("#", next());
   }
 
-  /** The word that comes next; {@code what} names it when there is none. */
+  /** Reads the next word; {@code what} names it in the error if it is missing. */
   Word word(String what) throws TxnSyntaxException {
     return word(what, "");
   }
 
-  /** Outside of quotes, the characters of {@code ends} end the word as blanks do. */
+  /** Reads a word that also ends at any unquoted character of {@code ends}. */
   private Word word(String what, String ends) throws TxnSyntaxException {
     int start = next();
     ByteSink bytes = new ByteSink(16);
@@ -147,7 +147,7 @@ final class TxnLine {
     at += character.length();
   }
 
-  /** A word that is no option. */
+  /** Reads a word, and rejects one that looks like an option. */
   Word operand(String what) throws TxnSyntaxException {
     return operand(what, "");
   }
@@ -162,12 +162,12 @@ final class TxnLine {
     return word;
   }
 
-  /** A word that is a key. */
+  /** Reads and validates a key. */
   byte[] key() throws TxnSyntaxException {
     return key("");
   }
 
-  /** The same; outside of quotes, the characters of {@code ends} end it as blanks do. */
+  /** Reads a key that also ends at any unquoted character of {@code ends}. */
   byte[] key(String ends) throws TxnSyntaxException {
     Word word = operand("KEY", ends);
     try {
@@ -177,7 +177,7 @@ final class TxnLine {
     }
   }
 
-  /** What a word says as a whole number of 64 bits. */
+  /** Parses a word as a signed 64-bit integer. */
   long number(Word word) throws TxnSyntaxException {
     try {
       if (NUMBER.matcher(word.text()).matches()) {
@@ -189,7 +189,7 @@ final class TxnLine {
     throw error(word.start(), "expected a whole number, not " + word.shown());
   }
 
-  /** Moves over an option, if it is what comes next. */
+  /** Consumes the option if it is next; returns whether it was. */
   boolean skip(String option) {
     int end = next() + option.length();
     boolean found =
@@ -200,7 +200,7 @@ final class TxnLine {
     return found;
   }
 
-  /** Moves over a character that must come next. */
+  /** Consumes a required character. */
   void expect(char wanted) throws TxnSyntaxException {
     if (atEnd() || text.charAt(at) != wanted) {
       throw error(at, "expected " + wanted);

@@ -18,15 +18,15 @@ import io.quorate.client.WriteResult;
 import java.io.IOException;
 
 /**
- * A transaction's result, for people and for programs. A result says what happened and not to which
- * key, so each stands beside the operation that it is of.
+ * Formats a transaction's result as text or JSON. Results don't include their keys, so each one is
+ * paired with its operation from the request.
  */
 final class TxnReport {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final TransactionResult result;
 
-  /** The operations of the branch that happened, as the request had them. */
+  /** The request's operations in the branch that ran. */
   private final JsonNode operations;
 
   TxnReport(Transaction transaction, TransactionResult result) {
@@ -39,7 +39,7 @@ final class TxnReport {
     }
   }
 
-  /** As the API answers it. */
+  /** Returns the result in the format of the API's response. */
   JsonNode json() {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("succeeded", result.succeeded()).put("revision", result.revision());
@@ -50,7 +50,7 @@ final class TxnReport {
     return json;
   }
 
-  /** A line for what the comparisons decided, and one for each result. */
+  /** Returns one line for the outcome of the comparisons, and one for each result. */
   String text() {
     StringBuilder text = new StringBuilder(result.succeeded() ? "SUCCESS" : "FAILURE");
     text.append(" at revision ").append(result.revision());

@@ -1,12 +1,12 @@
 package io.quorate.cli.txn;
 
-/** What is wrong with the text of a transaction, and where. */
+/** A syntax error in the text of a transaction, with its position. */
 final class TxnSyntaxException extends Exception {
   /**
-   * At a place.
+   * Creates an error at a position.
    *
-   * @param line from 1
-   * @param column from 1, in characters
+   * @param line 1-based
+   * @param column 1-based, in code points
    */
   TxnSyntaxException(int line, int column, String message) {
     super("line " + line + ", column " + column + ": " + message);

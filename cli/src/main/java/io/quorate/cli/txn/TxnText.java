@@ -6,12 +6,12 @@ import io.quorate.client.Transaction;
 import io.quorate.proto.error.QuorateException;
 
 /**
- * A transaction as people write it, after the manner of etcdctl: lines of comparisons, of success
- * requests and of failure requests, with an empty line at the end of each part. Takes a line at a
- * time, so that a person can be asked for the next. For one thread.
+ * Parser of the etcdctl-style transaction text: comparisons, success requests and failure requests,
+ * each part ended by an empty line. It takes one line at a time, to support interactive prompts.
+ * Not thread-safe.
  */
 final class TxnText {
-  /** What the next line belongs to. */
+  /** The part of the transaction that the next line belongs to. */
   enum Part {
     COMPARES("compares:"),
     SUCCESS("success requests (get, put, del, increment, append):"),
@@ -27,13 +27,13 @@ final class TxnText {
 
   private final Comparisons comparisons = Transaction.when();
 
-  /** What follows from the comparisons, once they have all been read. */
+  /** The operations builder; replaced once all comparisons are read. */
   private Operations operations = comparisons.then();
 
   private Part part = Part.COMPARES;
   private int lines;
 
-  /** The whole of a text. */
+  /** Parses a complete text. */
   static Transaction parse(String text) throws TxnSyntaxException {
     TxnText reader = new TxnText();
     for (String line : text.split("\n", -1)) {
@@ -46,7 +46,7 @@ final class TxnText {
     return part;
   }
 
-  /** Takes the next line, without its end. */
+  /** Parses the next line, given without its line terminator. */
   void line(String text) throws TxnSyntaxException {
     TxnLine line = new TxnLine(++lines, text);
     if (line.isComment()) {
@@ -70,7 +70,7 @@ final class TxnText {
     line.expectEnd();
   }
 
-  /** What the lines so far say. */
+  /** Builds the transaction from the lines parsed so far. */
   Transaction transaction() {
     return (part == Part.COMPARES ? comparisons.then() : operations).build();
   }

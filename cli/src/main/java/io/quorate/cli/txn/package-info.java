@@ -1,2 +1,2 @@
-/** Transactions as people write them, sent, and their results shown. */
+/** {@code quorate kv txn}: parses a transaction, commits it, and prints the result. */
 package io.quorate.cli.txn;
