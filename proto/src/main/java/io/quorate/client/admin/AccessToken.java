@@ -1,6 +1,6 @@
 package io.quorate.client.admin;
 
-/** A token for requests, which is shown once. */
+/** An access token. It is shown only once. */
 public record AccessToken(String accessToken, @Schema("In seconds") long expiresIn) {
   @Override
   public String toString() {

@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Where an {@link AdminRequest} goes; {@link RequiredPermission} says who may send it. The
- * gateway's route, the Java client's call and the OpenAPI description are made from it.
+ * The HTTP route of an {@link AdminRequest}; {@link RequiredPermission} declares who may send it.
+ * The gateway's route, the Java client's call and the OpenAPI description are derived from it.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -24,10 +24,10 @@ public @interface AdminRoute {
 
   /**
    * The action's name in the audit log, such as {@code group.compact}. Empty for reads, and for
-   * changes of the catalog, which writes their lines itself.
+   * catalog changes, whose audit lines the catalog writes itself.
    */
   String audit() default "";
 
-  /** The status of a success. */
+  /** The HTTP status of a successful response. */
   int status() default 200;
 }

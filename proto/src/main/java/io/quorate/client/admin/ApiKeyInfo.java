@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An API key, by which programs sign in. */
+/** An API key, with which programs sign in. */
 public record ApiKeyInfo(
     String id,
     String name,

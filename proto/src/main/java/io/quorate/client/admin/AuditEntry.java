@@ -4,14 +4,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A line of an audit log, as {@code GET /admin/v1/audit} shows it.
+ * An audit log line, as {@code GET /admin/v1/audit} returns it.
  *
- * @param sequence without gaps
- * @param previous SHA-256 of the line before, in hex; empty for the first
+ * @param sequence the line number, without gaps
+ * @param previous SHA-256 of the previous line, in hex; empty for the first
  * @param time RFC 3339
  * @param actor who did it
  * @param target such as {@code tenant/default}
- * @param tenant whose affair it is; null: the cluster's
+ * @param tenant the affected tenant; null for a cluster action
  * @param result {@code ok}, an error's code, or {@code begun}
  * @param details strings, or lists of them
  */
@@ -26,7 +26,9 @@ public record AuditEntry(
     String result,
     @Nullable Map<String, Object> details) {
 
-  /** Who did something; of those who were refused at the door only the address is known. */
+  /**
+   * The caller of an action. For a caller that failed to authenticate, only the address is known.
+   */
   public record Actor(
       @Nullable String tenant,
       @Nullable String subject,

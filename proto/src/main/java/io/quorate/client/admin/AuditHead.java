@@ -1,13 +1,13 @@
 package io.quorate.client.admin;
 
 /**
- * Where an audit log ends, and where it begins.
+ * The head of an audit log: its last line, and the last pruned line.
  *
  * @param digest of the last line, SHA-256 in hex
- * @param pruned the last line that was taken away since it was too old
+ * @param pruned the last line that retention removed
  */
 public record AuditHead(long sequence, String digest, Position pruned) {
 
-  /** A line and its digest. */
+  /** A line's sequence number and digest. */
   public record Position(long sequence, String digest) {}
 }

@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some lines of an audit log, newest first.
+ * A page of audit log lines, newest first.
  *
  * @param nextPageToken null on the last page
  */

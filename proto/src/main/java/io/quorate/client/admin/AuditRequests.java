@@ -3,7 +3,7 @@ package io.quorate.client.admin;
 import io.quorate.proto.auth.Permission;
 import org.jspecify.annotations.Nullable;
 
-/** Audit logs: where they end, and how long they are kept. */
+/** Requests for the heads and the retention settings of audit logs. */
 public interface AuditRequests {
   @RequiredPermission(Permission.AUDIT_READ)
   @AdminRoute(

@@ -1,7 +1,7 @@
 package io.quorate.client.admin;
 
 /**
- * How long audit logs are kept.
+ * Retention settings of audit logs.
  *
  * @param maxAge such as {@code 365d}
  * @param maxLines of the cluster's log

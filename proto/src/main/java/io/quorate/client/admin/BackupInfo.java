@@ -24,12 +24,12 @@ public record BackupInfo(
                 + " only")
         @Nullable String group) {
   /**
-   * The format that this version writes. Keys in the files of format 1 began with the shard, not
-   * with the tenant, and there was one tenant.
+   * The format that this version writes. In format 1, keys began with the shard instead of the
+   * tenant, and a backup held one tenant.
    */
   public static final int FORMAT = 2;
 
-  /** Of all groups. */
+  /** Creates a backup that is not limited to one group. */
   public BackupInfo(
       int format,
       String backupId,
@@ -52,13 +52,13 @@ public record BackupInfo(
     tenants = Lists.copyOrEmpty(tenants);
   }
 
-  /** A tenant when it was backed up. */
+  /** A tenant as of the backup. */
   public record Tenant(
       String name,
       @Schema("The tenant's id, which prefixes its stored keys") int tenantId,
       int shards) {}
 
-  /** The keys that one group had, as of one of its revisions; of `meta` the catalog. */
+  /** The keys of one group as of one revision; for {@code meta}, the catalog. */
   public record Part(
       String file,
       String groupId,

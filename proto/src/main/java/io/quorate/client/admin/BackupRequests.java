@@ -4,7 +4,7 @@ import io.quorate.proto.auth.Permission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Backups and restores: for a tenant's owners of its own keys, for staff of all. */
+/** Backup and restore requests. Owners manage their own tenant's backups, staff those of all. */
 public interface BackupRequests {
 
   @RequiredPermission(Permission.BACKUP_CREATE)
@@ -22,7 +22,7 @@ public interface BackupRequests {
       @Schema("With the tenant `system`: only the keys in this Raft group, of all tenants")
           @Nullable String group)
       implements AdminRequest<JobInfo> {
-    /** Of all groups. */
+    /** Creates a request that covers all groups. */
     public CreateBackup(String tenant) {
       this(tenant, null);
     }
@@ -98,7 +98,7 @@ public interface BackupRequests {
               format = Schema.TIME_SPAN)
           @Nullable String keepWithin)
       implements AdminRequest<BackupScheduleInfo> {
-    /** Whatever their age. */
+    /** Creates a request without age-based retention. */
     public ScheduleBackups(
         String tenant,
         String cron,
@@ -111,7 +111,7 @@ public interface BackupRequests {
       this(tenant, cron, timeZone, keep, keepDays, keepWeeks, keepMonths, trial, null);
     }
 
-    /** The last backups only. */
+    /** Creates a request that keeps only the latest backups. */
     public ScheduleBackups(
         String tenant, String cron, @Nullable String timeZone, @Nullable Integer keep) {
       this(tenant, cron, timeZone, keep, null, null, null, false);
@@ -184,7 +184,7 @@ public interface BackupRequests {
           @Nullable String at,
       @Schema("Restore only keys with this prefix") @Nullable String prefix)
       implements AdminRequest<JobInfo> {
-    /** As the backup has the keys, and all of them. */
+    /** Creates a request that restores all keys as of the time of the backup. */
     public RestoreBackup(String backup, @Nullable String into, @Nullable Integer shards) {
       this(backup, into, shards, null, null, null);
     }

@@ -2,7 +2,7 @@ package io.quorate.client.admin;
 
 import org.jspecify.annotations.Nullable;
 
-/** When a tenant is backed up by itself. */
+/** A tenant's schedule of automatic backups, and their retention. */
 public record BackupScheduleInfo(
     String tenant,
     String cron,
@@ -14,7 +14,7 @@ public record BackupScheduleInfo(
     boolean trial,
     @Schema(format = "date-time") String nextAt,
     @Schema("Backups younger than this are also kept") @Nullable String keepWithin) {
-  /** Whatever their age. */
+  /** Creates a schedule without age-based retention. */
   public BackupScheduleInfo(
       String tenant,
       String cron,

@@ -2,7 +2,7 @@ package io.quorate.client.admin;
 
 import org.jspecify.annotations.Nullable;
 
-/** The cluster in one view. */
+/** A summary of the cluster. */
 public record ClusterInfo(
     String clusterId,
     String name,
@@ -19,7 +19,7 @@ public record ClusterInfo(
     @Schema("Groups with a leader and a quorum; null: unknown") @Nullable Integer groupsServing,
     @Schema("How many more nodes can fail before a group loses its quorum") int failuresTolerated) {
 
-  /** Without how many groups serve. */
+  /** Creates a summary in which the number of serving groups is unknown. */
   public ClusterInfo(
       String clusterId,
       String name,

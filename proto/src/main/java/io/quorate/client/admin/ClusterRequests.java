@@ -3,7 +3,7 @@ package io.quorate.client.admin;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the cluster is made of and how it is. */
+/** Requests for the cluster's nodes, health, metrics and configuration. */
 public interface ClusterRequests {
 
   @AdminRoute(value = "GET /admin/v1/cluster", summary = "Show a summary of the cluster")

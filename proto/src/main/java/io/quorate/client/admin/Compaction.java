@@ -1,6 +1,6 @@
 package io.quorate.client.admin;
 
-/** Where a group's history begins after a compaction. */
+/** The result of a compaction: the range of revisions that can still be read. */
 public record Compaction(
     String groupId,
     @Schema("The oldest revision that can be read") long compactRevision,

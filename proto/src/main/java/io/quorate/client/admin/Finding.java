@@ -1,6 +1,6 @@
 package io.quorate.client.admin;
 
-/** One thing that is wrong, and what to do about it. */
+/** A problem found by a health check, and its remedy. */
 public record Finding(
     @Schema(values = {"error", "warning"}) String severity,
     @Schema("Stable machine-readable code, in snake_case") String code,

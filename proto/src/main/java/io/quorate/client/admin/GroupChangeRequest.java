@@ -2,13 +2,13 @@ package io.quorate.client.admin;
 
 import org.jspecify.annotations.Nullable;
 
-/** A change of one group's members. */
+/** A membership change of one group. */
 public interface GroupChangeRequest extends AdminRequest<MembershipPlan> {
   String group();
 
   @Override
   boolean dryRun();
 
-  /** Of the dry run whose plan is to be carried out; null: whatever the plan is now. */
+  /** The id of the dry run's plan to execute; null executes the current plan. */
   @Nullable String planId();
 }

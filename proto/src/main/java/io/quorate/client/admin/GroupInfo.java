@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Raft group. Indexes, sizes and revisions are the leader's, or the most advanced replica's while
- * there is none.
+ * A Raft group. Indexes, sizes and revisions are the leader's, or the most up-to-date replica's
+ * while there is no leader.
  */
 public record GroupInfo(
     String groupId,

@@ -2,7 +2,7 @@ package io.quorate.client.admin;
 
 import java.util.List;
 
-/** What a change does to the members of a group. */
+/** The planned effect of a membership change on one group. */
 public record GroupPlan(
     String groupId,
     @Schema("After the change") List<String> voters,

@@ -4,7 +4,7 @@ import io.quorate.proto.auth.Permission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Raft groups, their leaders, snapshots and history. */
+/** Requests for Raft groups: status, leadership transfer, snapshots and compaction. */
 public interface GroupRequests {
 
   @AdminRoute(value = "GET /admin/v1/groups", summary = "List the groups and their members")
@@ -28,7 +28,7 @@ public interface GroupRequests {
       @Schema("Only return the node that would become leader") boolean dryRun)
       implements AdminRequest<Leadership> {
 
-    /** Does it. */
+    /** Creates a request that is not a dry run. */
     public TransferLeader(String group, @Nullable String target) {
       this(group, target, false);
     }
@@ -96,7 +96,7 @@ public interface GroupRequests {
       @Schema(value = "Keep snapshots younger than this, such as `7d`", format = Schema.TIME_SPAN)
           @Nullable String olderThan)
       implements AdminRequest<SnapshotList> {
-    /** Whatever their age. */
+    /** Creates a request without age-based retention. */
     public DeleteSnapshots(String group, int keep) {
       this(group, keep, null);
     }

@@ -2,7 +2,7 @@ package io.quorate.client.admin;
 
 import java.util.List;
 
-/** What is wrong with the cluster, the worst first. */
+/** The cluster's health, with the most severe findings first. */
 public record Health(
     @Schema(
             value = "`degraded`: still serving, but needs attention",

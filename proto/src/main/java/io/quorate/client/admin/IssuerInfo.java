@@ -3,7 +3,7 @@ package io.quorate.client.admin;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Another issuer, whose tokens are exchanged for access tokens. */
+/** An external token issuer, whose tokens are exchanged for access tokens. */
 public record IssuerInfo(
     String name,
     @Schema("Must equal the `iss` claim of the issuer's tokens") String url,
@@ -16,7 +16,7 @@ public record IssuerInfo(
     grants = Lists.copyOrEmpty(grants);
   }
 
-  /** Who has a claim of that value, or with it among others, has these roles in the tenant. */
+  /** Grants these roles in the tenant to tokens whose claim equals or contains the value. */
   public record Grant(
       @Schema(value = "Such as `groups`", maxLength = 256) String claim,
       @Schema(maxLength = 256) String value,

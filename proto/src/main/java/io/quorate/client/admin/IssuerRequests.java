@@ -4,7 +4,7 @@ import io.quorate.proto.auth.Permission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Other issuers, whose tokens are exchanged for access tokens. */
+/** Requests for external token issuers, whose tokens are exchanged for access tokens. */
 public interface IssuerRequests {
 
   @AdminRoute(value = "GET /admin/v1/issuers", summary = "List the issuers")

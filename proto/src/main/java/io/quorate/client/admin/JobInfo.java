@@ -3,7 +3,7 @@ package io.quorate.client.admin;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
-/** A long operation of the cluster. It survives restarts: whichever node leads continues it. */
+/** A long-running cluster operation. It survives restarts: the next catalog leader resumes it. */
 public record JobInfo(
     String jobId,
     @Schema("Such as `group.change_members`") String kind,
@@ -21,11 +21,11 @@ public record JobInfo(
     @Schema("The tenant that it restores") @Nullable String tenant,
     @Schema("The safety backup of the keys that an in-place restore replaces")
         @Nullable String savedAs) {
-  /** By their numbers. */
+  /** Orders jobs by descending id. */
   public static final Comparator<JobInfo> NEWEST_FIRST =
       Comparator.comparingLong((JobInfo job) -> Long.parseUnsignedLong(job.jobId())).reversed();
 
-  /** Of anything but a restore in place. */
+  /** Creates a job without a safety backup, which only in-place restores have. */
   public JobInfo(
       String jobId,
       String kind,

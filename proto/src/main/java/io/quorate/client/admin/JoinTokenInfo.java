@@ -1,4 +1,4 @@
 package io.quorate.client.admin;
 
-/** A token that admits new nodes; it is shown once. */
+/** A token with which new nodes join the cluster. It is shown only once. */
 public record JoinTokenInfo(String token, @Schema(format = "date-time") String expiresAt) {}

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What may be done to which keys: those of a prefix (the empty one: all), or from {@code start} up
- * to but not including {@code end}. It is {@link GrantInfo} as the API has it.
+ * The API form of {@link GrantInfo}: verbs on a key prefix (empty: all keys), or on the range from
+ * {@code start} (inclusive) to {@code end} (exclusive).
  */
 public record KeyGrant(
     @Schema(values = {"read", "write"}) List<String> verbs,
@@ -18,7 +18,7 @@ public record KeyGrant(
     @JsonInclude(JsonInclude.Include.NON_NULL) byte @Nullable [] end) {
   private static final byte[] NO_BOUND = {};
 
-  /** To grant all keys somebody must say so. */
+  /** Requires a prefix or a range, so that a grant of all keys is always explicit. */
   public KeyGrant {
     verbs = Lists.copyOrEmpty(verbs);
     if ((prefix != null) == (start != null || end != null)) {
@@ -27,8 +27,8 @@ public record KeyGrant(
     }
   }
 
-  /** As the API shows it: a grant that is a prefix is one, however it was given. */
-  @SuppressWarnings("NullAway") // overlooks that arrays of a compact constructor may be null
+  /** Converts a grant to its API form. A range that equals a prefix is shown as that prefix. */
+  @SuppressWarnings("NullAway") // NullAway misses that these array components are nullable
   public static KeyGrant of(GrantInfo grant) {
     List<String> verbs =
         Stream.of(grant.read() ? "read" : "", grant.write() ? "write" : "")

@@ -3,7 +3,7 @@ package io.quorate.client.admin;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A member that a server left out is an empty list here, so that callers can loop. */
+/** Turns a list that the server omitted into an empty one, so that callers need no null check. */
 final class Lists {
   private Lists() {}
 

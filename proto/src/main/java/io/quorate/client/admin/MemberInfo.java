@@ -44,7 +44,7 @@ public record MemberInfo(
     findings = Lists.copyOrEmpty(findings);
   }
 
-  /** Without a lag in bytes and time. */
+  /** Creates a member without byte lag and time lag. */
   public MemberInfo(
       String nodeId,
       String role,

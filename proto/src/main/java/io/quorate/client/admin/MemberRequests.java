@@ -5,14 +5,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes of groups' members, and the jobs that make them. Each change is a plan first: with {@code
- * dry_run} nothing else happens.
+ * Requests for membership changes, and for the jobs that execute them. Each change is planned
+ * first; with {@code dry_run} only the plan is returned.
  */
 public interface MemberRequests {
   /** The description of {@code dry_run}. */
   String DRY_RUN = "Only return the plan";
 
-  /** The same of a change whose plan has nothing to say but whether it is possible. */
+  /** The description of {@code dry_run} for changes that are only validated and have no plan. */
   String DRY_CHECK = "Only check whether it is possible";
 
   /** The description of {@code plan_id}. */
@@ -35,7 +35,7 @@ public interface MemberRequests {
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
       @Schema(PLAN_ID) @Nullable String planId)
       implements GroupChangeRequest {
-    /** Whatever the plan is now. */
+    /** Creates a request without a plan id, so the current plan is used. */
     public AddMember(String group, String node, boolean learner, boolean dryRun) {
       this(group, node, learner, dryRun, null);
     }
@@ -52,7 +52,7 @@ public interface MemberRequests {
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
       @Schema(PLAN_ID) @Nullable String planId)
       implements GroupChangeRequest {
-    /** Whatever the plan is now. */
+    /** Creates a request without a plan id, so the current plan is used. */
     public RemoveMember(String group, String node, boolean dryRun) {
       this(group, node, dryRun, null);
     }
@@ -68,7 +68,7 @@ public interface MemberRequests {
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
       @Schema(PLAN_ID) @Nullable String planId)
       implements GroupChangeRequest {
-    /** Whatever the plan is now. */
+    /** Creates a request without a plan id, so the current plan is used. */
     public PromoteMember(String group, String node, boolean dryRun) {
       this(group, node, dryRun, null);
     }
@@ -84,7 +84,7 @@ public interface MemberRequests {
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
       @Schema(PLAN_ID) @Nullable String planId)
       implements GroupChangeRequest {
-    /** Whatever the plan is now. */
+    /** Creates a request without a plan id, so the current plan is used. */
     public DemoteMember(String group, String node, boolean dryRun) {
       this(group, node, dryRun, null);
     }
@@ -102,7 +102,7 @@ public interface MemberRequests {
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
       @Schema(PLAN_ID) @Nullable String planId)
       implements GroupChangeRequest {
-    /** Whatever the plan is now. */
+    /** Creates a request without a plan id, so the current plan is used. */
     public ReplaceMember(String group, String node, @Nullable String with, boolean dryRun) {
       this(group, node, with, dryRun, null);
     }
@@ -119,7 +119,7 @@ public interface MemberRequests {
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
       @Schema(PLAN_ID) @Nullable String planId)
       implements GroupChangeRequest {
-    /** Whatever the plan is now. */
+    /** Creates a request without a plan id, so the current plan is used. */
     public RepairMember(String group, String node, boolean dryRun) {
       this(group, node, dryRun, null);
     }
@@ -137,7 +137,7 @@ public interface MemberRequests {
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
       @Schema(PLAN_ID) @Nullable String planId)
       implements GroupChangeRequest {
-    /** Whatever the plan is now. */
+    /** Creates a request without a plan id, so the current plan is used. */
     public RecoverGroup(String group, boolean dryRun) {
       this(group, dryRun, null);
     }
@@ -177,7 +177,7 @@ public interface MemberRequests {
       groups = Lists.copyOrEmpty(groups);
     }
 
-    /** Whatever the plan is now. */
+    /** Creates a request without a plan id, so the current plan is used. */
     public DrainNode(String node, @Nullable String with, List<String> groups, boolean dryRun) {
       this(node, with, groups, dryRun, null);
     }
@@ -194,7 +194,7 @@ public interface MemberRequests {
       @Schema(DRY_CHECK) boolean dryRun)
       implements AdminRequest<Void> {
 
-    /** Does it. */
+    /** Creates a request that is not a dry run. */
     public UpdateNode(String node, boolean maintenance) {
       this(node, maintenance, false);
     }
@@ -217,7 +217,7 @@ public interface MemberRequests {
       nodes = Lists.copyOrEmpty(nodes);
     }
 
-    /** Begins it. */
+    /** Creates a request that is not a dry run. */
     public RestartNodes(List<String> nodes) {
       this(nodes, false);
     }
@@ -240,7 +240,7 @@ public interface MemberRequests {
   record RemoveNode(@Schema(example = "n1") String node, @Schema(DRY_CHECK) boolean dryRun)
       implements AdminRequest<Void> {
 
-    /** Does it. */
+    /** Creates a request that is not a dry run. */
     public RemoveNode(String node) {
       this(node, false);
     }
@@ -266,7 +266,7 @@ public interface MemberRequests {
       @Schema("Only return the job as it would be") boolean dryRun)
       implements AdminRequest<JobInfo> {
 
-    /** Does it. */
+    /** Creates a request that is not a dry run. */
     public CancelJob(String job) {
       this(job, false);
     }

@@ -3,7 +3,7 @@ package io.quorate.client.admin;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a change of members does, and the job that does it. */
+/** The plan of a membership change, and the job that executes it. */
 public record MembershipPlan(
     List<GroupPlan> groups,
     @Schema("Null for a dry run, and where nothing is left to do") @Nullable JobInfo job,
@@ -15,7 +15,7 @@ public record MembershipPlan(
     groups = Lists.copyOrEmpty(groups);
   }
 
-  /** One that can't be named. */
+  /** Creates a plan without an id. */
   public MembershipPlan(List<GroupPlan> groups, @Nullable JobInfo job) {
     this(groups, job, null);
   }

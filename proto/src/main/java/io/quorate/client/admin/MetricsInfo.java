@@ -3,7 +3,7 @@ package io.quorate.client.admin;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What nodes and the gateway that answers remember of their metrics. */
+/** The in-memory metrics history of the nodes and of the responding gateway. */
 public record MetricsInfo(
     @Schema(value = "Start of the first interval", format = "date-time") String from,
     @Schema("Length of the interval that each value covers") long stepMs,
@@ -16,7 +16,7 @@ public record MetricsInfo(
     unanswered = Lists.copyOrEmpty(unanswered);
   }
 
-  /** Without the last. */
+  /** Without the time of the last scrape. */
   public MetricsInfo(String from, long stepMs, List<Series> series, List<String> unanswered) {
     this(from, stepMs, series, unanswered, null);
   }

@@ -4,13 +4,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A tenant that is to be made.
+ * The settings of a tenant to create.
  *
  * @param shards a power of two; null: 16
- * @param allowedGroups that are to be its own; empty: none
+ * @param allowedGroups the groups dedicated to it; empty: none
  * @param historyWindow such as {@code 2m}; null: as far as the cluster keeps history
  * @param quota null: no limits
- * @param owner its first user; null: it gets none yet
+ * @param owner its first user; null: none yet
  */
 public record NewTenant(
     String name,
@@ -24,7 +24,7 @@ public record NewTenant(
     allowedGroups = List.copyOf(allowedGroups);
   }
 
-  /** A user with a password, which no text of this shows. */
+  /** A username and password. {@code toString} omits the password. */
   public record Owner(
       @Schema(maxLength = 1_024) String username, @Schema(maxLength = 1_024) String password) {
     @Override

@@ -2,7 +2,7 @@ package io.quorate.client.admin;
 
 import java.util.List;
 
-/** What is in force in a process, defaults included. */
+/** The effective configuration of a process, defaults included. */
 public record ProcessConfiguration(
     @Schema("A node's id, or `gateway`") String source, List<Entry> settings) {
   public ProcessConfiguration {

@@ -8,8 +8,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * The permission that an {@link AdminRequest} needs, or all that an interface declares. Without it
- * that is {@link Permission#CLUSTER_VIEW}.
+ * The permission that an {@link AdminRequest} requires. On an interface, it applies to all requests
+ * declared there. The default is {@link Permission#CLUSTER_VIEW}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -3,7 +3,7 @@ package io.quorate.client.admin;
 import java.util.List;
 
 /**
- * A role that a tenant has made.
+ * A tenant's custom role.
  *
  * @param createdAt RFC 3339
  */

@@ -4,10 +4,10 @@ import io.quorate.proto.auth.Permission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Roles that tenants make: for owners those of their tenant, for staff those of all. */
+/** Requests for custom roles. Owners manage their own tenant's roles, staff those of all. */
 @RequiredPermission(Permission.USERS_MANAGE)
 public interface RoleRequests {
-  /** A role as the API has it. */
+  /** The API form of a role. */
   record RoleDefinition(
       String name, List<KeyGrant> grants, @Schema(format = "date-time") String createdAt) {
     public RoleDefinition {

@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * What a member means and which values it has, in the words of JSON Schema. The gateway rejects
- * requests by it; the OpenAPI description repeats it.
+ * The description and constraints of a JSON member, in JSON Schema terms. The gateway validates
+ * requests against it, and the OpenAPI description includes it.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -23,27 +23,27 @@ public @interface Schema {
   /** The description. */
   String value() default "";
 
-  /** Of a string; a request's strings are never empty. */
+  /** The maximum length of a string. Strings in requests are never empty. */
   int maxLength() default 128;
 
-  /** Of a number, or of a time span in milliseconds. */
+  /** The minimum of a number, or of a time span in milliseconds. */
   long minimum() default 0;
 
-  /** Of a number. */
+  /** The maximum of a number. */
   long maximum() default Long.MAX_VALUE;
 
-  /** All strings that it can be; empty: any. */
+  /** The allowed strings; empty: any. */
   String[] values() default {};
 
-  /** Of a string, such as {@code date-time} or {@link #TIME_SPAN}. */
+  /** The format of a string, such as {@code date-time} or {@link #TIME_SPAN}. */
   String format() default "";
 
   /**
-   * Whether null in a request clears a setting, where leaving it out keeps it. It is read as 0, as
-   * no text, or as an object whose settings are cleared.
+   * Whether an explicit null in a request clears the setting, while omitting it keeps the setting.
+   * The null is read as 0, as an empty string, or as an object whose settings are cleared.
    */
   boolean clearable() default false;
 
-  /** A value with which the request works on a new cluster; needed for all that must be there. */
+  /** A value with which the request succeeds on a new cluster. Every required member needs one. */
   String example() default "";
 }

@@ -2,7 +2,7 @@ package io.quorate.client.admin;
 
 import org.jspecify.annotations.Nullable;
 
-/** A session that began with a password. */
+/** A session of a password login. */
 public record SessionInfo(
     String id,
     String username,

@@ -2,7 +2,7 @@ package io.quorate.client.admin;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a tenant may store: keys, and bytes of keys and their present values. */
+/** A tenant's storage quota: the number of keys, and the bytes of keys and current values. */
 public record StorageQuota(
     @Schema(value = "null: no limit", minimum = 1) @Nullable Long maxBytes,
     @Schema(value = "null: no limit", minimum = 1) @Nullable Long maxKeys,

@@ -1,6 +1,6 @@
 package io.quorate.client.admin;
 
-/** What a tenant stores and does now. */
+/** A tenant's current storage usage and traffic. */
 public record TenantActivity(
     String name,
     long keys,

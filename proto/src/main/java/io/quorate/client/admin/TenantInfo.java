@@ -3,7 +3,7 @@ package io.quorate.client.admin;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A tenant and what it may. */
+/** A tenant and its limits. */
 public record TenantInfo(
     String name,
     int tenantId,

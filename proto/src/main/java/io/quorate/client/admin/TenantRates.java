@@ -4,8 +4,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a tenant may do at a time, over all gateways together. What it has no limit of its own for
- * is as the gateways' configuration says.
+ * A tenant's rate and concurrency limits, across all gateways. Limits that are not set default to
+ * the gateways' configuration.
  */
 public record TenantRates(
     @Schema(minimum = 1, maximum = 1L << 50, clearable = true)

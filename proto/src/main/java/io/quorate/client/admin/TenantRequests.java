@@ -4,7 +4,7 @@ import io.quorate.proto.auth.Permission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Tenants, what they may store and do, and what they do. */
+/** Requests for tenants: lifecycle, quotas, rate limits, usage and traffic. */
 public interface TenantRequests {
   @RequiredPermission(Permission.BACKUP_VIEW)
   @AdminRoute(

@@ -1,6 +1,6 @@
 package io.quorate.client.admin;
 
-/** What a tenant does at all gateways. */
+/** A tenant's traffic across all gateways. */
 public record TenantTraffic(
     String name,
     @Schema("Gateways that have seen the tenant") int gateways,
@@ -12,7 +12,7 @@ public record TenantTraffic(
     Totals totals,
     TenantRates rates) {
 
-  /** Requests and bytes since the gateways' starts, or since an hour without any traffic. */
+  /** Requests and bytes since the gateways started. An hour without traffic resets them. */
   public record Totals(
       long reads,
       long writes,

@@ -2,7 +2,7 @@ package io.quorate.client.admin;
 
 import org.jspecify.annotations.Nullable;
 
-/** What a tenant stores, as of about a second ago. */
+/** A tenant's storage usage, as of about a second ago. */
 public record TenantUsage(
     String name,
     long keys,

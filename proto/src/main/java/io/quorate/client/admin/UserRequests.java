@@ -5,7 +5,10 @@ import io.quorate.proto.auth.Permission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Users, their API keys and sessions: for a tenant's owners its own, for staff those of all. */
+/**
+ * Requests for users, API keys and sessions. Owners manage their own tenant's, staff those of all
+ * tenants.
+ */
 @RequiredPermission(Permission.USERS_MANAGE)
 public interface UserRequests {
 
@@ -16,7 +19,7 @@ public interface UserRequests {
       @Schema(value = Schema.TENANT, example = "default") @Nullable String tenant)
       implements AdminRequest<Page<UserInfo>> {}
 
-  /** Some of a listing; without a token on the last page. */
+  /** A page of a listing. The last page has no token. */
   record Page<T>(
       List<T> items, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String nextPageToken) {}
 
@@ -131,6 +134,6 @@ public interface UserRequests {
       @Schema(value = Schema.TENANT, example = "default") @Nullable String tenant)
       implements AdminRequest<EndedSessions> {}
 
-  /** How many sessions ended. */
+  /** The number of revoked sessions. */
   record EndedSessions(int ended) {}
 }

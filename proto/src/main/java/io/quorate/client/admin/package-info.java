@@ -1,6 +1,6 @@
 /**
- * The admin API: each request is a record that declares its route, and answers with the record that
- * it names. Gateway, Java client and CLI share them. Clients ignore members that they do not know.
+ * The admin API: each request is a record that declares its route and its response type. Gateway,
+ * Java client and CLI share these records. Clients ignore unknown JSON members.
  */
 @NullMarked
 package io.quorate.client.admin;

@@ -23,10 +23,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * An action of the admin API, as its request declares it. Immutable.
+ * An admin API action, as its request record declares it. Immutable.
  *
  * @param path with parameters in braces
- * @param members of the request, wherever they stand
+ * @param members all members of the request: path, query and body
  */
 public record AdminAction<R>(
     Class<? extends AdminRequest<R>> request,
@@ -36,10 +36,10 @@ public record AdminAction<R>(
     List<Member> members,
     JavaType response) {
 
-  /** Members that are about the request itself, whatever its method. */
+  /** Members that are query parameters for every HTTP method, unless the path names them. */
   private static final Set<String> IN_QUERY = Set.of("tenant", "dry_run", "plan_id");
 
-  /** Where a member of a request stands. */
+  /** The part of the HTTP request that carries a member. */
   public enum Place {
     PATH,
     QUERY,
@@ -47,7 +47,7 @@ public record AdminAction<R>(
   }
 
   /**
-   * The action that a request asks for.
+   * The action that a request record declares.
    *
    * @throws IllegalArgumentException when the record has no {@link AdminRoute}
    */
@@ -63,7 +63,7 @@ public record AdminAction<R>(
         request, route, methodAndPath[0], methodAndPath[1], Member.of(request), response);
   }
 
-  /** What its caller needs. */
+  /** The permission that the caller needs. */
   public Permission permission() {
     return Stream.of(request, request.getEnclosingClass())
         .map(declaration -> declaration.getAnnotation(RequiredPermission.class))
@@ -73,7 +73,7 @@ public record AdminAction<R>(
         .orElse(Permission.CLUSTER_VIEW);
   }
 
-  /** All that there are, by path and method. */
+  /** All actions, sorted by path and method. */
   public static List<AdminAction<?>> all() {
     return Stream.of(
             AuditRequests.class,
@@ -93,12 +93,12 @@ public record AdminAction<R>(
         .toList();
   }
 
-  @SuppressWarnings("unchecked") // whatever it answers
+  @SuppressWarnings("unchecked") // the response type is irrelevant here
   private static AdminAction<?> declaredBy(Class<?> request) {
     return of((Class<? extends AdminRequest<Object>>) request);
   }
 
-  /** Its name, such as {@code transferLeader}. */
+  /** The action's name, such as {@code transferLeader}. */
   public String name() {
     String name = request.getSimpleName();
     return Character.toLowerCase(name.charAt(0)) + name.substring(1);

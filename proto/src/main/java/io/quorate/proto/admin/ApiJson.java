@@ -20,8 +20,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
- * Records as the API has them in JSON: snake_case, bytes as a string when they are UTF-8 and else
- * as {@code {"base64": …}}, and members that are not known are ignored.
+ * JSON mapping of the API's records. Names are snake_case, and unknown members are ignored. Bytes
+ * are a string if they are valid UTF-8, otherwise {@code {"base64": …}}.
  */
 public final class ApiJson {
   private static final String BASE64 = "base64";
@@ -39,7 +39,7 @@ public final class ApiJson {
 
   private ApiJson() {}
 
-  /** Whether a value has the form of bytes. */
+  /** Whether a JSON value is in one of the two encodings of bytes. */
   public static boolean isBytes(JsonNode json) {
     return json.isTextual() || (json.size() == 1 && json.path(BASE64).isTextual());
   }

@@ -11,21 +11,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of a JSON object, as a component of its record declares it; or an item of a list.
+ * A member of a JSON object, as a record component declares it; or an item of a list.
  *
  * @param isNullable whether it may be null
- * @param isLeftOut whether responses leave it out then
+ * @param isLeftOut whether responses omit it when it is null
  */
 public record Member(
     String name, AnnotatedType type, Schema schema, boolean isNullable, boolean isLeftOut) {
 
-  /** What a component has that says nothing. */
+  /** Supplies the default schema for components without the annotation. */
   private record Plain(@Schema Object value) {}
 
   private static final Schema PLAIN =
       Plain.class.getRecordComponents()[0].getAnnotation(Schema.class);
 
-  /** All members of the objects that a record stands for, in its order. */
+  /** The members of a record, in declaration order. */
   public static List<Member> of(Class<?> type) {
     return Arrays.stream(type.getRecordComponents()).map(Member::of).toList();
   }
@@ -40,22 +40,22 @@ public record Member(
         component.getAccessor().isAnnotationPresent(JsonInclude.class));
   }
 
-  /** That of the value itself; {@code List} for lists. */
+  /** The class of the value; {@code List} for lists. */
   public Class<?> rawType() {
     return type instanceof AnnotatedParameterizedType ? List.class : (Class<?>) type.getType();
   }
 
-  /** Whether a request may leave it out: a list is empty then, a flag false. */
+  /** Whether a request may omit it. An omitted list is empty, an omitted flag false. */
   public boolean isOptional() {
     return isNullable || rawType() == List.class || isBoolean();
   }
 
-  /** The same where it has a value. */
+  /** This member as non-nullable. */
   public Member present() {
     return new Member(name, type, schema, false, isLeftOut);
   }
 
-  /** What a list consists of. */
+  /** The item of a list, as a member. */
   public Member item() {
     AnnotatedType item = ((AnnotatedParameterizedType) type).getAnnotatedActualTypeArguments()[0];
     return new Member(name, item, schema, false, false);
@@ -65,7 +65,7 @@ public record Member(
     return List.of(long.class, Long.class, int.class, Integer.class).contains(rawType());
   }
 
-  /** Of a number. */
+  /** The maximum of a number, capped to the range of its Java type. */
   public long maximum() {
     boolean isShort = rawType() == int.class || rawType() == Integer.class;
     return isShort ? Math.min(schema.maximum(), Integer.MAX_VALUE) : schema.maximum();

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The backups of a store, read without a cluster. Failures are QuorateExceptions. */
+/** Offline access to a backup store, without a cluster. Failures are QuorateExceptions. */
 public interface StoredBackups {
   /** Complete backups, newest first. */
   List<BackupInfo> list();
@@ -17,23 +17,23 @@ public interface StoredBackups {
   BackupInfo verify(String backupId);
 
   /**
-   * Writes the keys that a tenant has in a backup, as {@code quorate kv import} takes them.
+   * Exports a tenant's keys from a backup, in the format of {@code quorate kv import}.
    *
    * @param tenant may be empty when the backup has one tenant
-   * @return how many there were
+   * @return the number of keys
    */
   long extract(String backupId, String tenant, OutputStream lines);
 
   /**
-   * Opens stores: a service that the storage node's jar provides, which clients load when needed.
+   * Opens backup stores. The storage node's jar provides this service; clients load it on demand.
    */
   interface Opener {
     /**
      * Opens a store.
      *
-     * @param config of a node, which names store and key
-     * @param directory the store, in place of a configuration
-     * @param keyFile with the keys of a directory's backups, if they are encrypted
+     * @param config a node's configuration file, which names the store and its key
+     * @param directory the store's directory, instead of a configuration
+     * @param keyFile the encryption keys of the directory's backups, if they are encrypted
      */
     StoredBackups open(Optional<Path> config, Optional<Path> directory, Optional<Path> keyFile);
   }

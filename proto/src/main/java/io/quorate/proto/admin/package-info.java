@@ -1,2 +1,2 @@
-/** How the records of the admin API become HTTP requests and JSON, at both ends. */
+/** Maps the admin API's records to HTTP requests and JSON, for both client and server. */
 package io.quorate.proto.admin;

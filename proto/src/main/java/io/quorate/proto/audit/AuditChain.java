@@ -6,16 +6,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows an audit log line by line and finds what was changed, left out or moved. A chain alone
- * can't show that all of it was written anew, nor that its end is missing: for that it is held
- * against positions that are known from elsewhere. For one thread.
+ * Verifies the hash chain of an audit log, and detects modified, missing or reordered lines. The
+ * chain alone can't reveal a complete rewrite or a truncated end, so it is also compared with known
+ * positions that were stored elsewhere. Not thread-safe.
  */
 public final class AuditChain {
   private final List<AuditPosition> known;
   private @Nullable AuditPosition first;
   private @Nullable AuditPosition last;
 
-  /** A log that isn't what it was, by the first line that shows it. */
+  /** The log was modified. The message names the first line that shows it. */
   public static final class BrokenException extends Exception {
     public BrokenException(String message) {
       super(message);
@@ -23,18 +23,19 @@ public final class AuditChain {
   }
 
   /**
-   * A chain of which no line is seen yet.
+   * Creates a verifier that has seen no line yet.
    *
-   * @param known positions that it must have, where it reaches that far
+   * @param known positions that the log must match when it reaches them
    */
   public AuditChain(List<AuditPosition> known) {
     this.known = List.copyOf(known);
   }
 
   /**
-   * The next line, without its newline.
+   * Verifies the next line, given without its newline.
    *
-   * @throws BrokenException when it does not follow the one before, or is not the one that is known
+   * @throws BrokenException if it does not follow the previous line, or differs from a known
+   *     position
    */
   public void accept(byte[] line) throws BrokenException {
     AuditRecord record;
@@ -76,9 +77,9 @@ public final class AuditChain {
   }
 
   /**
-   * Whether the lines reached all positions that are known, so that those were compared.
+   * Checks that the lines covered all known positions, so that each was compared.
    *
-   * @throws BrokenException when one lies outside
+   * @throws BrokenException if a position is outside the lines seen
    */
   public void end() throws BrokenException {
     for (AuditPosition expected : known) {
@@ -95,7 +96,7 @@ public final class AuditChain {
     }
   }
 
-  /** The line before the first one that was seen, by what that says; null before any. */
+  /** The position before the first line seen, according to that line; null before any line. */
   public @Nullable AuditPosition first() {
     return first;
   }

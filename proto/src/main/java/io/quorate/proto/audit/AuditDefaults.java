@@ -2,7 +2,7 @@ package io.quorate.proto.audit;
 
 import io.quorate.internal.v1.AuditSettings;
 
-/** How long audit logs are kept until somebody says otherwise. */
+/** The default retention settings of audit logs. */
 public final class AuditDefaults {
   private static final long DAY_MS = 24L * 3_600_000;
 

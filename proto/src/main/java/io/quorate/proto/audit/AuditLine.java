@@ -22,10 +22,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A line of an audit log as JSON: what is stored is what is exported, byte for byte, and its
- * SHA-256 is what the next line holds as {@code previous}. So an export can be checked with {@code
- * sha256sum}, by programs that know fewer members than there are, and for as long as there are
- * logs: nothing is ever written anew to be compared. Pure.
+ * JSON encoding of an audit log line. The stored bytes are exported unchanged, and their SHA-256 is
+ * the next line's {@code previous}. Verification never re-encodes a line, so an export of any age
+ * can be checked with {@code sha256sum}, or by programs that don't know all its members. Pure.
  */
 public final class AuditLine {
   private static final JsonFactory JSON = new JsonFactory();
@@ -35,7 +34,7 @@ public final class AuditLine {
 
   private AuditLine() {}
 
-  /** The record's text, without the newline that ends a line of a file. */
+  /** Encodes a record, without the trailing newline. */
   public static byte[] write(AuditRecord record) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(USUAL_BYTES);
     try (JsonGenerator json = JSON.createGenerator(bytes)) {
@@ -74,7 +73,7 @@ public final class AuditLine {
     return bytes.toByteArray();
   }
 
-  /** JSON has each name once: one that comes several times has a list. */
+  /** Groups the values by name, since JSON names are unique: a repeated name gets a list. */
   private static Map<String, List<String>> details(AuditRecord record) {
     Map<String, List<String>> details = new LinkedHashMap<>();
     for (AuditRecord.Detail detail : record.getDetailsList()) {
@@ -91,9 +90,9 @@ public final class AuditLine {
   }
 
   /**
-   * Reads a line. Members of a newer version are left out.
+   * Parses a line. Members added by a newer version are ignored.
    *
-   * @throws IllegalArgumentException for what is no line of an audit log
+   * @throws IllegalArgumentException if it is not a valid audit log line
    */
   public static AuditRecord read(byte[] line) {
     try {
@@ -130,7 +129,7 @@ public final class AuditLine {
     }
   }
 
-  /** Where a log stands, by a line's number and digest. */
+  /** A position in the log: a line's sequence number and digest. */
   public static AuditPosition position(long sequence, ByteString digest) {
     return AuditPosition.newBuilder().setSequence(sequence).setDigest(digest).build();
   }
@@ -144,9 +143,9 @@ public final class AuditLine {
   }
 
   /**
-   * A digest from its text.
+   * Parses a digest in hex.
    *
-   * @throws IllegalArgumentException when it is none
+   * @throws IllegalArgumentException if it is not valid hex
    */
   public static ByteString bytes(String hex) {
     return ByteString.copyFrom(HexFormat.of().parseHex(hex));

@@ -1,2 +1,2 @@
-/** What a line of the audit log looks like, and how anybody can tell that none was changed. */
+/** The format of audit log lines, and the verification of their hash chain. */
 package io.quorate.proto.audit;

@@ -11,16 +11,16 @@ import io.quorate.proto.queue.QueueName;
 import java.util.List;
 
 /**
- * Decides which keys of his tenant a caller may read and write: the one place that does, for HTTP,
- * for the gateway's gRPC and for the storage nodes'. Pure.
+ * Authorizes reads and writes of the keys of the caller's tenant. It is the only place that does
+ * so, for HTTP and for the gRPC services of gateways and storage nodes. Pure.
  *
- * <p>Reading is to learn a value, or that a key exists, without writing it. Whoever writes a key is
- * told its revisions, and so whether it was there: writing needs no right to read, but counting
- * does, which answers with the value. A range is granted whole or refused: leaving out what
- * somebody may not see would make answers that look complete and are not.
+ * <p>A read reveals a value, or that a key exists, without writing it. A write returns the key's
+ * revisions, and so whether it existed, but needs no read permission. An increment needs it,
+ * because it returns the value. A range is allowed or denied as a whole: filtering out keys would
+ * produce responses that look complete and are not.
  *
- * <p>All methods throw PERMISSION_DENIED, before anything is looked up: so the answer does not tell
- * what there is.
+ * <p>All methods throw PERMISSION_DENIED before any lookup, so a denial does not reveal which keys
+ * exist.
  */
 public final class Authorizer {
   private Authorizer() {}
@@ -38,7 +38,7 @@ public final class Authorizer {
   }
 
   /**
-   * For scans and watches.
+   * Checks a range read: a scan or a watch.
    *
    * @param end exclusive; empty: no end
    */
@@ -49,7 +49,7 @@ public final class Authorizer {
   }
 
   /**
-   * For the deletion of ranges.
+   * Checks a range delete.
    *
    * @param end exclusive; empty: no end
    */
@@ -59,7 +59,7 @@ public final class Authorizer {
     }
   }
 
-  /** Both branches count, whichever it will be; a comparison reads its key. */
+  /** Checks both branches, whichever will run. A comparison counts as a read of its key. */
   public static void require(Principal caller, Txn txn) {
     if (caller.data().read().isAll() && caller.data().write().isAll()) {
       return;
@@ -86,30 +86,30 @@ public final class Authorizer {
     }
   }
 
-  /** To see who holds a lock or leads: the keys of its queue are read. */
+  /** Checks a read of a lock's holder or an election's leader, which reads the queue's keys. */
   public static void requireRead(Principal caller, QueueName queue) {
     byte[] prefix = queue.prefix();
     requireRead(caller, prefix, KeyPrefix.end(prefix));
   }
 
-  /** To take a place in a queue, which tells who is before it, and to give one up. */
+  /** Checks joining or leaving a queue. It needs read access too: joining reveals who is ahead. */
   public static void requireTurn(Principal caller, QueueName queue) {
     requireRead(caller, queue);
     byte[] prefix = queue.prefix();
     requireWrite(caller, prefix, KeyPrefix.end(prefix));
   }
 
-  /** Whether somebody may use any lease, whatever keys it has. */
+  /** Whether the caller may use any lease, whatever keys are attached to it. */
   public static boolean mayUseAllLeases(Principal caller) {
     return caller.data().write().isAll();
   }
 
   /**
-   * To keep a lease alive, to end it, and to give it keys: whoever can do that decides when all its
-   * keys end. Who gave a lease a key that its owner may not write would take it away from him.
+   * Checks renewing a lease, revoking it, or attaching keys to it: each controls when all its keys
+   * expire. Attaching a key that the lease's owner may not write would lock the owner out.
    *
-   * @param keys of the lease
-   * @param hasMore whether it has others
+   * @param keys the keys attached to the lease
+   * @param hasMore whether more keys than these are attached
    */
   public static void requireLease(Principal caller, List<byte[]> keys, boolean hasMore) {
     if (mayUseAllLeases(caller)) {
@@ -121,8 +121,8 @@ public final class Authorizer {
   }
 
   /**
-   * For storage nodes, which see one group's part of a lease only: who may write some keys only has
-   * leases at gateways.
+   * Checks lease access on a storage node, which sees only one group's part of a lease. A caller
+   * that may write only some keys must use leases through a gateway.
    */
   public static void requireAllLeases(Principal caller) {
     if (!mayUseAllLeases(caller)) {
@@ -130,7 +130,7 @@ public final class Authorizer {
     }
   }
 
-  /** As {@link #requireAllLeases}, for a write that may have no lease. */
+  /** Applies {@link #requireAllLeases} if the write attaches its key to a lease. */
   public static void requireAllLeases(Principal caller, Lifetime lifetime) {
     if (lifetime.leaseId() != 0) {
       requireAllLeases(caller);

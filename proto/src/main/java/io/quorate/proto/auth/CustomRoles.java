@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * The roles that tenants have made, as of one view of the catalog. Tokens name them, and what they
- * grant is looked up here: so a change counts for tokens that are out already. Immutable.
+ * The tenants' custom roles, as of one catalog view. Tokens carry only role names, and the grants
+ * are looked up here, so a change also applies to tokens already issued. Immutable.
  */
 public final class CustomRoles {
   public static final CustomRoles NONE = new CustomRoles(List.of());
@@ -27,12 +27,12 @@ public final class CustomRoles {
     }
   }
 
-  /** Whether a role that a tenant makes can be called so. */
+  /** Whether this is a valid name for a custom role. */
   public static boolean isName(String name) {
     return NAME.matcher(name).matches() && Role.ofId(name).isEmpty();
   }
 
-  /** What roles of a tenant grant together. One that does not exist grants nothing. */
+  /** The combined grants of a tenant's roles. An unknown role grants nothing. */
   List<GrantRecord> grants(int tenantId, Collection<String> names) {
     Map<String, RoleRecord> known = ofTenants.getOrDefault(tenantId, Map.of());
     return names.stream()

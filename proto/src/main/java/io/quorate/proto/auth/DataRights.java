@@ -7,13 +7,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Which keys of the own tenant somebody may read, and which ones write: the union of what all the
- * roles grant. Worked out once, when a token is verified. {@link Authorizer} asks it.
+ * The keys of its tenant that a caller may read and write: the union of all its roles' grants.
+ * Computed once, when a token is verified, and used by {@link Authorizer}.
  */
 public record DataRights(KeyRanges read, KeyRanges write) {
   public static final DataRights NONE = new DataRights(KeyRanges.NONE, KeyRanges.NONE);
 
-  /** What built-in roles grant, and what the grants of custom ones add. */
+  /** Combines the built-in roles with the grants of custom roles. */
   static DataRights of(Set<Role> roles, List<GrantRecord> grants) {
     return new DataRights(
         Permission.DATA_READ.isOf(roles) ? KeyRanges.ALL : union(grants, GrantRecord::getRead),
@@ -29,7 +29,7 @@ public record DataRights(KeyRanges read, KeyRanges write) {
             .toList());
   }
 
-  /** Whether no key needs a look of its own: each verb goes for all of them or for none. */
+  /** Whether no per-key check is needed: each verb applies to all keys or to none. */
   public boolean isSameForAllKeys() {
     return (read.isAll() || read.isEmpty()) && (write.isAll() || write.isEmpty());
   }

@@ -9,11 +9,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of keys, as ranges in order with gaps between them: what lies side by side is one, so that
- * a range over two grants is seen to be covered. Immutable.
+ * A set of keys, as sorted disjoint ranges. Adjacent ranges are merged, so that a range that spans
+ * two grants counts as covered. Immutable.
  *
- * <p>Most callers may touch all keys of their tenant or none, and every request asks; so "all" is
- * one look at a field.
+ * <p>Every request is checked, and most callers may access all keys of their tenant or none, so the
+ * check for all keys is a single field read.
  */
 public final class KeyRanges {
   private static final Comparator<KeyRange> BY_START =
@@ -67,8 +67,8 @@ public final class KeyRanges {
   }
 
   /**
-   * Whether all keys of a range are in the set. One that has none, its bounds being the wrong way
-   * round, wants no more than its bounds to be.
+   * Whether all keys of a range are in the set. For an empty range with reversed bounds, it is
+   * enough that the bounds are in the set.
    *
    * @param end exclusive; empty: no end
    */
@@ -84,7 +84,7 @@ public final class KeyRanges {
                 && Arrays.compareUnsigned(end, last.end()) <= 0));
   }
 
-  /** The last range that begins at a key or before it: the only one that may have it. */
+  /** The last range that starts at or before the key: the only one that can contain it. */
   private @Nullable KeyRange lastFrom(byte[] key) {
     int found = Collections.binarySearch(ranges, new KeyRange(key, key), BY_START);
     int last = found < 0 ? -found - 2 : found;

@@ -7,21 +7,21 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What a route or method demands of its caller, and which roles have it. Those for data are what a
- * request's head is judged by: that the caller may touch some key. Which ones, {@link Authorizer}
- * decides when they are known.
+ * A permission that a route or method requires, and the roles that have it. The data permissions
+ * are checked on a request's headers, and only mean that the caller may access some key. {@link
+ * Authorizer} checks the actual keys once they are known.
  */
 public enum Permission {
   DATA_READ(Role.OWNER, Role.WRITER, Role.READER),
   DATA_WRITE(Role.OWNER, Role.WRITER),
-  /** Either of both: for requests whose body says what they do. */
+  /** Read or write: for requests whose body determines which one is needed. */
   DATA_USE(Role.OWNER, Role.WRITER, Role.READER),
   CLUSTER_VIEW(Role.ADMIN, Role.OPERATOR, Role.VIEWER, Role.BACKUP),
   CLUSTER_OPERATE(Role.ADMIN, Role.OPERATOR),
-  /** To go on without a quorum, which loses data. */
+  /** Recovering a group that has no quorum, which loses data. */
   CLUSTER_RECOVER(Role.ADMIN),
   SNAPSHOT_CREATE(Role.ADMIN, Role.OPERATOR, Role.BACKUP),
-  /** Of one's own tenant's backups; for staff, of all. So are the next three. */
+  /** This and the next three cover the backups of the caller's tenant; for staff, of all. */
   BACKUP_VIEW(Role.ADMIN, Role.OPERATOR, Role.VIEWER, Role.BACKUP, Role.OWNER),
   BACKUP_CREATE(Role.ADMIN, Role.OPERATOR, Role.BACKUP, Role.OWNER),
   BACKUP_MANAGE(Role.ADMIN, Role.OPERATOR, Role.OWNER),
@@ -30,10 +30,10 @@ public enum Permission {
   AUDIT_READ(Role.ADMIN, Role.OPERATOR, Role.VIEWER, Role.OWNER),
   AUDIT_MANAGE(Role.ADMIN),
   ISSUER_MANAGE(Role.ADMIN),
-  /** The users, roles, sessions and API keys of one's own tenant; for staff, of all. */
+  /** Managing users, roles, sessions and API keys of the caller's tenant; for staff, of all. */
   USERS_MANAGE(Role.ADMIN, Role.OWNER);
 
-  @SuppressWarnings("ImmutableEnumChecker") // an EnumSet that nobody changes after construction
+  @SuppressWarnings("ImmutableEnumChecker") // the EnumSet is not modified after construction
   private final Set<Role> roles;
 
   Permission(Role first, Role... rest) {
@@ -60,7 +60,7 @@ public enum Permission {
     return isOf(principal.roles());
   }
 
-  /** Whether a built-in role grants this, which for data means: for all keys. */
+  /** Whether a built-in role grants this. For data permissions, that means on all keys. */
   boolean isOf(Set<Role> held) {
     return !Collections.disjoint(held, roles);
   }

@@ -6,19 +6,19 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * A verified caller. It is made from a token's claims after its signature, issuer, audience and
- * expiry were checked, and from nothing else: no path, header or body names a tenant.
+ * An authenticated caller. It is built only from a token's claims, after signature, issuer,
+ * audience and expiry were verified: the tenant never comes from a path, header or body.
  *
  * @param subject the user's name within the tenant
- * @param tenantId the tenant's number in the catalog; the tenant {@code system} is 1
+ * @param tenantId the tenant's id in the catalog; the tenant {@code system} is 1
  * @param tenant the tenant's name
- * @param roles what the caller may do; staff roles only in the tenant {@code system}
- * @param customRoles names of roles that the tenant has made
+ * @param roles the built-in roles; staff roles only in the tenant {@code system}
+ * @param customRoles the names of the caller's custom roles
  * @param data the keys that all these roles grant together
  * @param expiresAtSeconds Unix time after which this must not be used
- * @param keyId the signing key's id, so that a retired key ends its tokens
- * @param sessionId what the token was issued to: a session, or an API key
- * @param generation rises with each renewal of that, see {@link Revocations}
+ * @param keyId the signing key's id, so that retiring a key invalidates its tokens
+ * @param sessionId the session or API key that the token was issued to
+ * @param generation increases with each renewal of the session or API key, see {@link Revocations}
  */
 public record Principal(
     String subject,
@@ -37,7 +37,7 @@ public record Principal(
 
   public static final String SYSTEM_TENANT = "system";
 
-  /** Whether the caller is of the cluster's staff, which is for all tenants. */
+  /** Whether the caller is cluster staff, and so administers all tenants. */
   public boolean isStaff() {
     return tenantId == SYSTEM_TENANT_ID;
   }
@@ -56,7 +56,7 @@ public record Principal(
     }
   }
 
-  /** Somebody with built-in roles only. */
+  /** Creates a principal with built-in roles only. */
   public Principal(
       String subject,
       int tenantId,

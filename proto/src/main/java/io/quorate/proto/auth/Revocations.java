@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Revocation list for access tokens that have not expired: those of ended sessions and API keys,
- * and those issued before their user's rights changed. Part of the catalog that all gateways and
- * nodes have; {@link TokenVerifier} applies it. Immutable.
+ * Revocation list for access tokens that have not expired: those of revoked sessions and API keys,
+ * and those issued before their user's permissions changed. Part of the catalog view that all
+ * gateways and nodes have; {@link TokenVerifier} applies it. Immutable.
  */
 public final class Revocations {
   private final Map<String, Integer> belowGeneration = new HashMap<>();

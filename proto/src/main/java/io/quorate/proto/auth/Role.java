@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a user may do. Staff roles are those of the tenant {@code system} and concern the cluster;
- * tenant roles concern the data of the user's own tenant. No role reaches both.
+ * The built-in roles. Staff roles belong to the tenant {@code system} and concern the cluster;
+ * tenant roles concern the data of the user's own tenant. No role covers both.
  */
 public enum Role {
   /** Staff: everything about the cluster, users of all tenants included. */

@@ -4,7 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 
-/** Which role contains which, by the names in the catalog. Pure. */
+/** The role hierarchy: which role includes which, by their names in the catalog. Pure. */
 public final class RoleNames {
   private static final Map<String, List<String>> WIDER =
       Map.of(
@@ -14,12 +14,12 @@ public final class RoleNames {
           Role.BACKUP.id(), List.of(Role.ADMIN.id(), Role.OPERATOR.id()),
           Role.VIEWER.id(), List.of(Role.ADMIN.id(), Role.OPERATOR.id(), Role.BACKUP.id()));
 
-  /** What a tenant defines itself is about its data, of which an owner has all. */
+  /** Custom roles only grant access to the tenant's data, all of which an owner has. */
   private static final List<String> WIDER_THAN_CUSTOM = List.of(Role.OWNER.id());
 
   private RoleNames() {}
 
-  /** Whether who has these roles may do all that this one allows. */
+  /** Whether the held roles allow everything that this role allows. */
   public static boolean covers(Collection<String> held, String role) {
     if (held.contains(role)) {
       return true;

@@ -17,12 +17,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A signed JSON Web Token in compact form (RFC 7515), parsed and not verified yet.
+ * A signed JSON Web Token in compact form (RFC 7515), parsed but not yet verified.
  *
- * <p>JWT libraries choose key and algorithm by the token's header and accept several spellings of
- * one token. Here the caller chooses both (RFC 8725), segments must be canonical base64url, and no
- * JSON member may stand twice, since parsers differ in which one counts. What is left of the
- * cryptography is one call of the JDK. Immutable.
+ * <p>JWT libraries choose key and algorithm by the token's header, and accept several encodings of
+ * one token. Here the caller chooses both (RFC 8725), segments must be canonical base64url, and
+ * duplicate JSON members are rejected, since parsers differ in which one wins. The remaining
+ * cryptography is one JDK call. Immutable.
  */
 public record SignedToken(
     Map<String, Object> header, Map<String, Object> claims, byte[] signed, byte[] signature) {
@@ -44,7 +44,7 @@ public record SignedToken(
   /**
    * Parses a token.
    *
-   * @return empty when it is longer than that, or malformed
+   * @return empty if it is longer than {@code maxLength}, or malformed
    */
   public static Optional<SignedToken> parse(String text, int maxLength) {
     String[] segments = text.length() > maxLength ? new String[0] : text.split("\\.", -1);
@@ -56,7 +56,7 @@ public record SignedToken(
       return Optional.of(
           new SignedToken(json(segments[0]), json(segments[1]), signed, bytes(segments[2])));
     } catch (IllegalArgumentException | DecodeException | IOException malformed) {
-      return Optional.empty(); // a stranger's bytes: rejecting them is the whole answer
+      return Optional.empty(); // untrusted input: rejecting it is enough
     }
   }
 
@@ -87,7 +87,7 @@ public record SignedToken(
       check.update(signed);
       return check.verify(signature);
     } catch (SignatureException malformed) {
-      return false; // of another length than the key's signatures
+      return false; // the signature's length does not match the key
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this JDK can't verify " + algorithm, e);
     }

@@ -21,13 +21,13 @@ public final class TokenClaims {
   public static final String SESSION = "sid";
   public static final String GENERATION = "gen";
 
-  /** How long an access token is good, and so how long a revocation must be kept. */
+  /** The lifetime of an access token, and so how long a revocation must be kept. */
   public static final int ACCESS_SECONDS = 900;
 
-  /** Of a refresh token, and so of what has to be verified long after it was signed. */
+  /** The lifetime of a refresh token: the longest time for which a signature must verify. */
   public static final int LONGEST_LIFETIME_SECONDS = 43_200;
 
-  /** How far the clock of the gateway that signed may be ahead of the one that verifies. */
+  /** How far the signing gateway's clock may be ahead of the verifier's. */
   private static final long CLOCK_SKEW_SECONDS = 60;
 
   private TokenClaims() {}
@@ -42,8 +42,9 @@ public final class TokenClaims {
    *
    * @param claims the token's payload: strings, numbers and lists as a JSON parser gives them
    * @param keyId the header's {@code kid}
-   * @param custom what the roles that tenants have made grant at present
-   * @return empty when any claim is missing, of the wrong type, expired or for somebody else
+   * @param custom the current grants of the tenants' custom roles
+   * @return empty if a claim is missing or of the wrong type, or the token is expired or has
+   *     another issuer or audience
    */
   public static Optional<Principal> read(
       Map<String, ?> claims, String keyId, String clusterId, CustomRoles custom, long nowSeconds) {
@@ -63,7 +64,7 @@ public final class TokenClaims {
     OptionalLong exp = seconds(claims.get("exp"));
     OptionalLong iat = seconds(claims.get("iat"));
     OptionalLong nbf = claims.containsKey("nbf") ? seconds(claims.get("nbf")) : OptionalLong.of(0);
-    // Doubles and longs are refused, not narrowed: 4294967297 must not become tenant 1.
+    // Doubles and longs are rejected, not narrowed: 4294967297 must not become tenant 1.
     if (!(claims.get(TENANT_ID) instanceof Integer tenantId)
         || tenantId < 1
         || exp.isEmpty()

@@ -23,20 +23,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies the cluster's own bearer tokens by the keys of the catalog, on gateways and storage
- * nodes, and caches which ones it verified: RS256 costs some 40 µs, more than all the rest of a
- * request at a gateway.
+ * Verifies the cluster's own bearer tokens with the catalog's signing keys, on gateways and storage
+ * nodes. Verified tokens are cached: RS256 costs about 40 µs, more than all the rest of a request
+ * at a gateway.
  *
- * <p>The cache's key is the header's whole value. A digest would cost more (2 µs of SHA-256) than
- * the hit may, and would buy nothing: only tokens with a good signature get in, so strangers can
- * neither fill the cache nor make hash codes collide in it; a comparison that stops at the first
- * difference would have to be exploited through an equal 32-bit hash of an unknown 342-character
- * signature; and tokens are in this process's memory anyway while their requests are.
+ * <p>The cache key is the whole header value. A digest would be too slow for a cache hit (2 µs of
+ * SHA-256) and gain nothing. Only validly signed tokens are cached, so an attacker can neither fill
+ * the cache nor cause hash collisions. A timing attack on the comparison would need to match the
+ * 32-bit hash of an unknown 342-character signature. And tokens are in this process's memory anyway
+ * while their requests run.
  *
- * <p>A hit is trusted for what can't change, the signature. Expiry is compared each time. A change
- * of the signing keys empties the cache, so a retired key ends its tokens at once; a revocation
- * evicts what it revokes, and a change of custom roles the tokens that name such roles. Not
- * thread-safe: one per event loop.
+ * <p>A hit is trusted only for the signature, which can't change; expiry is checked each time. A
+ * change of the signing keys clears the cache, so a retired key invalidates its tokens at once. A
+ * revocation evicts the revoked tokens, and a change of custom roles evicts all tokens with custom
+ * roles. Not thread-safe: one per event loop.
  */
 public final class TokenVerifier {
   /** Longer than any token that a cluster signs, short enough to reject floods cheaply. */
@@ -48,7 +48,7 @@ public final class TokenVerifier {
   private static final Duration MAX_AGE = Duration.ofSeconds(60);
   private static final String SCHEME = "Bearer ";
 
-  /** A header with any other member could steer its own verification. */
+  /** Any other JWT header member could influence how the token is verified. */
   private static final Set<String> HEADER_MEMBERS = Set.of("alg", "typ", "kid");
 
   private final Supplier<CatalogView> catalogs;
@@ -58,7 +58,7 @@ public final class TokenVerifier {
       Caffeine.newBuilder()
           .maximumSize(MAX_CACHED)
           .expireAfterWrite(MAX_AGE)
-          .executor(Runnable::run) // its upkeep belongs on this loop too
+          .executor(Runnable::run) // cache maintenance runs on this event loop too
           .build();
 
   private CatalogView catalog = CatalogView.getDefaultInstance();
@@ -66,14 +66,14 @@ public final class TokenVerifier {
   private CustomRoles customRoles = CustomRoles.NONE;
   private Revocations revocations = new Revocations(List.of());
 
-  /** What a check came to, for metrics. A cached token that has expired counts as both. */
+  /** The result of a check, for metrics. An expired cached token counts as cached and rejected. */
   public enum Check {
     CACHED,
     VERIFIED,
     REJECTED
   }
 
-  /** A key of the cache. Its hash is of the signature's end only: that of a whole token is slow. */
+  /** A cache key. Only the end of the signature is hashed, since hashing a whole token is slow. */
   private record Header(String text) {
     private static final int HASHED_CHARACTERS = 16;
 
@@ -91,7 +91,8 @@ public final class TokenVerifier {
   /**
    * A verifier with an empty cache.
    *
-   * @param catalogs gives the newest one, the same object until it changes; throws before the first
+   * @param catalogs supplies the newest view, as the same object until it changes; throws before
+   *     the first view arrives
    * @param checked called for each {@link #verify}
    */
   public TokenVerifier(
@@ -104,8 +105,8 @@ public final class TokenVerifier {
   /**
    * Verifies the access token of an Authorization header.
    *
-   * @throws QuorateException UNAUTHENTICATED, with a detail that helps the honest caller and tells
-   *     nothing about keys or users; UNAVAILABLE when there are no keys to verify with
+   * @throws QuorateException UNAUTHENTICATED, with a detail that helps a legitimate caller and
+   *     reveals nothing about keys or users; UNAVAILABLE when there are no keys to verify with
    */
   public Principal verify(@Nullable String authorization) {
     if (authorization == null) {
@@ -131,13 +132,13 @@ public final class TokenVerifier {
     }
   }
 
-  /** A token that a key of the cluster signed, whatever its claims are; empty for all others. */
+  /** Parses a token without checking its claims; empty unless a key of the cluster signed it. */
   public Optional<SignedToken> signed(String text) {
     refresh();
     return SignedToken.parse(text, MAX_LENGTH).filter(this::isOurs);
   }
 
-  /** The cluster whose keys these are. */
+  /** The id of the cluster that the signing keys belong to. */
   public String clusterId() {
     refresh();
     return catalog.getCluster().getClusterId();
@@ -182,7 +183,7 @@ public final class TokenVerifier {
     return authorization.substring(SCHEME.length()).stripLeading();
   }
 
-  @SuppressWarnings("ReferenceEquality") // the same objects until they change
+  @SuppressWarnings("ReferenceEquality") // a view is the same object until it changes
   private void refresh() {
     CatalogView newest = catalogs.get();
     if (newest != catalog) {

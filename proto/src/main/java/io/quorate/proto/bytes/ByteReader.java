@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Reads what {@link ByteWriter} wrote from a slice of an array. Every read is checked against the
- * slice, and whatever does not fit is a {@link MalformedException}: never an array index error, and
- * never an allocation larger than the input. So is a value that is spelt in another way than
- * ByteWriter's: what is read and written again are the same bytes. Not for several threads.
+ * Decodes what {@link ByteWriter} wrote, from a slice of an array. Every read is bounds-checked:
+ * invalid input throws {@link MalformedException}, never an index error, and never causes an
+ * allocation larger than the input. Non-canonical encodings are malformed too, so re-encoding a
+ * decoded value yields the same bytes. Not thread-safe.
  */
 public final class ByteReader {
   private static final VarHandle INT =
@@ -22,7 +22,7 @@ public final class ByteReader {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-  /** What stands for bytes that are no UTF-8, and may stand in a text of its own accord. */
+  /** The decoder's substitute for invalid UTF-8. It can also occur in valid text. */
   private static final char REPLACEMENT = '\uFFFD';
 
   private final byte[] bytes;
@@ -74,7 +74,7 @@ public final class ByteReader {
     return value;
   }
 
-  /** An unsigned varint of as few bytes as it takes; all 64 bits are possible. */
+  /** An unsigned varint in its shortest encoding; all 64 bits are possible. */
   public long varint() {
     long value = 0;
     for (int shift = 0; shift < 64; shift += 7) {
@@ -125,10 +125,10 @@ public final class ByteReader {
     return value;
   }
 
-  /** A count of at most {@code max}, and so many items. */
+  /** A count of at most {@code max}, followed by that many items. */
   public <T> List<T> list(String what, int max, Function<ByteReader, T> item) {
     int count = boundedVarint(what, max);
-    // An item takes a byte at least: a false count allocates no more than the input.
+    // An item takes at least one byte, so a bogus count allocates no more than the input.
     List<T> items = new ArrayList<>(Math.min(count, remaining()));
     for (int i = 0; i < count; i++) {
       items.add(item.apply(this));
@@ -144,14 +144,14 @@ public final class ByteReader {
     return slice;
   }
 
-  /** All that is left, copied. */
+  /** The remaining bytes, copied. */
   public byte[] rest() {
     byte[] copy = Arrays.copyOfRange(bytes, position, end);
     position = end;
     return copy;
   }
 
-  /** Requires that nothing is left. */
+  /** Requires that no bytes remain. */
   public void end() {
     if (position != end) {
       throw new MalformedException((end - position) + " bytes too many");

@@ -10,8 +10,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * A growing byte array with the primitives of our formats: fixed big-endian integers, unsigned
- * LEB128 varints, and length-prefixed bytes. Not for several threads.
+ * A growable byte buffer that encodes the primitives of the binary formats: fixed big-endian
+ * integers, unsigned LEB128 varints, and length-prefixed bytes. Not thread-safe.
  */
 public final class ByteWriter {
   private static final VarHandle INT =
@@ -38,12 +38,12 @@ public final class ByteWriter {
     return Arrays.copyOf(bytes, size);
   }
 
-  /** What was written, uncopied if it fills the array: for a writer that is not used again. */
+  /** The written bytes, not copied if they fill the array. The writer must not be used again. */
   public byte[] finish() {
     return size == bytes.length ? bytes : toByteArray();
   }
 
-  /** The backing array; only its first {@link #size()} bytes count, until the next write. */
+  /** The backing array. Its first {@link #size()} bytes are valid, until the next write. */
   public byte[] array() {
     return bytes;
   }
@@ -105,10 +105,10 @@ public final class ByteWriter {
   }
 
   /**
-   * A varint of the length of what another writes, then that. It is written in its place, unless it
-   * needs a longer or shorter varint than expected.
+   * Writes what {@code content} produces, prefixed with its length as a varint. The content is
+   * written in place, and moved only if its length needs a varint of another size than expected.
    *
-   * @param expected about its length
+   * @param expected the estimated length of the content
    */
   public ByteWriter sized(int expected, Consumer<? super ByteWriter> content) {
     int start = size;
@@ -138,7 +138,7 @@ public final class ByteWriter {
     return bytes(value.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** How many items there are, then each of them. */
+  /** A varint of the item count, then the items. */
   public <T> ByteWriter list(List<T> items, BiConsumer<? super T, ByteWriter> item) {
     varint(items.size());
     for (T one : items) {

@@ -1,6 +1,6 @@
 package io.quorate.proto.bytes;
 
-/** Bytes that are not of the format that their reader expects. */
+/** Thrown when bytes are not in the format that the reader expects. */
 public final class MalformedException extends RuntimeException {
   public MalformedException(String message) {
     super(message);

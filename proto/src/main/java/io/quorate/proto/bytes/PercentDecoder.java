@@ -14,7 +14,7 @@ public final class PercentDecoder {
   /**
    * Decodes a part of a string.
    *
-   * @throws QuorateException INVALID_ARGUMENT for an escape that is none
+   * @throws QuorateException INVALID_ARGUMENT for a malformed escape
    */
   public static byte[] decode(String text, int from, int to) {
     byte[] bytes = new byte[to - from];
@@ -28,7 +28,7 @@ public final class PercentDecoder {
         }
         int high = Character.digit(text.charAt(i + 1), 16);
         int low = Character.digit(text.charAt(i + 2), 16);
-        // Character.digit also knows digits of other scripts, which no escape has.
+        // Character.digit also accepts non-ASCII digits, which are invalid in an escape.
         if (high < 0 || low < 0 || text.charAt(i + 1) > 'f' || text.charAt(i + 2) > 'f') {
           throw malformed();
         }

@@ -6,7 +6,7 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** Strict UTF-8 (RFC 3629): no overlong forms, no surrogates, nothing replaced in silence. */
+/** Strict UTF-8 (RFC 3629): no overlong forms, no surrogates, no silent replacement. */
 public final class Utf8 {
   private Utf8() {}
 
@@ -15,9 +15,9 @@ public final class Utf8 {
   }
 
   /**
-   * A string's bytes.
+   * Encodes a string as UTF-8.
    *
-   * @throws CharacterCodingException for half of a surrogate pair, which JSON can escape
+   * @throws CharacterCodingException for an unpaired surrogate, which a JSON escape can produce
    */
   public static byte[] encode(String text) throws CharacterCodingException {
     ByteBuffer bytes = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));

@@ -1,2 +1,2 @@
-/** Bytes as they are stored and sent: length-checked binary records, percent-encoding. */
+/** Encodings for storage and the wire: length-checked binary records, percent-encoding. */
 package io.quorate.proto.bytes;

@@ -9,34 +9,34 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.error.ErrorCode;
 import java.util.List;
 
-/** What the job of a backup or restore copies. */
+/** Queries on the copy phases of backup and restore jobs. */
 public final class BackupWorks {
   /**
-   * Not a group: beside the groups of a job that earlier versions would misunderstand, it makes
-   * their nodes wait instead of ending the job. Such a job goes on when an upgraded node leads.
+   * A sentinel in the group list of a job that older versions would misinterpret. It makes their
+   * nodes wait instead of finishing the job, which resumes when an upgraded node is the leader.
    */
   public static final String NEWER = "newer";
 
   private BackupWorks() {}
 
-  /** What it copies at present: a restore in place begins by saving the present keys. */
+  /** The job's current phase. An in-place restore first backs up the current keys. */
   public static BackupWork current(JobRecordOrBuilder job) {
     return groups(job.getBackup()).isEmpty() ? last(job) : job.getBackup();
   }
 
-  /** The groups that have not done their part. */
+  /** The groups that have not finished their part. */
   public static List<String> groups(BackupWorkOrBuilder work) {
     return work.getGroupsList().stream().filter(id -> !id.equals(NEWER)).toList();
   }
 
-  /** What it was begun for. */
+  /** The job's final phase: the backup or restore that was requested. */
   public static BackupWork last(JobRecordOrBuilder job) {
     return job.hasOverwrite() ? job.getOverwrite() : job.getBackup();
   }
 
   /**
-   * Whether a node has done this part of a job. It may still report what it did before; older nodes
-   * don't say of which backup.
+   * Whether a reported step belongs to this phase of a job. A node may still report a step of the
+   * previous phase, and older nodes omit the backup id.
    */
   public static boolean isOf(BackupStep step, BackupWorkOrBuilder work) {
     return step.getBackupId().equals(work.getBackupId())
@@ -44,9 +44,9 @@ public final class BackupWorks {
   }
 
   /**
-   * Fails with BACKUP_IN_USE while a job needs a backup.
+   * Throws BACKUP_IN_USE if a job uses the backup.
    *
-   * @param jobs that run
+   * @param jobs the running jobs
    */
   public static void requireUnused(List<JobRecord> jobs, String backupId) {
     for (JobRecord job : jobs) {
@@ -57,14 +57,14 @@ public final class BackupWorks {
     }
   }
 
-  /** Whether a job backs up or restores a tenant, by itself or with the whole cluster. */
+  /** Whether a job backs up or restores the tenant, alone or with the whole cluster. */
   public static boolean copies(JobRecord job, TenantRecord tenant) {
     TenantRecord copied = last(job).getTenant();
     return job.hasBackup()
         && (copied.getShards() == 0 || copied.getTenantId() == tenant.getTenantId());
   }
 
-  /** Whether a job needs a backup, or writes it. */
+  /** Whether a job reads or writes the backup. */
   public static boolean uses(JobRecord job, String backupId) {
     return job.getBackup().getBackupId().equals(backupId)
         || job.getOverwrite().getBackupId().equals(backupId);

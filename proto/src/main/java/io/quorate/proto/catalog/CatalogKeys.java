@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Names of the catalog's records among the own keys of group {@code meta}, one key per record.
- * Numbers are padded so that their order is that of the keys.
+ * The keys of the catalog's records in group {@code meta}'s own keyspace, one key per record.
+ * Numbers are zero-padded, so that key order is numeric order.
  *
- * <p>What every node and gateway needs for its requests stands together, from {@link #VIEW_START}
- * to {@link #VIEW_END}, and is sent to all of them when any of it changes. What there may be very
- * much of, or nobody should see without asking, stands outside: users right behind it, others under
- * names that do not begin with {@code catalog/}.
+ * <p>The records that every node and gateway needs for requests form one range, the view, from
+ * {@link #VIEW_START} to {@link #VIEW_END}. It is pushed to all of them on every change. Records
+ * that may be numerous or are sensitive are outside it: users directly after it, the others under
+ * keys that do not begin with {@code catalog/}.
  */
 public final class CatalogKeys {
   /** The group that holds the catalog. */
@@ -42,10 +42,10 @@ public final class CatalogKeys {
   public static final String SESSIONS = "session/";
   public static final String API_KEYS = "api-key/";
 
-  /** The highest number that a tenant has or had. */
+  /** The highest tenant id ever assigned. */
   public static final String LAST_TENANT_ID = "sequence/tenant-id";
 
-  /** The number of the newest job. */
+  /** The id of the newest job. */
   public static final String LAST_JOB_ID = "sequence/job-id";
 
   public static final String ENDED_JOBS = "job/";
@@ -56,7 +56,7 @@ public final class CatalogKeys {
   public static final String AUDIT_HEADS = "audit/head/";
   public static final String AUDIT_LINES = "audit/line/";
 
-  /** The beginnings of all names that go on with a tenant's number. */
+  /** All key prefixes that are followed by a tenant id. */
   public static final List<String> NUMBERED =
       List.of(USERS, SESSIONS, API_KEYS, ROLES, ROUTES, REMOVED_TENANTS, AUDIT_HEADS, AUDIT_LINES);
 
@@ -74,12 +74,12 @@ public final class CatalogKeys {
     return TENANTS + name;
   }
 
-  /** A tenant that is being removed: its name may be another one's by now. */
+  /** The key of a tenant that is being purged. It uses the id, since the name may be reused. */
   public static String removedTenant(int tenantId) {
     return REMOVED_TENANTS + padded(10, tenantId);
   }
 
-  /** Where a tenant's shards are. */
+  /** The prefix of a tenant's shard routes. */
   public static String routes(int tenantId) {
     return ROUTES + padded(10, tenantId) + "/";
   }
@@ -88,7 +88,7 @@ public final class CatalogKeys {
     return routes(tenantId) + padded(5, firstShard);
   }
 
-  /** The roles that a tenant has made. */
+  /** The prefix of a tenant's custom roles. */
   public static String roles(int tenantId) {
     return ROLES + padded(10, tenantId) + "/";
   }
@@ -113,7 +113,7 @@ public final class CatalogKeys {
     return ISSUERS + name;
   }
 
-  /** The users of a tenant. */
+  /** The prefix of a tenant's users. */
   public static String users(int tenantId) {
     return USERS + padded(10, tenantId) + "/";
   }
@@ -123,12 +123,12 @@ public final class CatalogKeys {
     return users(tenantId) + username;
   }
 
-  /** Where a tenant's audit log begins and ends; that of the tenant {@code system} has all. */
+  /** The key of the head of a tenant's audit log. The log of {@code system} has all lines. */
   public static String auditHead(int tenantId) {
     return AUDIT_HEADS + padded(10, tenantId);
   }
 
-  /** The lines of a tenant's audit log. */
+  /** The prefix of a tenant's audit log lines. */
   public static String auditLines(int tenantId) {
     return AUDIT_LINES + padded(10, tenantId) + "/";
   }
@@ -137,17 +137,17 @@ public final class CatalogKeys {
     return auditLines(tenantId) + padded(20, sequence);
   }
 
-  /** By a session's or an API key's id. */
+  /** The key of a revocation, by the id of a session or an API key. */
   public static String revocation(String sessionId) {
     return REVOCATIONS + sessionId;
   }
 
-  /** The sessions of a user, whose name has no slash. */
+  /** The prefix of a user's sessions. Usernames contain no slash. */
   public static String sessions(int tenantId, String username) {
     return sessions(tenantId) + username + "/";
   }
 
-  /** The sessions of a tenant. */
+  /** The prefix of a tenant's sessions. */
   public static String sessions(int tenantId) {
     return SESSIONS + padded(10, tenantId) + "/";
   }
@@ -156,7 +156,7 @@ public final class CatalogKeys {
     return sessions(tenantId, username) + sessionId;
   }
 
-  /** The API keys of a tenant. */
+  /** The prefix of a tenant's API keys. */
   public static String apiKeys(int tenantId) {
     return API_KEYS + padded(10, tenantId) + "/";
   }
@@ -166,8 +166,8 @@ public final class CatalogKeys {
   }
 
   /**
-   * What the beginnings of the names are of all that goes when a tenant does. Whoever adds records
-   * that belong to a tenant adds them here.
+   * The prefixes of all records that are purged with a tenant. A new kind of per-tenant record must
+   * be added here.
    */
   public static List<String> ofTenant(int tenantId) {
     return List.of(

@@ -2,11 +2,14 @@ package io.quorate.proto.catalog;
 
 import io.quorate.internal.v1.CatalogView;
 
-/** Which of two views of one cluster's catalog is the newer one. */
+/** Orders two views of one cluster's catalog by recency. */
 public final class CatalogOrder {
   private CatalogOrder() {}
 
-  /** Revisions go back when group {@code meta} is recovered from a replica that lagged. */
+  /**
+   * Compares recovery times first: revisions go back when group {@code meta} is recovered from a
+   * lagging replica.
+   */
   public static boolean isNewer(CatalogView view, CatalogView known) {
     long recovered = view.getCluster().getRecoveredAtMs();
     long knownRecovered = known.getCluster().getRecoveredAtMs();

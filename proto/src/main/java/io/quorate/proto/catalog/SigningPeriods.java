@@ -10,7 +10,7 @@ import java.util.Collection;
 public final class SigningPeriods {
   private SigningPeriods() {}
 
-  /** When a key begins to sign; those of older versions did at once. */
+  /** When a key begins to sign. Keys created by older versions sign from their creation. */
   public static long beginMs(SigningKeyRecord key) {
     return Math.max(key.getCreatedAtMs(), key.getSignsFromMs());
   }

@@ -1,2 +1,2 @@
-/** Where the catalog's records are: what gateways and storage nodes must agree on. */
+/** The catalog's key layout and the rules that gateways and storage nodes must agree on. */
 package io.quorate.proto.catalog;

@@ -1,6 +1,6 @@
 package io.quorate.proto.config;
 
-/** The configuration can't be used. The message names the key and says what would be right. */
+/** Invalid configuration. The message names the key and says what is expected. */
 public final class ConfigException extends IllegalArgumentException {
   public ConfigException(String message) {
     super(message);

@@ -6,8 +6,8 @@ import java.net.UnknownHostException;
 import java.util.stream.Stream;
 
 /**
- * A TCP address as people write it: {@code host:port}, {@code [::1]:port}. Where one of several
- * nodes is wanted, also the name of SRV records: {@code _quorate._tcp.example.com}, with port 0.
+ * A TCP address: {@code host:port} or {@code [::1]:port}. Where any of several nodes will do, it
+ * can also be a DNS SRV name, such as {@code _quorate._tcp.example.com}, with port 0.
  */
 public record HostPort(String host, int port) {
 
@@ -20,7 +20,7 @@ public record HostPort(String host, int port) {
     }
   }
 
-  /** Reads {@code host:port}; the message of a failure shows the text. */
+  /** Parses {@code host:port}. Error messages quote the text. */
   public static HostPort parse(String text) {
     int colon = text.lastIndexOf(':');
     if (colon < 0) {
@@ -37,7 +37,7 @@ public record HostPort(String host, int port) {
     }
   }
 
-  /** Whether it is the name of SRV records. */
+  /** Whether it is a DNS SRV name. */
   public boolean isService() {
     return host.startsWith("_");
   }
@@ -54,7 +54,7 @@ public record HostPort(String host, int port) {
     }
   }
 
-  /** For a client. The brackets of an IPv6 address stay: they are part of HTTP's authority. */
+  /** The address for a client. IPv6 brackets are kept: they are part of the HTTP authority. */
   public SocketAddress socketAddress() {
     return SocketAddress.inetSocketAddress(port, host.indexOf(':') >= 0 ? "[" + host + "]" : host);
   }

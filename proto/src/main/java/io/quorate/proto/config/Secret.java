@@ -1,6 +1,6 @@
 package io.quorate.proto.config;
 
-/** A text that must not show in logs: its toString hides it. */
+/** A string that must not appear in logs: {@code toString} masks it. */
 public record Secret(String reveal) {
   public Secret {
     if (reveal.isBlank()) {

@@ -1,18 +1,18 @@
 package io.quorate.proto.config;
 
 /**
- * A key of a process's configuration: what it is for, and what it is unless it is set.
+ * The definition of a configuration key: its default, bounds and description.
  *
- * @param key one that ends in {@code .*} stands for a section whose names the user chooses, one
- *     that ends in {@code []} for a list
- * @param initial empty: none
- * @param min of a number, inclusive; what is no number has no bounds
- * @param max the same
- * @param isSecret whether it is shown to nobody
+ * @param key a key that ends in {@code .*} is a section with user-chosen names; one that ends in
+ *     {@code []} is a list
+ * @param initial the default; empty: none
+ * @param min the inclusive minimum; only numbers have bounds
+ * @param max the inclusive maximum
+ * @param isSecret whether the value is masked when shown
  */
 public record Setting(
     String key, String initial, long min, long max, boolean isSecret, String meaning) {
-  /** Stands for the number of processors that the process has. */
+  /** Placeholder for the number of available processors. */
   static final String CORES = "cores";
 
   public static Setting text(String key, String meaning) {
@@ -31,7 +31,7 @@ public record Setting(
     return text(key, "false", meaning);
   }
 
-  /** {@link #means} says what it is for. */
+  /** A numeric setting. Add its description with {@link #means}. */
   public static Setting number(String key, long initial, long min, long max) {
     return new Setting(key, Long.toString(initial), min, max, false, "");
   }
@@ -40,12 +40,12 @@ public record Setting(
     return new Setting(key, initial, min, max, isSecret, what);
   }
 
-  /** A number of threads that is the number of cores unless it is set. */
+  /** A thread count, which defaults to the number of cores. */
   public static Setting threads(String key, String meaning) {
     return new Setting(key, CORES, 1, 1_024, false, meaning);
   }
 
-  /** As it is looked up. */
+  /** The key without its list suffix, as used for lookups. */
   String name() {
     return isList() ? key.substring(0, key.length() - 2) : key;
   }

@@ -25,19 +25,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A process's configuration: a YAML file as one flat map from dotted key to text, with {@code
- * QUORATE_SECTION_KEY} variables over it. Relative paths are relative to the file's directory.
+ * A process's configuration: a YAML file flattened to a map from dotted key to text, overridden by
+ * {@code QUORATE_SECTION_KEY} environment variables. Relative paths are resolved against the file's
+ * directory.
  *
- * <p>A key that is not in the schema is refused before anything else is looked at: a node that
- * silently runs with a default because of a typing error has lost data before. Every method fails
- * with a {@link ConfigException} that names the key.
+ * <p>Keys that are not in the schema are rejected first: a node that silently runs with a default
+ * because of a typo can lose data. Every method fails with a {@link ConfigException} that names the
+ * key.
  */
 public final class Settings {
   private static final Logger LOG = LoggerFactory.getLogger(Settings.class);
   private static final String ENVIRONMENT_PREFIX = "QUORATE_";
   private static final int MIN_SECRET_CHARACTERS = 16;
 
-  /** What every process of a cluster has. */
+  /** The settings common to all processes of a cluster. */
   public static final List<Setting> OF_ALL =
       List.of(
           Setting.text("cluster.name", "The same in all processes of a cluster"),
@@ -59,7 +60,7 @@ public final class Settings {
   private final Path directory;
   private final SortedMap<String, String> values = new TreeMap<>();
 
-  /** By name, in their order. */
+  /** Settings by name, in declaration order. */
   private final Map<String, Setting> schema = new LinkedHashMap<>();
 
   private Settings(Path directory, List<Setting> own) {
@@ -69,11 +70,12 @@ public final class Settings {
   }
 
   /**
-   * Reads a file.
+   * Loads a configuration file.
    *
-   * @param yaml makes a tree of maps and lists out of text; a library that clients do without
-   * @param schema the keys of this kind of process, beside {@link #OF_ALL}
-   * @param type makes the typed configuration; a failure of it names the file
+   * @param yaml parses text into a tree of maps and lists; passed in so that clients need no YAML
+   *     library
+   * @param schema the keys of this kind of process, in addition to {@link #OF_ALL}
+   * @param type builds the typed configuration; its errors are prefixed with the file name
    */
   public static <T> T read(
       Path file,
@@ -106,8 +108,8 @@ public final class Settings {
   }
 
   /**
-   * Lays the environment over the file. A section whose names the user chooses is {@code
-   * name=value,name=value} as a variable; a list has commas.
+   * Applies the environment's overrides. In a variable, a section with user-chosen names is {@code
+   * name=value,name=value}, and a list is comma-separated.
    */
   private void override(Map<String, String> environment) {
     Map<String, String> keyByVariable = new TreeMap<>();
@@ -124,7 +126,7 @@ public final class Settings {
             });
   }
 
-  /** All that is set or has a default, by key; secrets are not shown. */
+  /** The effective configuration by key, defaults included. Secrets are masked. */
   public Map<String, String> inForce() {
     Map<String, String> shown = new LinkedHashMap<>();
     schema.forEach(
@@ -139,7 +141,7 @@ public final class Settings {
     return shown;
   }
 
-  /** As it is set, or its default. */
+  /** The configured value, or else the default. */
   public Optional<String> text(String key) {
     String set = values.get(key);
     return Optional.ofNullable(set == null ? schema(key).initial() : set)
@@ -176,7 +178,7 @@ public final class Settings {
     }
   }
 
-  /** Of which the bounds are such. */
+  /** A number whose bounds fit in an int. */
   public int integer(String key) {
     return Math.toIntExact(number(key));
   }
@@ -194,7 +196,7 @@ public final class Settings {
     return address(key, required(key));
   }
 
-  /** The names and addresses of a section whose names the user chooses. */
+  /** The addresses of a section with user-chosen names, by name. */
   public SortedMap<String, HostPort> addresses(String section) {
     SortedMap<String, HostPort> addresses = new TreeMap<>();
     String prefix = section + ".";
@@ -207,14 +209,14 @@ public final class Settings {
     return addresses;
   }
 
-  /** The elements of a list; none when it is absent. */
+  /** The elements of a list; empty if it is not set. */
   public List<String> list(String key) {
     return text(key).filter(text -> !text.isBlank()).stream()
         .flatMap(text -> Stream.of(text.strip().split("\\s*,\\s*", -1)))
         .toList();
   }
 
-  /** Of nodes, any of which will do. */
+  /** Addresses of interchangeable nodes. DNS SRV names are allowed. */
   public List<HostPort> addressList(String key) {
     return list(key).stream()
         .map(
@@ -233,7 +235,7 @@ public final class Settings {
     }
   }
 
-  /** A file that is there. */
+  /** The path of a file, which must be readable. */
   public Path file(String key) {
     Path file = path(key);
     if (!Files.isReadable(file)) {
@@ -242,7 +244,7 @@ public final class Settings {
     return file;
   }
 
-  /** What a file holds, without the white space around it. */
+  /** A secret read from a file, without surrounding whitespace. */
   public Secret secret(String key, int minCharacters) {
     Path file = file(key);
     try {
@@ -257,12 +259,12 @@ public final class Settings {
     }
   }
 
-  /** What nodes and gateways of a cluster show each other. */
+  /** The shared secret with which nodes and gateways authenticate each other. */
   public Secret clusterSecret() {
     return secret("cluster.secret_file", MIN_SECRET_CHARACTERS);
   }
 
-  /** Keys in a file, which may change while the process runs. */
+  /** Encryption keys from a file, which is reloaded when it changes. */
   public MasterKeySource keyFile(String key) {
     try {
       return MasterKeySource.file(file(key));
@@ -271,7 +273,7 @@ public final class Settings {
     }
   }
 
-  /** What secrets in the catalog are encrypted under. */
+  /** The master keys that encrypt the secrets in the catalog. */
   public MasterKeySource masterKeys() {
     if (text("cluster.master_key_file").isPresent() && text("cluster.master_key").isEmpty()) {
       return keyFile("cluster.master_key_file");
@@ -290,9 +292,9 @@ public final class Settings {
   }
 
   /**
-   * The files of a section for TLS; empty when it names none.
+   * The TLS files of a section; empty if none is configured.
    *
-   * @param withCa whether the other side shows a certificate too
+   * @param withCa whether the peer must present a certificate too (mutual TLS)
    */
   public Optional<TlsFiles> tls(String section, boolean withCa) {
     String ca = section + ".ca";
@@ -321,7 +323,9 @@ public final class Settings {
     }
   }
 
-  /** Takes over a tree of the file, as far as the schema has its keys. */
+  /**
+   * Flattens a subtree of the file into dotted keys, and rejects keys that are not in the schema.
+   */
   private void flatten(String path, Map<?, ?> tree) {
     tree.forEach(
         (name, value) -> {
@@ -351,7 +355,7 @@ public final class Settings {
     return setting != null && setting.isList();
   }
 
-  /** A list can hold lists, by an alias even itself. */
+  /** Rejects nested values: through a YAML alias, a list can even contain itself. */
   private static String elements(String key, List<?> elements) {
     return elements.stream()
         .map(
@@ -395,7 +399,7 @@ public final class Settings {
         .orElse("");
   }
 
-  /** Levenshtein's distance, one row at a time. */
+  /** Levenshtein distance, computed one row at a time. */
   private static int editDistance(String a, String b) {
     int[] row = new int[b.length() + 1];
     for (int j = 0; j <= b.length(); j++) {

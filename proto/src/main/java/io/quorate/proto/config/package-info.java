@@ -1,2 +1,2 @@
-/** How processes of a cluster are configured: one file and the environment, typed and strict. */
+/** Process configuration: one file plus environment variables, typed and strictly validated. */
 package io.quorate.proto.config;

@@ -1,15 +1,15 @@
 package io.quorate.proto.error;
 
-/** A condition that did not hold, with what is there instead. */
+/** A failed write condition, with the key's current revision. */
 public final class PreconditionFailedException extends QuorateException {
   private static final long serialVersionUID = 1L;
 
   private final long currentRevision;
 
   /**
-   * Of a key.
+   * Creates the error for one key.
    *
-   * @param currentRevision of its present record; 0 when it is absent
+   * @param currentRevision the key's current mod revision; 0 if it is absent
    */
   public PreconditionFailedException(String detail, long currentRevision) {
     super(ErrorCode.PRECONDITION_FAILED, detail);

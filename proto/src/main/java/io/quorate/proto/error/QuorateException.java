@@ -3,10 +3,10 @@ package io.quorate.proto.error;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operating error with its code: something that callers are expected to meet and to handle.
+ * An operational error with a code: callers are expected to encounter and handle it.
  *
- * <p>It carries no stack trace, since it is thrown and passed on hot paths and its place tells
- * nothing that its code and message do not. A bug is another exception, with its trace.
+ * <p>It has no stack trace, since it is thrown on hot paths and its origin adds nothing to its code
+ * and message. Bugs throw other exceptions, with stack traces.
  */
 public class QuorateException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -27,14 +27,14 @@ public class QuorateException extends RuntimeException {
     this.code = code;
   }
 
-  /** An INVALID_ARGUMENT: what is wrong with a request, and what would be right. */
+  /** An INVALID_ARGUMENT error. The detail says what is wrong and what is expected. */
   public static QuorateException invalid(String detail) {
     return new QuorateException(ErrorCode.INVALID_ARGUMENT, detail);
   }
 
   /**
-   * The same error with the stack of who calls this: for a caller who waited while other threads
-   * met it, and whose users want to know which of their calls it was.
+   * A copy of this error with the current thread's stack trace. A blocking call uses it for an
+   * error raised on another thread, so that users can see which of their calls failed.
    */
   public QuorateException thrownHere() {
     return new QuorateException(code, detail(), getCause(), true);
@@ -44,7 +44,7 @@ public class QuorateException extends RuntimeException {
     return code;
   }
 
-  /** What happened, for a person; never null. */
+  /** The human-readable message; never null. */
   public String detail() {
     String message = getMessage();
     return message == null ? code.title() : message;

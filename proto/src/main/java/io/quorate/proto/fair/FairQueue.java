@@ -10,21 +10,20 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fair queueing between tenants: one FIFO line per tenant, served by deficit round robin by cost
- * (Shreedhar and Varghese, 1995).
+ * Fair queueing between tenants: one FIFO queue ("line") per tenant, served by deficit round robin
+ * by cost (Shreedhar and Varghese, 1995).
  *
- * <p>A turn is worth a quantum of cost. What a line did not use of it, because its next item costs
- * more, it has for its next turn; a line that ends loses it. So over time lines that compete get
- * the same cost, whatever their items are like, and who comes with little waits for one turn of
- * each of the others at most, however long their lines are. A line that is alone has all the turns
- * and no accounts.
+ * <p>Each turn gives a line a quantum of credit. Credit that is too little for the next item
+ * carries over to the next turn; a line that empties loses it. So competing lines get equal cost
+ * over time, whatever their item sizes, and a light tenant waits for at most one turn of each other
+ * line, however long those are. A line without competition is served without accounting.
  *
- * <p>Deterministic, as a simulation needs it. Not thread-safe.
+ * <p>Deterministic, as simulations require. Not thread-safe.
  *
- * @param <T> what waits
+ * @param <T> the type of the queued items
  */
 public final class FairQueue<T> {
-  /** Lines that ended and are kept for their tenants' next items. */
+  /** Up to this many lines, an empty line is kept for reuse by its tenant. */
   private static final int MAX_KEPT = 256;
 
   private final long quantum;
@@ -47,8 +46,8 @@ public final class FairQueue<T> {
   /**
    * An empty queue.
    *
-   * @param quantum what a turn is worth: some usual items
-   * @param cost of an item, positive and always the same
+   * @param quantum the credit per turn: the cost of a few typical items
+   * @param cost the cost of an item, which must be positive and must not change
    */
   public FairQueue(long quantum, ToLongFunction<T> cost) {
     this.quantum = quantum;
@@ -66,7 +65,7 @@ public final class FairQueue<T> {
   public void add(int tenantId, T item) {
     Line<T> line = lines.computeIfAbsent(tenantId, Line::new);
     if (line.items.isEmpty()) {
-      // With a turn at hand: the one whose turn it is has had its own.
+      // Credits the first turn now, since next() adds a quantum only when a turn ends.
       line.credit = quantum;
       turns.addLast(line);
     }
@@ -74,7 +73,7 @@ public final class FairQueue<T> {
     count(line, item, 1);
   }
 
-  /** Puts something back that was taken: before all others of its tenant, whose turn it is. */
+  /** Requeues a removed item at the head of its tenant's line; an empty line is served next. */
   public void putBack(int tenantId, T item) {
     Line<T> line = lines.computeIfAbsent(tenantId, Line::new);
     if (line.items.isEmpty()) {
@@ -85,12 +84,12 @@ public final class FairQueue<T> {
     count(line, item, 1);
   }
 
-  /** What {@link #poll} would take. */
+  /** The item that {@link #poll} would return, without removing it. */
   public @Nullable T peek() {
     return isEmpty() ? null : next().items.peekFirst();
   }
 
-  /** Takes what is next by turns, null when nothing waits. */
+  /** Removes the next item in round-robin order; null if the queue is empty. */
   public @Nullable T poll() {
     if (isEmpty()) {
       return null;
@@ -124,11 +123,11 @@ public final class FairQueue<T> {
   }
 
   /**
-   * Makes room where there is none: takes the newest item of who has the most waiting, by cost.
+   * Sheds load from a full queue: evicts the newest item of the tenant with the most queued cost.
    *
-   * @param tenantId who wants the room
-   * @param wanted the cost of what that tenant would add
-   * @return null when nobody has more than that tenant would have then
+   * @param tenantId the tenant that wants to add an item
+   * @param wanted the cost of that item
+   * @return null if no tenant has more queued cost than that tenant would have with the item
    */
   public @Nullable T displace(int tenantId, long wanted) {
     Line<T> own = lines.get(tenantId);
@@ -152,7 +151,7 @@ public final class FairQueue<T> {
     return item;
   }
 
-  /** Removes what the test is true for; it is asked once for each item. */
+  /** Removes the items that match. The predicate is called once per item. */
   public void removeIf(Predicate<T> test) {
     Iterator<Line<T>> each = turns.iterator();
     while (each.hasNext()) {

@@ -1,2 +1,2 @@
-/** How tenants share what they wait for. */
+/** Fair queueing between tenants. */
 package io.quorate.proto.fair;

@@ -30,9 +30,9 @@ public final class LiveFile<T> implements Supplier<T> {
   }
 
   /**
-   * Reads it for the first time.
+   * Loads the file for the first time.
    *
-   * @param parser throws a RuntimeException, whose message may be logged, for what it can't use
+   * @param parser throws a RuntimeException for invalid content; the message may be logged
    */
   public static <T> LiveFile<T> open(Path file, Function<byte[], T> parser) {
     try {

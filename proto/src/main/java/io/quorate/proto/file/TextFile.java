@@ -12,12 +12,12 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * Text that people write: UTF-8 or UTF-16, with or without a byte-order mark, and with the line
- * ends of any system, which become newlines. All else is rejected, since a guess at a legacy code
- * page would store other characters than were typed.
+ * Decodes user-written text: UTF-8 or UTF-16, with or without a byte-order mark. All line endings
+ * become newlines. Other encodings are rejected, since guessing a legacy code page could store
+ * characters other than those typed.
  */
 public final class TextFile {
-  /** Why a line can't be read, and what helps. */
+  /** The error message for undecodable text, with its remedy. */
   public static final String NOT_UTF_8 =
       "this is not UTF-8; save the text as UTF-8, or convert it, for example with iconv";
 
@@ -25,7 +25,7 @@ public final class TextFile {
 
   private TextFile() {}
 
-  /** Reads a file; the message says where the first character is that can't be read. */
+  /** Reads a file. A decoding error gives the position of the first invalid character. */
   public static String read(Path file) throws IOException {
     return decode(file + ", ", Files.readAllBytes(file));
   }
@@ -33,7 +33,7 @@ public final class TextFile {
   /**
    * Decodes a text.
    *
-   * @param place what the message begins with, such as {@code "roles.txt, "}
+   * @param place the prefix of the error message, such as {@code "roles.txt, "}
    */
   public static String decode(String place, byte[] bytes) throws IOException {
     CharBuffer buffer = CharBuffer.allocate(bytes.length);
@@ -52,7 +52,7 @@ public final class TextFile {
     return text;
   }
 
-  /** The encoding by the first bytes: UTF-16 has a mark, or a zero beside its first letter. */
+  /** Detects the encoding: UTF-16 has a byte-order mark, or a zero byte in its first character. */
   public static Charset charset(byte[] start, int length) {
     int first = length < 2 ? 0 : ((start[0] & 0xff) << 8) | (start[1] & 0xff);
     if (first == 0xfffe || (first > 0xff && (first & 0xff) == 0)) {
@@ -64,7 +64,7 @@ public final class TextFile {
     return StandardCharsets.UTF_8;
   }
 
-  /** A text's bytes as UTF-8 without a byte-order mark; what is no Unicode text stays as it is. */
+  /** Converts text to UTF-8 without a byte-order mark. Non-Unicode bytes are left unchanged. */
   public static byte[] toUtf8(byte[] bytes) {
     Charset charset = charset(bytes, bytes.length);
     byte[] utf8 =

@@ -1,5 +1,2 @@
-/**
- * Files that people write: texts in any usual encoding, and those that processes follow while they
- * run.
- */
+/** User-written files: decoding of the usual text encodings, and reloading at runtime. */
 package io.quorate.proto.file;

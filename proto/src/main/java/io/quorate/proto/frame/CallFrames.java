@@ -10,35 +10,37 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Many calls on one gRPC stream, whose answers come in any order. A message of the stream is a
- * batch of frames, whatever waited when it left:
+ * Multiplexes calls on one gRPC stream; replies arrive in any order. Each stream message is a batch
+ * of the frames that were pending when it was sent:
  *
  * <pre>
  *   frame = length:u32  kind:u8  call:u64  payload      (big endian; length counts what follows it)
  * </pre>
  *
- * <p>Kinds and payloads are the stream's own: {@code Raft/Exchange} has those of raft.proto, {@code
- * Data/Exchange} those of {@link DataFrame}.
+ * <p>Each stream defines its own kinds and payloads: {@code Raft/Exchange} those of raft.proto,
+ * {@code Data/Exchange} those of {@link DataFrame}.
  */
 public final class CallFrames {
   private static final int LENGTH_BYTES = 4;
 
-  /** Bytes of length, kind and call; the payload comes behind them. */
+  /** The size of length, kind and call id, which precede the payload. */
   public static final int HEADER_BYTES = LENGTH_BYTES + 1 + 8;
 
   private CallFrames() {}
 
   /**
-   * Takes the frames of a batch.
+   * Receives the frames of a batch.
    *
-   * @param <X> what it may throw, which ends the batch
+   * @param <X> the exception that it may throw, which aborts the batch
    */
   public interface Sink<X extends Exception> {
-    /** The payload is a part of {@code bytes}, which may be kept but not changed. */
+    /**
+     * Receives a frame. The payload is a slice of {@code bytes}: it may be kept, but not modified.
+     */
     void frame(int kind, long call, byte[] bytes, int offset, int length) throws X;
   }
 
-  /** A frame whose payload of {@code length} bytes is yet to be put behind its header. */
+  /** Allocates a frame and writes its header. The caller fills in {@code length} payload bytes. */
   public static byte[] withRoomFor(int length, int kind, long call) {
     return ByteBuffer.allocate(HEADER_BYTES + length)
         .putInt(HEADER_BYTES - LENGTH_BYTES + length)
@@ -65,9 +67,9 @@ public final class CallFrames {
   }
 
   /**
-   * Gives the frames of a batch to a sink, in order, without copying their payloads.
+   * Passes the frames of a batch to a sink, in order, without copying their payloads.
    *
-   * @throws MalformedException at the first frame that is none
+   * @throws MalformedException at the first malformed frame
    */
   public static <X extends Exception> void read(Buffer batch, Sink<X> sink) throws X {
     ByteBuf buffer = onHeap(batch);

@@ -4,28 +4,31 @@ import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 
 /**
- * The {@link CallFrames} of {@code Data/Exchange}, between a gateway's event loop and a node: the
- * requests and replies of {@code Data/Write} and {@code Data/Read} without what a gRPC call of its
- * own costs each of them.
+ * The kinds of {@link CallFrames} on {@code Data/Exchange}, between a gateway's event loop and a
+ * node. They carry the requests and replies of {@code Data/Write} and {@code Data/Read} without the
+ * overhead of one gRPC call each.
  *
- * <p>The caller's first message is an empty batch, and so is the node's: from then on it takes
- * calls. A caller numbers its calls upwards. A node that shuts down says which call is the last
- * that it takes, answers all up to that, and ends the stream; so what was sent after it was
- * certainly not looked at.
+ * <p>As a handshake, each side first sends an empty batch; the node accepts calls after sending its
+ * own. The caller uses increasing call ids. A node that shuts down announces the last call id that
+ * it accepts, replies to all calls up to it, and closes the stream. Later calls were certainly not
+ * processed.
  */
 public enum DataFrame {
   /** Payload: a request of {@link WriteFrames}. */
   WRITE(1),
   /** Payload: a request of {@link ReadFrames}. */
   READ(2),
-  /** Payload: the reply of the call's own kind. */
+  /** Payload: the reply, in the format that matches the request's kind. */
   REPLY(3),
-  /** No payload; its call is the last one that the node takes, 0 if it took none. */
+  /** No payload. The call id is the last one that the node accepts, 0 if it accepted none. */
   LAST(4),
-  /** Payload: a request of {@link ReadFrames} for changes alone, which may be answered late. */
+  /** Payload: a request of {@link ReadFrames} that only reads changes, as a long poll. */
   WATCH(5);
 
-  /** A caller with this header gets {@link NodeTimes} in replies; older ones don't know them. */
+  /**
+   * A caller that sends this header gets {@link NodeTimes} in replies. Older callers can't decode
+   * them.
+   */
   public static final String TIMES_HEADER = "quorate-times";
 
   private static final DataFrame[] ALL = values();
@@ -47,7 +50,7 @@ public enum DataFrame {
     return ALL[number - 1];
   }
 
-  /** A frame whose payload is what the writer holds, copied. */
+  /** A frame whose payload is a copy of the writer's content. */
   public byte[] frame(long call, ByteWriter payload) {
     byte[] frame = CallFrames.withRoomFor(payload.size(), number, call);
     System.arraycopy(payload.array(), 0, frame, CallFrames.HEADER_BYTES, payload.size());

@@ -9,7 +9,7 @@ import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 
-/** The reads of leases and their results in {@link ReadFrames}, without their kinds. */
+/** Encoding of lease reads and their results in {@link ReadFrames}, after the kind byte. */
 final class LeaseFrames {
   private LeaseFrames() {}
 

@@ -4,10 +4,10 @@ import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 
 /**
- * How long a storage node had a frame, and for writes, in which of its steps. In microseconds.
+ * The time that a frame spent on a storage node, by stage for writes. In microseconds.
  *
  * @param totalMicros from the frame's arrival to its reply
- * @param queuedMicros a write waited for a log entry
+ * @param queuedMicros how long a write waited for a log entry
  * @param loggedMicros until a quorum had the entry on disk
  * @param appliedMicros until the entry was applied
  */

@@ -30,7 +30,7 @@ public final class Outcomes {
 
   private Outcomes() {}
 
-  /** Writes the outcome at the end of what the writer has. */
+  /** Appends the outcome to the writer. */
   public static ByteWriter write(Outcome outcome, ByteWriter out) {
     return switch (outcome.kind()) {
       case WRITTEN -> {
@@ -63,7 +63,7 @@ public final class Outcomes {
     };
   }
 
-  /** Reads one outcome, which need not fill the reader. */
+  /** Reads one outcome. Bytes may remain in the reader. */
   public static Outcome read(ByteReader in) {
     int kind = in.u8();
     return switch (kind) {

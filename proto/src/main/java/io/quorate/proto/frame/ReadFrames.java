@@ -14,7 +14,7 @@ import io.quorate.proto.op.ReadResult;
 import java.util.List;
 
 /**
- * A batch of reads of one group and its answer.
+ * Encoding of a batch of reads for one group, and of its reply.
  *
  * <pre>
  * request   = version:u8=1 group:string stale:u8 count:varint operation{count}
@@ -61,7 +61,7 @@ public final class ReadFrames {
   /**
    * A request for one group.
    *
-   * @param stale reads what this replica has applied, leader or not; else linearizable
+   * @param stale reads this replica's applied state, leader or not; otherwise linearizable
    */
   public record Request(String groupId, boolean stale, List<ReadOperation> operations) {}
 
@@ -124,7 +124,7 @@ public final class ReadFrames {
   }
 
   private static int[] readShards(ByteReader in) {
-    // Each shard takes a byte at least: a count beyond what is left is refused before it allocates.
+    // Each shard takes at least one byte, so a larger count is rejected before the allocation.
     int[] shards = new int[in.boundedVarint("shards", Math.min(Shards.MAX_SHARDS, in.remaining()))];
     for (int i = 0; i < shards.length; i++) {
       shards[i] = in.boundedVarint("shard", Shards.MAX_SHARDS - 1);

@@ -5,16 +5,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a frame: one result per operation, in order, or one failure for the frame as a
- * whole.
+ * The reply to a frame: one result per operation, in order, or one failure for the whole frame.
  *
  * @param <T> {@link io.quorate.proto.op.Outcome} or {@link io.quorate.proto.op.ReadResult}
  */
 public sealed interface Reply<T> {
   /**
-   * What the operations did.
+   * The results of the operations.
    *
-   * @param times null unless the caller wants to know
+   * @param times null unless the caller requested timings
    */
   record Results<T>(List<T> results, @Nullable NodeTimes times) implements Reply<T> {
     public Results(List<T> results) {
@@ -23,10 +22,10 @@ public sealed interface Reply<T> {
   }
 
   /**
-   * None of the operations was answered. With {@link ErrorCode.Fate#NOT_APPLIED} none was or will
-   * be applied; otherwise each of them may be.
+   * The whole frame failed. With {@link ErrorCode.Fate#NOT_APPLIED} no operation was or will be
+   * applied; otherwise the outcome of each is unknown.
    *
-   * @param leaderId the node that leads the group as far as this one knows, or empty
+   * @param leaderId leader hint: the group's leader as far as this node knows, or empty
    */
   record Failed<T>(ErrorCode code, String detail, String leaderId) implements Reply<T> {
     public Failed(ErrorCode code, String detail) {
@@ -39,7 +38,7 @@ public sealed interface Reply<T> {
     return new Results<>(List.of(result));
   }
 
-  /** With how long the node had the frame. */
+  /** This reply with the total time that the frame spent on the node. */
   default Reply<T> within(long totalMicros) {
     if (this instanceof Results<T> done) {
       NodeTimes steps = done.times() == null ? new NodeTimes(0, 0, 0, 0) : done.times();
@@ -48,7 +47,7 @@ public sealed interface Reply<T> {
     return this;
   }
 
-  /** For a caller that does not know of times. */
+  /** This reply without timings, for callers that can't decode them. */
   default Reply<T> withoutTimes() {
     return this instanceof Results<T> done && done.times() != null
         ? new Results<>(done.results())

@@ -8,7 +8,7 @@ import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.StepResult;
 import java.util.List;
 
-/** The results of a transaction's steps in an outcome of {@link WriteFrames}. */
+/** Encoding of the results of a transaction's steps, in an outcome of {@link WriteFrames}. */
 final class StepResults {
   private static final int NOTHING = 0;
   private static final int GOT = 1;

@@ -11,8 +11,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * A batch of writes for one group and its answer. The operations stay bytes here ({@link
- * io.quorate.proto.op.OperationCodec}), since they go into the log as they came.
+ * Encoding of a batch of writes for one group, and of its reply. The operations stay encoded
+ * ({@link io.quorate.proto.op.OperationCodec}), since they are appended to the log unchanged.
  *
  * <pre>
  * request  = version:u8=1 group:string count:varint (length:varint operation){count}
@@ -25,12 +25,12 @@ import java.util.function.Function;
 public final class WriteFrames {
   private static final int VERSION = 1;
 
-  /** In the place of an error, which has lower numbers. */
+  /** Marks a reply with timings, in the error byte. Error ids are lower. */
   private static final int TIMED = 255;
 
   private WriteFrames() {}
 
-  /** A request as its reader sees it: operations not decoded yet. */
+  /** A parsed request whose operations are still encoded. */
   public record Request(String groupId, List<byte[]> operations) {}
 
   public static void writeRequest(String groupId, List<byte[]> operations, ByteWriter out) {
@@ -38,7 +38,7 @@ public final class WriteFrames {
     operations.forEach(out::bytes);
   }
 
-  /** The part before the operations, each of which follows by its length. */
+  /** Writes the request's header. The caller appends the operations, each length-prefixed. */
   public static void beginRequest(String groupId, int operations, ByteWriter out) {
     out.u8(VERSION).string(groupId).varint(operations);
   }

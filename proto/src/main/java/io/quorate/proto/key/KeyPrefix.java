@@ -2,7 +2,7 @@ package io.quorate.proto.key;
 
 import java.util.Arrays;
 
-/** Prefixes and the ranges that they stand for. Bounds: start inclusive, end exclusive. */
+/** Converts between key prefixes and ranges. Bounds: start inclusive, end exclusive. */
 public final class KeyPrefix {
   private KeyPrefix() {}
 
@@ -19,14 +19,14 @@ public final class KeyPrefix {
   }
 
   /**
-   * The longest prefix that the bounds of a range show all its keys to have.
+   * The longest prefix that all keys of a range share, derived from its bounds.
    *
    * @param end empty: no end
    */
   public static byte[] ofRange(byte[] start, byte[] end) {
     int difference = Arrays.mismatch(start, end);
     int common = difference < 0 ? start.length : difference;
-    // As of a prefix and its end: what comes next is at least start's byte and less than end's.
+    // As in a prefix's range: if end's last byte is start's plus one, all keys share start's byte.
     boolean oneMore =
         end.length == common + 1
             && start.length > common

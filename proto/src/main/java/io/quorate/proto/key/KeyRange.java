@@ -3,7 +3,7 @@ package io.quorate.proto.key;
 import java.util.Arrays;
 
 /**
- * Keys from one to another.
+ * A half-open range of keys.
  *
  * @param start inclusive
  * @param end exclusive; empty: no end
@@ -13,7 +13,7 @@ public record KeyRange(byte[] start, byte[] end) {
     return new KeyRange(prefix, KeyPrefix.end(prefix));
   }
 
-  /** What is left when a key was reached. */
+  /** The rest of the range after a scan has reached the key. */
   public KeyRange after(byte[] key, boolean reverse) {
     return reverse
         ? new KeyRange(start, key)
@@ -24,7 +24,7 @@ public record KeyRange(byte[] start, byte[] end) {
     return end.length > 0 && Arrays.compareUnsigned(start, end) >= 0;
   }
 
-  /** Whether this one and a later one are one: they overlap, or nothing is between them. */
+  /** Whether this range overlaps or adjoins a later one, so that they can be merged. */
   public boolean reaches(KeyRange next) {
     return end.length == 0 || Arrays.compareUnsigned(next.start, end) <= 0;
   }

@@ -5,8 +5,8 @@ import java.util.Arrays;
 /**
  * Maps a key to its shard: {@code XXH64(routing part, seed 0) mod shards}.
  *
- * <p>The routing part is what stands between the first <code>{</code> and the next <code>}</code>
- * when that is not empty, else the whole key, so that <code>{order-7}/lines/1</code> and <code>
+ * <p>The routing part is the text between the first <code>{</code> and the next <code>}</code> when
+ * that is not empty, else the whole key, so that <code>{order-7}/lines/1</code> and <code>
  * {order-7}/total</code> share a shard. The number of shards is a power of two, so the modulus is a
  * mask. Golden vectors: {@code shard-vectors.txt} in this module's test resources.
  */
@@ -30,8 +30,8 @@ public final class Shards {
   }
 
   /**
-   * The shard that holds all keys of a range, where its bounds tell: there is but one key between
-   * them, or they have a prefix in common with a whole routing part in it. Else -1.
+   * The shard that holds all keys of a range, or -1 if the bounds don't determine one. They do if
+   * the range has only one key, or if their common prefix contains a whole routing part.
    *
    * @param end exclusive; empty: no end
    */
@@ -57,7 +57,7 @@ public final class Shards {
     }
   }
 
-  /** Where the routing part ends that begins after {@code open}; -1 when there is none. */
+  /** The index of the brace that closes the routing part at {@code open}; -1 if there is none. */
   private static int closing(byte[] key, int open) {
     int close = open < 0 ? -1 : indexOf(key, (byte) '}', open + 1);
     return close > open + 1 ? close : -1;

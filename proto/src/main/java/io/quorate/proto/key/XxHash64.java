@@ -11,7 +11,7 @@ public final class XxHash64 {
 
   private XxHash64() {}
 
-  /** For bytes that come in parts. */
+  /** An incremental hasher, for bytes that arrive in parts. */
   public static StreamingXXHash64 streaming() {
     return FACTORY.newStreamingHash64(0);
   }

@@ -1,2 +1,2 @@
-/** How a key finds its shard: pure functions that every client and server must agree on. */
+/** Key ranges and sharding: pure functions that every client and server must agree on. */
 package io.quorate.proto.key;

@@ -17,12 +17,12 @@ import java.util.function.Supplier;
  * them without Prometheus. Thread-safe.
  */
 public final class MetricsHistory {
-  /** Between two samples. */
+  /** The sampling interval. */
   public static final long STEP_MS = 5_000;
 
   static final int STEPS = 1_440;
 
-  /** The longest time that can be asked for. */
+  /** The longest range that can be queried. */
   public static final long MAX_RANGE_MS = STEP_MS * STEPS;
 
   private static final int MAX_POINTS = 2_000;
@@ -33,10 +33,10 @@ public final class MetricsHistory {
   // Guarded by this.
   private final List<Series> all = new ArrayList<>();
 
-  /** The number of the newest sample's step, counted from 1970. */
+  /** The step number of the newest sample, counted from the Unix epoch. */
   private long newest = -1;
 
-  /** What is sampled of a metric, and how several samples become one. */
+  /** A ring buffer of one metric's samples, and whether they aggregate by maximum or mean. */
   private static final class Series {
     final String name;
     final DoubleSupplier value;
@@ -52,13 +52,13 @@ public final class MetricsHistory {
   }
 
   /**
-   * How many measurements were at most as large as each bound, since the process began.
+   * A cumulative histogram since process start: the number of observations up to each bound.
    *
-   * @param total of all, also of larger ones
+   * @param total all observations, including those above the last bound
    */
   public record Buckets(double[] bounds, double[] counts, double total) {
 
-    /** A timer's, in milliseconds; it must publish its buckets. */
+    /** The histogram of a timer, in milliseconds. The timer must publish its buckets. */
     public static Buckets of(Timer timer) {
       HistogramSnapshot snapshot = timer.takeSnapshot();
       CountAtBucket[] buckets = snapshot.histogramCounts();
@@ -76,29 +76,29 @@ public final class MetricsHistory {
     this.clockMs = clockMs;
   }
 
-  /** Notes that Prometheus has read the metrics. */
+  /** Records that Prometheus has scraped the metrics. */
   public void scraped() {
     scrapedAtMs = clockMs.getAsLong();
   }
 
-  /** When that was last; 0: never. */
+  /** The time of the last scrape; 0: never. */
   public long scrapedAtMs() {
     return scrapedAtMs;
   }
 
-  /** Adds a metric as it is; of several samples, their mean is shown. */
+  /** Adds a gauge whose samples are aggregated by their mean. */
   public synchronized MetricsHistory gauge(String name, DoubleSupplier value) {
     all.add(new Series(name, false, value));
     return this;
   }
 
-  /** The same, of whose samples the largest is shown. */
+  /** Adds a gauge whose samples are aggregated by their maximum. */
   public synchronized MetricsHistory peak(String name, DoubleSupplier value) {
     all.add(new Series(name, true, value));
     return this;
   }
 
-  /** Adds the growth a second of a total. */
+  /** Adds the per-second rate of a counter. */
   public MetricsHistory rate(String name, DoubleSupplier total) {
     double[] before = {Double.NaN, Double.NaN};
     return gauge(
@@ -113,7 +113,7 @@ public final class MetricsHistory {
         });
   }
 
-  /** Adds a quantile of what was measured since the sample before; none without measurements. */
+  /** Adds a quantile of the observations since the previous sample; no value if there were none. */
   public MetricsHistory quantile(String name, double quantile, Supplier<Buckets> measured) {
     Buckets[] before = {new Buckets(new double[0], new double[0], 0)};
     return peak(
@@ -159,9 +159,9 @@ public final class MetricsHistory {
   }
 
   /**
-   * The history from a moment on.
+   * Returns the history since {@code fromMs}.
    *
-   * @param stepMs a multiple of {@link #STEP_MS}: each value is of so long a time
+   * @param stepMs the interval that each value covers, a multiple of {@link #STEP_MS}
    */
   public synchronized MetricsReply read(long fromMs, long stepMs) {
     long merged = Math.max(1, stepMs / STEP_MS);

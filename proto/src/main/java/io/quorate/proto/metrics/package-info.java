@@ -1,2 +1,2 @@
-/** What processes remember of their own metrics. */
+/** The in-memory history of a process's own metrics. */
 package io.quorate.proto.metrics;

@@ -3,13 +3,13 @@ package io.quorate.proto.op;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one revision of a group did to one key. Arrays are not copied.
+ * A change of one key at one revision of a group. Arrays are not copied.
  *
- * @param revision of the group; all changes of a transaction have the same
- * @param put the key's record since then; null when it was deleted
- * @param previous the record before, null when the key was absent; its value is empty unless {@code
+ * @param revision the group's revision, shared by all changes of a transaction
+ * @param put the key's new record; null if the key was deleted
+ * @param previous the previous record, null if the key was absent; its value is empty unless {@code
  *     hasPreviousValue}
- * @param hasPreviousValue false when it was not asked for, or did not fit
+ * @param hasPreviousValue false if the value was not requested, or did not fit
  */
 public record Change(
     byte[] key,

@@ -1,11 +1,11 @@
 package io.quorate.proto.op;
 
 /**
- * Which changes are wanted, and with what.
+ * Selects which changes a watch delivers, and whether with previous values.
  *
- * @param puts also those that change nothing, if any
- * @param deletes expired keys too
- * @param previousValues with the values that were replaced or deleted
+ * @param puts includes puts that leave the value unchanged
+ * @param deletes includes expired keys
+ * @param previousValues includes the values that were replaced or deleted
  */
 public record ChangeFilter(boolean puts, boolean deletes, boolean previousValues) {
   public static final ChangeFilter ALL = new ChangeFilter(true, true, false);

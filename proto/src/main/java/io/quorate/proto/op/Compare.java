@@ -4,13 +4,13 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 
 /**
- * What a transaction asks of a key's present record before it decides. Arrays are not copied.
+ * A transaction's comparison on a key's current record. Arrays are not copied.
  *
- * <p>The numbers of an absent key are 0, so "version = 0" is "the key is absent". It has no value:
- * a comparison of its value never holds.
+ * <p>The numeric fields of an absent key are 0, so "version = 0" means that the key is absent. An
+ * absent key has no value: a value comparison on it always fails.
  */
 public sealed interface Compare {
-  /** What switches over comparisons must cover. */
+  /** The variants, for exhaustive switches. */
   enum Kind {
     VALUE,
     NUMBER
@@ -23,9 +23,9 @@ public sealed interface Compare {
   Relation relation();
 
   /**
-   * Whether a key exists, which is whether its version is above 0.
+   * Compares whether a key exists, that is, whether its version is above 0.
    *
-   * @throws QuorateException when the relation is one of order
+   * @throws QuorateException if the relation is neither = nor !=
    */
   static Compare existence(byte[] key, Relation relation, boolean exists) {
     if (relation != Relation.EQUAL && relation != Relation.NOT_EQUAL) {
@@ -36,7 +36,7 @@ public sealed interface Compare {
     return new OfNumber(key, Field.VERSION, wanted ? Relation.GREATER : Relation.EQUAL, 0);
   }
 
-  /** The record's value, as unsigned bytes, stands in the relation to this one. */
+  /** Compares the record's value with this one, as unsigned bytes. */
   record OfValue(byte[] key, Relation relation, byte[] value) implements Compare {
     @Override
     public Kind kind() {
@@ -44,7 +44,7 @@ public sealed interface Compare {
     }
   }
 
-  /** One of the record's numbers stands in the relation to this one. */
+  /** Compares a numeric field of the record with this number. */
   record OfNumber(byte[] key, Field field, Relation relation, long number) implements Compare {
     public OfNumber {
       if (number < 0) {
@@ -58,12 +58,12 @@ public sealed interface Compare {
     }
   }
 
-  /** A record's numbers. */
+  /** The numeric fields of a record. */
   enum Field {
     VERSION(1),
     CREATE_REVISION(2),
     MOD_REVISION(3),
-    /** The id of the lease that the key ends with. */
+    /** The id of the lease that the key is attached to. */
     LEASE(4);
 
     private static final Field[] ALL = values();
@@ -74,7 +74,7 @@ public sealed interface Compare {
       this.code = code;
     }
 
-    /** Its number in frames. */
+    /** The code in frames. */
     int code() {
       return code;
     }
@@ -84,7 +84,7 @@ public sealed interface Compare {
     }
   }
 
-  /** How the record's stands to what it is compared with. */
+  /** The comparison operator. The record's value or field is the left operand. */
   enum Relation {
     EQUAL(0),
     NOT_EQUAL(1),
@@ -101,7 +101,7 @@ public sealed interface Compare {
       this.code = code;
     }
 
-    /** Its number in frames. */
+    /** The code in frames. */
     int code() {
       return code;
     }
@@ -113,8 +113,8 @@ public sealed interface Compare {
     /**
      * Whether the relation holds.
      *
-     * @param order below, at or above 0 as the record's is less than, equal to or greater than what
-     *     it is compared with
+     * @param order negative, 0 or positive if the record's value or field is less than, equal to or
+     *     greater than the operand
      */
     public boolean holds(int order) {
       return switch (this) {

@@ -1,8 +1,8 @@
 package io.quorate.proto.op;
 
-/** What must hold of a key's present record for a write to happen; the forms of RFC 9110 §13. */
+/** A write's precondition on the key's current record, in the forms of RFC 9110 §13. */
 public sealed interface Condition {
-  /** What switches over conditions must cover. */
+  /** The variants, for exhaustive switches. */
   enum Kind {
     ALWAYS,
     ABSENT,
@@ -68,7 +68,7 @@ public sealed interface Condition {
   /**
    * Whether the condition holds.
    *
-   * @param modRevision the present record's, or 0 when there is none
+   * @param modRevision the current record's mod revision, or 0 if the key is absent
    */
   static boolean holds(Condition condition, long modRevision) {
     return switch (condition.kind()) {

@@ -1,23 +1,23 @@
 package io.quorate.proto.op;
 
 /**
- * A key's record as a reader sees it. Arrays are not copied; {@code value} is empty when it was not
- * asked for.
+ * A key's record as a reader sees it. Arrays are not copied; {@code value} is empty if it was not
+ * requested.
  *
  * @param modRevision the revision of the last write: the ETag
  * @param createRevision the revision that created the key
  * @param version how many writes since the creation, 1 at creation
- * @param end when the key ends
+ * @param end when the key expires
  */
 public record Entry(
     byte[] key, byte[] value, long modRevision, long createRevision, long version, End end) {
 
   /**
-   * What a reader is told of a key's end. A time that is left is of the moment of the read: only
-   * the group knows its own time.
+   * A key's expiry as reported to a reader. The remaining time is relative to the read, since only
+   * the group knows its own clock.
    *
-   * @param expiresInMs the time that the key has left by its own time to live; -1 when it has none
-   * @param leaseId the lease that it ends with, 0 for none
+   * @param expiresInMs the remaining time of the key's own TTL; -1 if it has none
+   * @param leaseId the lease that the key is attached to, 0 for none
    */
   public record End(long expiresInMs, long leaseId) {
     public static final End NEVER = new End(-1, 0);
@@ -29,9 +29,9 @@ public record Entry(
     }
 
     /**
-     * What a version says at a time.
+     * The expiry of a stored version, as of {@code nowMs}.
      *
-     * @param expiresAtMs the group's time at which it ends, 0 for never
+     * @param expiresAtMs the group's time at which the key expires, 0 for never
      * @param nowMs the group's time
      */
     public static End of(long expiresAtMs, long leaseId, long nowMs) {
@@ -46,7 +46,7 @@ public record Entry(
     }
   }
 
-  /** A record that never ends. */
+  /** Creates a record that never expires. */
   public Entry(byte[] key, byte[] value, long modRevision, long createRevision, long version) {
     this(key, value, modRevision, createRevision, version, End.NEVER);
   }

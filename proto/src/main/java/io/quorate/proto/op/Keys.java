@@ -3,11 +3,11 @@ package io.quorate.proto.op;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 
-/** The limits of keys and values that users give, with their errors. */
+/** Validates the sizes of user-supplied keys and values. */
 public final class Keys {
   private Keys() {}
 
-  /** Returns the key. */
+  /** Validates and returns a key. */
   public static byte[] check(byte[] key) {
     if (key.length == 0) {
       throw QuorateException.invalid("the key is empty");
@@ -19,7 +19,7 @@ public final class Keys {
     return key;
   }
 
-  /** Returns a prefix, or a bound of a range. */
+  /** Validates and returns a prefix or a range bound. */
   public static byte[] checkBound(byte[] bound) {
     if (bound.length > Limits.MAX_KEY_BYTES) {
       throw ErrorCode.KEY_TOO_LONG.error(

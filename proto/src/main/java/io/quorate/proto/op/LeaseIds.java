@@ -4,10 +4,10 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.Shards;
 
 /**
- * What a lease's number says. Numbers below 2^62 are of leases that stand in all groups of their
- * tenant, for keys anywhere; users may choose them. The others are of one shard, in the low bits:
- * such a lease stands in that shard's group alone and takes only keys of it, which makes it as
- * cheap as a put.
+ * The layout of lease ids. An id below 2^62 is a tenant-wide lease: it exists in all groups of its
+ * tenant, any key can be attached to it, and users may choose the id. Any other id is a
+ * shard-scoped lease, with the shard in the low bits. It exists only in that shard's group and
+ * accepts only that shard's keys, which makes it as cheap as a put.
  *
  * <pre>
  * id = 0 random:62 | 1 random:48 shard:14        (63 bits)
@@ -19,13 +19,13 @@ public final class LeaseIds {
 
   private LeaseIds() {}
 
-  /** The number of a lease for keys anywhere. */
+  /** The id of a tenant-wide lease. */
   public static long anywhere(long random) {
     long id = random & (SCOPED - 1);
     return id == 0 ? 1 : id;
   }
 
-  /** The number of a lease for keys of one shard. */
+  /** The id of a shard-scoped lease. */
   public static long ofShard(int shard, long random) {
     return SCOPED | (random & (SCOPED - 1) & ~SHARD_MASK) | shard;
   }
@@ -44,7 +44,7 @@ public final class LeaseIds {
   }
 
   /**
-   * Returns a number that a user chose for a new lease.
+   * Validates and returns a user-chosen id for a new lease.
    *
    * @throws QuorateException INVALID_ARGUMENT
    */

@@ -1,8 +1,8 @@
 package io.quorate.proto.op;
 
 /**
- * A lease as one group has it.
+ * The state of a lease in one group.
  *
- * @param remainingMs the time that it has left as of the read, if it is not kept alive
+ * @param remainingMs the time until it expires unless it is renewed, as of the read
  */
 public record LeaseState(long leaseId, long ttlMs, long remainingMs) {}

@@ -4,11 +4,11 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 
 /**
- * When a key ends that a put writes: after a time, with a lease, with whichever comes first, or
- * never. It is part of the put: one without it makes the key stay.
+ * When a key written by a put expires: after a TTL, with a lease, with whichever comes first, or
+ * never. It is part of the put: a put without one makes the key permanent.
  *
- * @param ttlMs from the put on, in the group's time; 0 for no such end
- * @param leaseId the lease that the key ends with; 0 for none
+ * @param ttlMs counted from the put, in the group's time; 0 for no TTL
+ * @param leaseId the lease that the key is attached to; 0 for none
  */
 public record Lifetime(long ttlMs, long leaseId) {
   public static final Lifetime FOREVER = new Lifetime(0, 0);
@@ -31,13 +31,13 @@ public record Lifetime(long ttlMs, long leaseId) {
     return ttlMs == 0 && leaseId == 0;
   }
 
-  /** Whether the time is none or within the limits; the lease is for its group to know. */
+  /** Whether the TTL is absent or within the limits. The lease is checked by its group. */
   public boolean hasValidTtl() {
     return ttlMs == 0 || isValidTtl(ttlMs);
   }
 
   /**
-   * Returns a time that a user gave.
+   * Validates and returns a user-supplied TTL.
    *
    * @throws QuorateException TTL_INVALID
    */

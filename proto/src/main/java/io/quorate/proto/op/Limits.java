@@ -1,6 +1,9 @@
 package io.quorate.proto.op;
 
-/** The limits of api.md, checked at the edge for a good message and again where a frame is read. */
+/**
+ * The limits of docs/API.md, checked at the edge for a good error message and again when a frame is
+ * decoded.
+ */
 public final class Limits {
   public static final int MAX_KEY_BYTES = 4 << 10;
   public static final int MAX_VALUE_BYTES = 1 << 20;
@@ -18,16 +21,16 @@ public final class Limits {
   /** Comparisons of a transaction, and operations in each of its branches. */
   public static final int MAX_TXN_OPERATIONS = 128;
 
-  /** Keys and values that the gets of one transaction return. */
+  /** Bytes of keys and values that the gets of one transaction return. */
   public static final int MAX_TXN_READ_BYTES = 4 << 20;
 
   /**
-   * The same of all transactions in one log entry, so that their results can't fill a memory; at
-   * least one fits.
+   * Bytes that the gets of all transactions in one log entry return, so that their results can't
+   * exhaust memory. At least one transaction fits.
    */
   public static final int MAX_ENTRY_READ_BYTES = 8 << 20;
 
-  /** What the gets of a transaction with a request id return: the group keeps it for retries. */
+  /** Bytes that the gets of a transaction with a request id return; they are kept for retries. */
   public static final int MAX_REMEMBERED_READ_BYTES = 64 << 10;
 
   /** Retention of outcomes for retries, within {@link #MAX_REMEMBERED_BYTES}. */
@@ -39,7 +42,7 @@ public final class Limits {
    */
   public static final int MAX_REMEMBERED_BYTES = 16 << 20;
 
-  /** Characters of the key by which a user makes a request idempotent. */
+  /** Characters of an idempotency key. */
   public static final int MAX_IDEMPOTENCY_KEY = 255;
 
   /** Revisions in one If-Match header. */
@@ -54,19 +57,19 @@ public final class Limits {
   /** Rows that one page of a scan can hold. */
   public static final int MAX_SCAN_ROWS = 10_000;
 
-  /** How long a group holds a question for changes, at most, until it says that there were none. */
+  /** The longest time that a group holds a watch's long poll before it replies with no changes. */
   public static final int MAX_WATCH_WAIT_MS = 60_000;
 
-  /** Changes in one answer: beyond, it ends with the revision that reaches so many. */
+  /** Changes in one reply. The reply ends after the revision that reaches this count. */
   public static final int MAX_CHANGES = 1_000;
 
-  /** Previous values that the changes of one revision come with; others are left out. */
+  /** Bytes of previous values in the changes of one revision; further values are omitted. */
   public static final int MAX_PREVIOUS_BYTES = 4 << 20;
 
   /** Keys that one step of a range deletion removes. */
   public static final int MAX_DELETE_STEP = 1_000;
 
-  /** The shortest and the longest life of a key or a lease: 1 second, 10 years. */
+  /** The shortest and the longest TTL of a key or a lease: 1 second, 10 years. */
   public static final long MIN_TTL_MS = 1_000;
 
   public static final long MAX_TTL_MS = 3_650L * 24 * 3_600_000;
@@ -74,7 +77,7 @@ public final class Limits {
   /** Leases of one tenant in one group. */
   public static final int MAX_LEASES = 100_000;
 
-  /** Keys that one step of an expiry deletes, and leases that it ends. */
+  /** Keys that one expiry step deletes, and leases that it expires. */
   public static final int MAX_EXPIRE_STEP = 200;
 
   /** Leases, or keys of one lease, that one read returns. */

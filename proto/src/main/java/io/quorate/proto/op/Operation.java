@@ -4,14 +4,14 @@ import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.key.XxHash64;
 
 /**
- * A write to one shard of one tenant, as a gateway sends it and as the log keeps it, byte for byte.
+ * A write to one shard of one tenant. The log stores the same bytes that the gateway sends.
  *
- * <p>{@link #epoch()} is that of the routing table by which it was sent; the group compares it,
- * when it applies the operation, with the epoch at which it took the shard over. Arrays are not
- * copied: the caller must not change them afterwards.
+ * <p>{@link #epoch()} is the routing epoch under which it was sent. When the group applies the
+ * operation, it compares that with the epoch at which it acquired the shard. Arrays are not copied:
+ * the caller must not change them afterwards.
  */
 public sealed interface Operation {
-  /** What switches over operations must cover. */
+  /** The variants, for exhaustive switches. */
   enum Kind {
     PUT,
     DELETE,
@@ -25,17 +25,17 @@ public sealed interface Operation {
 
   Kind kind();
 
-  /** The tenant's number, from a verified token. */
+  /** The tenant's id, from a verified token. */
   int tenantId();
 
   int shard();
 
   long epoch();
 
-  /** The same under another epoch of the routing table. */
+  /** This operation with another routing epoch. */
   Operation withEpoch(long other);
 
-  /** Whether it can leave more data than there was: that is refused while a disk is full. */
+  /** Whether it can grow the stored data. Such operations are rejected while a disk is full. */
   default boolean adds() {
     return switch (kind()) {
       case PUT, GRANT_LEASE -> true;
@@ -45,7 +45,7 @@ public sealed interface Operation {
     };
   }
 
-  /** A key that ends by itself has a lifetime; all others live forever. */
+  /** Writes a key, which is permanent unless the lifetime has a TTL or a lease. */
   record Put(
       int tenantId,
       int shard,
@@ -100,7 +100,7 @@ public sealed interface Operation {
     }
   }
 
-  /** A transaction; the caller ensures that its keys are of the shard. */
+  /** A transaction. The caller ensures that all its keys are in the shard. */
   record Transact(int tenantId, int shard, long epoch, Txn txn) implements Operation {
     @Override
     public Transact withEpoch(long other) {
@@ -114,14 +114,14 @@ public sealed interface Operation {
   }
 
   /**
-   * What is done to a lease in one group. The shard is one that the group owns: a lease stands in a
-   * group, and the operation comes to it as all others do.
+   * An operation on a lease in one group. A lease belongs to a group; the shard is one that the
+   * group owns, so that the operation is routed like any other.
    */
   sealed interface OfLease extends Operation {
     long leaseId();
   }
 
-  /** Makes a lease; the number must be free. */
+  /** Grants a lease. The id must be unused. */
   record GrantLease(int tenantId, int shard, long epoch, long leaseId, long ttlMs)
       implements OfLease {
     @Override
@@ -177,7 +177,7 @@ public sealed interface Operation {
 
     public static Once of(RequestId requestId, Operation operation) {
       ByteWriter out = new ByteWriter(USUAL_BYTES);
-      // Of whatever epoch: that is how it was routed, and not what was asked.
+      // The epoch is left out of the fingerprint: it is routing state, not part of the request.
       OperationCodec.write(operation.withEpoch(0), out);
       return new Once(requestId, XxHash64.hash(out.array(), 0, out.size()), operation);
     }

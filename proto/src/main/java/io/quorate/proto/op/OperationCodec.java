@@ -6,7 +6,7 @@ import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.key.Shards;
 
 /**
- * The bytes of an {@link Operation}; golden vectors in this module's tests keep them stable.
+ * Binary encoding of an {@link Operation}; golden vectors in this module's tests keep it stable.
  *
  * <pre>
  * operation   = plain | 5 requestHigh:i64 requestLow:i64 fingerprint:i64 plain      (once)
@@ -23,8 +23,9 @@ import io.quorate.proto.key.Shards;
  * bytes       = length:varint byte{length}
  * </pre>
  *
- * A reader takes exactly the bytes of one operation; trailing bytes are malformed. New fields come
- * as new kinds, since an old replica must stop at what it can't apply and not skip it.
+ * A reader consumes exactly the bytes of one operation; trailing bytes are malformed. New fields
+ * are added as new kinds, since an old replica must stop at an operation that it can't apply
+ * instead of skipping it.
  */
 public final class OperationCodec {
   private static final int PUT = 1;
@@ -39,7 +40,7 @@ public final class OperationCodec {
 
   private OperationCodec() {}
 
-  /** Writes the operation at the end of what the writer has. */
+  /** Appends the operation to the writer. */
   public static ByteWriter write(Operation operation, ByteWriter out) {
     return switch (operation.kind()) {
       case PUT -> {
@@ -136,7 +137,7 @@ public final class OperationCodec {
     out.varint(lifetime.ttlMs()).varint(lifetime.leaseId());
   }
 
-  /** One that ends: what lives forever is spelled without. */
+  /** Reads a lifetime, which needs a TTL or a lease: a permanent put is encoded without one. */
   static Lifetime lifetime(ByteReader in) {
     Lifetime lifetime = new Lifetime(number("time to live", in), number("lease", in));
     if (lifetime.isForever()) {

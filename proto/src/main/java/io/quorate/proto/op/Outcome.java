@@ -4,9 +4,9 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.util.List;
 
-/** What an {@link Operation} did. The same log gives the same outcomes on every replica. */
+/** The result of an {@link Operation}. The same log gives the same outcomes on every replica. */
 public sealed interface Outcome {
-  /** What switches over outcomes must cover. */
+  /** The variants, for exhaustive switches. */
   enum Kind {
     WRITTEN,
     DELETED,
@@ -23,8 +23,8 @@ public sealed interface Outcome {
    * The key has a new record.
    *
    * @param modRevision the write's revision: the record's new ETag
-   * @param createRevision the revision that created the key; equal to {@code modRevision} when this
-   *     write did
+   * @param createRevision the revision that created the key; equal to {@code modRevision} if this
+   *     write created it
    * @param version 1 for the write that created the key, then one more each time
    */
   record Written(long modRevision, long createRevision, long version) implements Outcome {
@@ -54,10 +54,10 @@ public sealed interface Outcome {
   }
 
   /**
-   * A lease was made or lives on.
+   * A lease was granted or renewed.
    *
-   * @param revision of that change in its group
-   * @param ttlMs the time that it has from now on
+   * @param revision the revision of that change in its group
+   * @param ttlMs the lease's remaining TTL
    */
   record Leased(long revision, long ttlMs) implements Outcome {
     @Override
@@ -66,7 +66,7 @@ public sealed interface Outcome {
     }
   }
 
-  /** The condition did not hold; the present mod revision is 0 when the key is absent. */
+  /** The condition failed. Carries the current mod revision, 0 if the key is absent. */
   record ConditionFailed(long modRevision) implements Outcome {
     @Override
     public Kind kind() {
@@ -89,7 +89,7 @@ public sealed interface Outcome {
   }
 
   /**
-   * A transaction changed nothing, since one of its steps can't be done.
+   * A transaction changed nothing, because one of its steps failed.
    *
    * @param step from 0, within the branch that the comparisons chose
    */
@@ -102,7 +102,7 @@ public sealed interface Outcome {
           code, branch + " " + step + ": " + why() + "; nothing was changed");
     }
 
-    /** The same where the user knows nothing of steps. */
+    /** The error for a single operation that was run as a transaction; it names no step. */
     public QuorateException errorOfOnlyStep() {
       return new QuorateException(code, why());
     }
@@ -127,7 +127,7 @@ public sealed interface Outcome {
     }
   }
 
-  /** Refused when applied, the same way on every replica: a stale epoch, an invalid argument. */
+  /** Rejected at apply time, identically on every replica: a stale epoch, an invalid argument. */
   record Refused(ErrorCode code) implements Outcome {
     @Override
     public Kind kind() {

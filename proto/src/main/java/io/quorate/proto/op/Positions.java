@@ -18,15 +18,15 @@ public record Positions(List<String> groups, long[] revisions) {
   private static final int MAX_TEXT = 64 << 10;
   private static final Pattern PART = Pattern.compile("([^:]{1,64}):([0-9]{1,19})", Pattern.DOTALL);
 
-  /** Takes over the array; a revision for each group. */
+  /** Creates positions with one revision per group. The array is not copied. */
   public static Positions of(List<String> groups, long[] revisions) {
     return new Positions(groups, revisions);
   }
 
   /**
-   * Where a watch of these groups goes on.
+   * The positions from which a watch of these groups resumes.
    *
-   * @param token a text of this, which may name more groups
+   * @param token a resume token, which may name additional groups
    * @throws QuorateException RESUME_TOKEN_INVALID
    */
   public static Positions resume(String token, List<String> groups) {
@@ -43,9 +43,9 @@ public record Positions(List<String> groups, long[] revisions) {
   }
 
   /**
-   * Where a watch begins that tells this revision first.
+   * The positions of a watch that starts at this revision, inclusive.
    *
-   * @throws QuorateException INVALID_ARGUMENT when the groups are several
+   * @throws QuorateException INVALID_ARGUMENT if there are several groups
    */
   public static Positions before(long revision, List<String> groups) {
     if (groups.size() > 1) {
@@ -75,7 +75,7 @@ public record Positions(List<String> groups, long[] revisions) {
     return new Positions(groups, next);
   }
 
-  /** The later of both for each group; they are of the same groups. */
+  /** The higher revision for each group. Both positions must have the same groups. */
   public Positions farthest(Positions other) {
     long[] next = revisions.clone();
     for (int part = 0; part < next.length; part++) {
@@ -103,7 +103,7 @@ public record Positions(List<String> groups, long[] revisions) {
   }
 
   /**
-   * Reads a text.
+   * Parses a resume token.
    *
    * @return group to revision
    * @throws QuorateException RESUME_TOKEN_INVALID

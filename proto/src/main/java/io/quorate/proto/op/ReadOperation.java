@@ -6,7 +6,7 @@ public sealed interface ReadOperation {
 
   long epoch();
 
-  /** 0 reads the present; another revision reads the state as of then, if it is still kept. */
+  /** The revision to read at, unless it has been compacted; 0 reads the current state. */
   long revision();
 
   /**
@@ -40,7 +40,7 @@ public sealed interface ReadOperation {
       boolean keysOnly,
       boolean reverse)
       implements ReadOperation {
-    /** More than any history; what is below is a revision that never was. */
+    /** Longer than any history window. Anything below its negation is an invalid revision. */
     public static final long MAX_AGE_MS = 365L * 24 * 3_600_000;
 
     public static boolean isAge(long revision) {
@@ -49,13 +49,13 @@ public sealed interface ReadOperation {
   }
 
   /**
-   * Reads what changed in a range after a revision, in order, or waits for the next change.
+   * Reads the changes in a range after a revision, in order, or long-polls for the next change.
    *
    * @param shards the shards to read; the group must own all of them
-   * @param fromNow tells the present revision, linearizable, and no changes
-   * @param after the last revision whose changes are known
+   * @param fromNow returns only the current revision, read linearizably, and no changes
+   * @param after the last revision whose changes the caller has
    * @param maxBytes ends a page after the revision that reaches this many bytes
-   * @param waitMs with no change at hand, how long to wait for one; 0 for not at all
+   * @param waitMs how long to wait if there is no change yet; 0 returns at once
    */
   record Changes(
       int tenantId,
@@ -75,7 +75,7 @@ public sealed interface ReadOperation {
     }
   }
 
-  /** A read of leases, which is of the present. The shard is one that the group owns. */
+  /** A read of leases, always of the current state. The shard is one that the group owns. */
   sealed interface OfLeases extends ReadOperation {
     int shard();
 
@@ -88,16 +88,16 @@ public sealed interface ReadOperation {
   /**
    * Reads a lease.
    *
-   * @param keys how many of its keys at most
-   * @param after only those that come behind this one
+   * @param keys the maximum number of attached keys to return
+   * @param after returns only keys after this one
    */
   record Lease(int tenantId, int shard, long epoch, long leaseId, int keys, LeaseKey after)
       implements OfLeases {}
 
   /**
-   * Reads the tenant's leases in the group, by their numbers.
+   * Lists the tenant's leases in the group, ordered by id.
    *
-   * @param afterLeaseId only those above it
+   * @param afterLeaseId returns only higher ids
    */
   record Leases(int tenantId, int shard, long epoch, long afterLeaseId, int limit)
       implements OfLeases {}

@@ -4,7 +4,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.util.List;
 
-/** What a {@link ReadOperation} found. */
+/** The result of a {@link ReadOperation}. */
 public sealed interface ReadResult {
   record Found(Entry entry) implements ReadResult {}
 
@@ -14,15 +14,15 @@ public sealed interface ReadResult {
   /**
    * Rows of a scan.
    *
-   * @param revision the group's revision that the rows are of; read the next page at it
+   * @param revision the group's revision at which the rows were read; read the next page at it
    * @param more whether rows may follow after the last one
    */
   record Page(long revision, boolean more, List<Entry> entries) implements ReadResult {}
 
   /**
-   * Changes, ascending by revision and then by key; a revision's are never divided.
+   * Changes, ascending by revision and then by key. A revision's changes are never split.
    *
-   * @param upTo these are all that there were up to this revision; ask for what comes after it
+   * @param upTo the changes are complete up to this revision; continue after it
    */
   record Changed(long upTo, List<Change> changes) implements ReadResult {
     /** Bytes of all keys and values. */
@@ -32,10 +32,10 @@ public sealed interface ReadResult {
   }
 
   /**
-   * Changes that are not all kept any more.
+   * The requested changes have been compacted, at least in part.
    *
-   * @param after the revision that was asked about
-   * @param compactRevision what came after this one can still be read
+   * @param after the requested revision
+   * @param compactRevision changes after this revision can still be read
    */
   record Compacted(long after, long compactRevision) implements ReadResult {
     public QuorateException error(String groupId) {
@@ -49,7 +49,7 @@ public sealed interface ReadResult {
   }
 
   /**
-   * A lease, with those of its keys that were asked for.
+   * A lease, with the requested page of its keys.
    *
    * @param more whether keys may follow after the last one
    */

@@ -36,7 +36,7 @@ public final class Refusals {
     return unexpected(result);
   }
 
-  /** The outcome, if it is of the type that success has; throws the error otherwise. */
+  /** Returns the outcome if it has the success type; otherwise throws the matching error. */
   public static <T extends Outcome> T expect(Class<T> success, Outcome outcome) {
     if (!success.isInstance(outcome)) {
       throw of(outcome);
@@ -44,7 +44,7 @@ public final class Refusals {
     return success.cast(outcome);
   }
 
-  /** What a transaction did; throws why it did nothing. */
+  /** Returns a committed transaction's outcome; otherwise throws the matching error. */
   public static Outcome.Committed committed(Outcome outcome) {
     return expect(Outcome.Committed.class, outcome);
   }

@@ -14,9 +14,9 @@ import java.security.MessageDigest;
 public record RequestId(long high, long low) {
 
   /**
-   * Refuses what is no key.
+   * Validates an idempotency key.
    *
-   * @param name of the header or field that it came in
+   * @param name the header or field that carried it
    * @throws QuorateException INVALID_ARGUMENT
    */
   public static void requireKey(String key, String name) {
@@ -31,8 +31,8 @@ public record RequestId(long high, long low) {
   /**
    * The id of one write of a request.
    *
-   * @param key what the user chose
-   * @param part tells the request's writes apart; 0 when there is only one
+   * @param key the user's idempotency key
+   * @param part distinguishes the request's writes; 0 if there is only one
    */
   public static RequestId of(int tenantId, String key, long part) {
     MessageDigest sha256 = Sha256.digest();

@@ -3,11 +3,11 @@ package io.quorate.proto.op;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link TxnStep} found or did. Records that a transaction wrote have its revision as their
- * mod revision.
+ * The result of a {@link TxnStep}. Records that a transaction wrote have its revision as their mod
+ * revision.
  */
 public sealed interface StepResult {
-  /** What switches over results must cover. */
+  /** The variants, for exhaustive switches. */
   enum Kind {
     GOT,
     WRITTEN,
@@ -17,7 +17,7 @@ public sealed interface StepResult {
 
   Kind kind();
 
-  /** Of a get: null when the key was absent. */
+  /** The result of a get. The entry is null if the key was absent. */
   record Got(@Nullable Entry entry) implements StepResult {
     @Override
     public Kind kind() {
@@ -25,7 +25,7 @@ public sealed interface StepResult {
     }
   }
 
-  /** Of a put or an append. */
+  /** The result of a put or an append. */
   record Written(long createRevision, long version) implements StepResult {
     @Override
     public Kind kind() {
@@ -33,7 +33,7 @@ public sealed interface StepResult {
     }
   }
 
-  /** Of deletions: how many keys went. */
+  /** The result of a delete or a range delete: the number of deleted keys. */
   record Deleted(long count) implements StepResult {
     @Override
     public Kind kind() {
@@ -41,7 +41,7 @@ public sealed interface StepResult {
     }
   }
 
-  /** Of an increment: what the counter is now. */
+  /** The result of an increment: the counter's new value. */
   record Counted(long value, long createRevision, long version) implements StepResult {
     @Override
     public Kind kind() {

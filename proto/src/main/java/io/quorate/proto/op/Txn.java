@@ -12,8 +12,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * A transaction: if all comparisons hold, the steps of {@code success} happen, else those of {@code
- * failure}; all of them at one revision, or none. All keys are of one shard.
+ * A transaction: if all comparisons hold, the steps of {@code success} run, otherwise those of
+ * {@code failure}. They apply atomically at one revision. All keys are in one shard.
  */
 public record Txn(List<Compare> compares, List<TxnStep> success, List<TxnStep> failure) {
   private static final int OVERHEAD_BYTES = 16;
@@ -44,7 +44,7 @@ public record Txn(List<Compare> compares, List<TxnStep> success, List<TxnStep> f
     return steps().anyMatch(step -> step.kind() != TxnStep.Kind.GET);
   }
 
-  /** The leases that it may give keys to. */
+  /** The leases that it may attach keys to. */
   public LongStream leaseIds() {
     return steps()
         .filter(TxnStep.Put.class::isInstance)
@@ -52,7 +52,7 @@ public record Txn(List<Compare> compares, List<TxnStep> success, List<TxnStep> f
         .filter(leaseId -> leaseId != 0);
   }
 
-  /** About the bytes that it takes. */
+  /** The approximate size in bytes. */
   public int bytes() {
     int bytes = 0;
     for (Compare compare : compares) {
@@ -80,7 +80,7 @@ public record Txn(List<Compare> compares, List<TxnStep> success, List<TxnStep> f
   }
 
   /**
-   * The shard that all its keys are of.
+   * The shard that holds all its keys.
    *
    * @param shards how many shards the tenant has
    * @throws QuorateException CROSS_SHARD_TXN when there are several, INVALID_ARGUMENT when there is

@@ -5,7 +5,7 @@ import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 
 /**
- * The bytes of a {@link Txn} within an operation.
+ * Binary encoding of a {@link Txn} within an operation.
  *
  * <pre>
  * txn      = count:varint compare{count} count:varint step{count} count:varint step{count}

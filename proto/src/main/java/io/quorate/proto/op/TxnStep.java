@@ -7,7 +7,7 @@ import io.quorate.proto.key.KeyPrefix;
  * One operation of a transaction. A step sees what the steps before it did. Arrays are not copied.
  */
 public sealed interface TxnStep {
-  /** What switches over steps must cover. */
+  /** The variants, for exhaustive switches. */
   enum Kind {
     GET,
     PUT,
@@ -53,7 +53,7 @@ public sealed interface TxnStep {
   record DeleteRange(byte[] start, byte[] end) implements TxnStep {
 
     /**
-     * A range that a user gave.
+     * Validates a user-supplied range.
      *
      * @throws QuorateException KEY_TOO_LONG
      */
@@ -75,9 +75,8 @@ public sealed interface TxnStep {
   }
 
   /**
-   * Adds to a counter: a value that is a decimal integer of 64 bits with sign, as text, so that
-   * every reader of the key can parse it. An absent key counts as 0. When the key ends stays as it
-   * is.
+   * Adds to a counter: a signed 64-bit integer stored as decimal text, so that every reader of the
+   * key can parse it. An absent key counts as 0. The key keeps its TTL and lease.
    */
   record Increment(byte[] key, long by) implements OnKey {
     @Override
@@ -86,10 +85,7 @@ public sealed interface TxnStep {
     }
   }
 
-  /**
-   * Adds bytes at the end of a value. An absent key has an empty one. When the key ends stays as it
-   * is.
-   */
+  /** Appends bytes to a value. An absent key counts as empty. The key keeps its TTL and lease. */
   record Append(byte[] key, byte[] suffix) implements OnKey {
     @Override
     public Kind kind() {
@@ -97,7 +93,7 @@ public sealed interface TxnStep {
     }
   }
 
-  /** Whether it can leave more data than there was. */
+  /** Whether it can grow the stored data. */
   default boolean adds() {
     return switch (kind()) {
       case PUT, INCREMENT, APPEND -> true;

@@ -1,2 +1,2 @@
-/** Data operations and what became of them, in the form that travels and that the log keeps. */
+/** Data operations and their results, as sent in frames and stored in the log. */
 package io.quorate.proto.op;

@@ -7,8 +7,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue that follows the changes of its keys, for those who want to know who is first at any
- * time. One thread.
+ * A live view of a queue, updated from the changes of its keys, for observers that track who is
+ * first. Not thread-safe.
  */
 public final class Candidates {
   private final QueueName name;
@@ -19,7 +19,7 @@ public final class Candidates {
     this.name = name;
   }
 
-  /** A key has this record since. */
+  /** Applies a put of a key. */
   public void put(Entry entry) {
     Place.of(name, entry)
         .ifPresent(
@@ -30,7 +30,7 @@ public final class Candidates {
             });
   }
 
-  /** A key is gone. */
+  /** Applies the deletion of a key. */
   public void delete(byte[] key) {
     name.leaseId(key).ifPresent(this::leave);
   }
@@ -42,7 +42,7 @@ public final class Candidates {
     }
   }
 
-  /** Null when there is none. */
+  /** The head of the queue; null if it is empty. */
   public @Nullable Place first() {
     return inOrder.isEmpty() ? null : inOrder.first();
   }

@@ -6,18 +6,18 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * A lease's place in a queue. Who came first has the lowest create revision; a key that ends and
- * comes back is created anew, so a place is never jumped.
+ * A lease's entry in a lock or election queue. The earliest has the lowest create revision. A key
+ * that is deleted and put again gets a new create revision, so it can't jump the queue.
  *
- * @param entry the key that it is, with or without its value
+ * @param entry the entry's key record, with or without its value
  */
 public record Place(long leaseId, Entry entry) {
-  /** Revisions differ, unless somebody has put two places by hand in one transaction. */
+  /** Create revisions tie only if a user puts two queue keys by hand in one transaction. */
   static final Comparator<Place> BY_AGE =
       Comparator.comparingLong(Place::fencingToken)
           .thenComparing(place -> place.entry().key(), Arrays::compareUnsigned);
 
-  /** The place that a key is; empty when it is none. */
+  /** The place that a key represents; empty if it is not a key of this queue. */
   public static Optional<Place> of(QueueName queue, Entry entry) {
     var leaseId = queue.leaseId(entry.key());
     return leaseId.isPresent()
@@ -29,9 +29,7 @@ public record Place(long leaseId, Entry entry) {
     return entry.key();
   }
 
-  /**
-   * The revision that created the key: each holder's is higher than those of all holders before.
-   */
+  /** The key's create revision. Each holder's token is higher than those of all earlier holders. */
   public long fencingToken() {
     return entry.createRevision();
   }

@@ -16,27 +16,27 @@ public record Queue(List<Place> places) {
     places = places.stream().sorted(Place.BY_AGE).toList();
   }
 
-  /** Of the keys of a queue; those that are no places do not count. */
+  /** Builds the queue from its keys, ignoring those that are not places. */
   public static Queue of(QueueName name, Collection<Entry> entries) {
     return new Queue(entries.stream().flatMap(entry -> Place.of(name, entry).stream()).toList());
   }
 
-  /** How a lease stands. */
+  /** The status of a lease in the queue. */
   public sealed interface Standing {
     record Holds(Place own) implements Standing {}
 
     /**
-     * It waits.
+     * The lease is waiting.
      *
-     * @param before whose departure to wait for; then its turn may have come, or not yet
-     * @param ahead how many are to leave until its turn comes
+     * @param before the predecessor to wait for; when it leaves, others may still be ahead
+     * @param ahead the number of places ahead of this one
      */
     record Waits(Place own, Place before, Place holder, int ahead) implements Standing {}
 
     record Absent() implements Standing {}
   }
 
-  /** Null when the lock is free. */
+  /** The lock's holder; null if the lock is free. */
   public @Nullable Place holder() {
     return places.isEmpty() ? null : places.get(0);
   }

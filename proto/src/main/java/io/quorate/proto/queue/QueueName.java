@@ -9,14 +9,15 @@ import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 /**
- * A lock or an election, and the keys that are its queue: one for each lease that holds or waits.
+ * The name of a lock or an election, and the keys of its queue: one for each lease that holds or
+ * waits.
  *
  * <pre>
  * locks/{deploy}/4000000000002a07      elections/{deploy}/4000000000002a07
  * </pre>
  *
- * <p>The name stands in braces, so that a queue is of one shard: a lease of that shard serves it,
- * and its revisions are in one order. A key ends with the 16 hex digits of its lease.
+ * <p>The name is in braces, so that the whole queue is in one shard: a shard-scoped lease suffices,
+ * and its revisions are totally ordered. A key ends with its lease id, as 16 hex digits.
  */
 public record QueueName(Kind kind, byte[] name) {
   public static final int MAX_NAME_BYTES = 512;
@@ -24,11 +25,11 @@ public record QueueName(Kind kind, byte[] name) {
   private static final int LEASE_DIGITS = 16;
   private static final String LOWER_HEX = "0123456789abcdef";
 
-  /** The key of any lease's place in any queue; a character is a byte. */
+  /** Matches the key of a place in any queue. Each character represents one byte. */
   private static final Pattern PLACE =
       Pattern.compile("(locks|elections)/\\{[^}]{1,512}}/[0-9a-f]{16}");
 
-  /** What waits in the queue, and where its keys are. */
+  /** The type of queue, which determines its key prefix. */
   public enum Kind {
     LOCK("locks/"),
     ELECTION("elections/");
@@ -39,14 +40,14 @@ public record QueueName(Kind kind, byte[] name) {
       this.root = root;
     }
 
-    /** What the keys of all queues of the kind begin with. */
+    /** The key prefix of all queues of this kind. */
     public byte[] root() {
       return root.getBytes(StandardCharsets.US_ASCII);
     }
   }
 
   /**
-   * A name that a user gave.
+   * Validates a user-supplied name.
    *
    * @throws QuorateException INVALID_ARGUMENT
    */
@@ -63,7 +64,7 @@ public record QueueName(Kind kind, byte[] name) {
     }
   }
 
-  /** What the keys of the queue begin with, and no others. */
+  /** The key prefix of this queue, which no other queue shares. */
   public byte[] prefix() {
     byte[] root = kind.root();
     return new ByteWriter(root.length + name.length + 3)
@@ -89,7 +90,7 @@ public record QueueName(Kind kind, byte[] name) {
     return PLACE.matcher(new String(key, StandardCharsets.ISO_8859_1)).matches();
   }
 
-  /** The lease whose place the key is; empty for what somebody else has put there. */
+  /** The lease id in a key of this queue; empty for any other key that a user put there. */
   public OptionalLong leaseId(byte[] key) {
     byte[] prefix = prefix();
     if (key.length != prefix.length + LEASE_DIGITS

@@ -1,2 +1,2 @@
-/** The queues that locks and elections are: their names, their keys, and whose turn it is. */
+/** The wait queues behind locks and elections: their names, keys and order. */
 package io.quorate.proto.queue;

@@ -6,16 +6,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leader cache of one group: the leader that replies last named, else its replicas in turn.
+ * Leader cache of one group. It targets the leader that replies last named, or else probes the
+ * replicas round-robin.
  *
- * <p>The tension: a hint is the fastest way to a new leader, yet right after a leader's death its
- * followers still name it. So a node that just failed us is suspect for a while, and hints to
- * suspects count for nothing.
+ * <p>A leader hint is the fastest way to a new leader, but right after a leader dies its followers
+ * still name it. So a node that just failed is suspect for a while, and hints to it are ignored.
  *
- * <p>Pure apart from the time that it is given; one per group, for one thread at a time.
+ * <p>The caller passes in the time. One per group; not thread-safe.
  */
 public final class GroupLeader {
-  /** How long a node that could not be reached is not asked again, unless all are suspect. */
+  /** How long an unreachable node is skipped, unless all replicas are suspect. */
   static final long SUSPECT_NANOS = 500_000_000;
 
   private final Map<String, Long> suspectUntilNanos = new HashMap<>();
@@ -38,7 +38,7 @@ public final class GroupLeader {
     return replicas.get(Math.floorMod(probe, replicas.size()));
   }
 
-  /** A node answered as the leader. */
+  /** Records that a node replied as the leader. */
   public void answered(String nodeId) {
     leader = nodeId;
     if (!suspectUntilNanos.isEmpty()) {
@@ -47,9 +47,9 @@ public final class GroupLeader {
   }
 
   /**
-   * A node said that it does not lead.
+   * Records a not-leader reply.
    *
-   * @param hint the leader that it knows of, or empty
+   * @param hint the leader that the node knows of, or empty
    * @return whether the hint is worth trying at once
    */
   public boolean refused(String nodeId, String hint, long nowNanos) {
@@ -63,13 +63,13 @@ public final class GroupLeader {
     return false;
   }
 
-  /** A node could not be reached, or lost a call. */
+  /** Records that a node was unreachable, or lost a call. */
   public void failed(String nodeId, long nowNanos) {
     suspectUntilNanos.put(nodeId, nowNanos + SUSPECT_NANOS);
     unknown(nodeId);
   }
 
-  /** The node does not lead: another one is probed, unless the leader is known. */
+  /** Moves on to probe the next replica, unless another node is known to be the leader. */
   private void unknown(String nodeId) {
     if (leader == null || leader.equals(nodeId)) {
       leader = null;

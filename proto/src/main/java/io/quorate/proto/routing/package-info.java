@@ -1,2 +1,2 @@
-/** Finding the node to ask: for gateways, and for clients that go to storage nodes themselves. */
+/** Leader discovery, for gateways and for clients that access storage nodes directly. */
 package io.quorate.proto.routing;

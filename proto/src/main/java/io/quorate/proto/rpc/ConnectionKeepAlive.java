@@ -9,15 +9,17 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Keepalive of a server's HTTP/2 connections: pings those with open streams, so that neither an
- * idle timeout nor a proxy on the way ends a stream on which both sides are silent. A connection
- * without streams is left to the idle timeout, and one that acknowledges nothing is closed.
+ * idle timeout nor a proxy closes a stream on which both sides are silent. A connection without
+ * streams is left to the idle timeout, and one that acknowledges no pings is closed.
  *
- * <p>On the connection's event loop.
+ * <p>Runs on the connection's event loop.
  */
 public final class ConnectionKeepAlive {
   private static final Buffer PING = Buffer.buffer(new byte[Long.BYTES]);
 
-  /** Pings without an acknowledgement until a client is gone: an idle timeout, all in all. */
+  /**
+   * Unacknowledged pings before the connection is closed, which takes one idle timeout in total.
+   */
   private static final int MAX_UNACKNOWLEDGED = 3;
 
   private final HttpConnection connection;
@@ -29,7 +31,7 @@ public final class ConnectionKeepAlive {
     this.http2 = http2;
   }
 
-  /** For a server's connection handler; leaves connections of HTTP/1 alone. */
+  /** Installs the keepalive from a server's connection handler. Ignores HTTP/1 connections. */
   public static void install(HttpConnection connection, long idleTimeoutMs) {
     if (connection instanceof ConnectionBase base
         && base.channelHandlerContext().handler() instanceof Http2ConnectionHandler http2) {

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 public final class GrpcRequests {
   private static final String MEDIA_TYPE = "application/grpc";
 
-  // In the form that Netty hashes and validates without converting it.
+  // Precomputed in the form that Netty hashes and validates without conversion.
   public static final CharSequence CONTENT_TYPE = HttpHeaders.createOptimized(MEDIA_TYPE);
   public static final CharSequence STATUS = HttpHeaders.createOptimized("grpc-status");
   private static final CharSequence ENCODING = HttpHeaders.createOptimized("grpc-encoding");
@@ -28,8 +28,8 @@ public final class GrpcRequests {
   private GrpcRequests() {}
 
   /**
-   * Fails when a call to a node was not opened after a few seconds: a process that is stopped still
-   * accepts connections, and never replies on them.
+   * Fails if a call to a node is not open after a few seconds: a paused process still accepts
+   * connections, but never replies on them.
    */
   public static <T extends GrpcWriteStream<?>> Future<T> inTime(Future<T> opening) {
     return opening
@@ -37,7 +37,7 @@ public final class GrpcRequests {
         .onFailure(late -> opening.onSuccess(GrpcWriteStream::cancel));
   }
 
-  /** Whether a request is a gRPC call, or one of its relatives, which Vert.x rejects. */
+  /** Whether a request is a gRPC call, or a variant such as gRPC-Web, which Vert.x rejects. */
   public static boolean isCall(HttpServerRequest request) {
     String contentType = request.headers().get(HttpHeaders.CONTENT_TYPE);
     if (contentType == null
@@ -45,18 +45,18 @@ public final class GrpcRequests {
       return false;
     }
     if (!contentType.startsWith(MEDIA_TYPE)) {
-      // Vert.x compares the letter case too.
+      // Vert.x compares the content type case-sensitively.
       request.headers().set(HttpHeaders.CONTENT_TYPE, contentType.toLowerCase(Locale.ROOT));
     }
     return true;
   }
 
   /**
-   * Rejects a call whose messages may be compressed. Vert.x bounds the size of a message as it
-   * comes, and not the size of what it decompresses: a few megabytes of zeros would fill the heap.
-   * A call without an encoding may have such messages all the same, so it gets one.
+   * Rejects a call whose messages may be compressed. Vert.x limits a message's size on the wire,
+   * not after decompression: a few megabytes of zeros would fill the heap. A call without an
+   * encoding header may still send compressed messages, so its encoding is set to identity.
    *
-   * @return whether the call is over
+   * @return whether the call was rejected
    */
   public static boolean rejectsCompressed(HttpServerRequest request) {
     String encoding = request.getHeader(ENCODING);

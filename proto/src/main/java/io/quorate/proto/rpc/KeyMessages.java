@@ -14,12 +14,12 @@ import io.quorate.v1.GetResponse;
 import io.quorate.v1.PutResponse;
 import java.util.List;
 
-/** Conditions and results of operations on keys as messages of kv.proto. */
+/** Converts conditions and results of key operations from and to the messages of kv.proto. */
 public final class KeyMessages {
   private KeyMessages() {}
 
   /**
-   * Under which condition a write is applied; without one, always.
+   * Converts a write's condition. Without one, the write is unconditional.
    *
    * @throws QuorateException INVALID_ARGUMENT
    */
@@ -44,7 +44,7 @@ public final class KeyMessages {
     return condition;
   }
 
-  /** Of a get; throws why there is no value. */
+  /** Builds the response to a get; throws if there is no value. */
   public static GetResponse get(ReadResult result) {
     if (result instanceof ReadResult.Found found) {
       return GetResponse.newBuilder().setKv(Records.message(found.entry())).build();
@@ -52,7 +52,7 @@ public final class KeyMessages {
     throw Refusals.of(result);
   }
 
-  /** Of a put; throws why it was not applied. */
+  /** Builds the response to a put; throws if it was not applied. */
   public static PutResponse put(Outcome outcome) {
     Outcome.Written written = Refusals.expect(Outcome.Written.class, outcome);
     return put(written.modRevision(), written.createRevision(), written.version());
@@ -66,7 +66,7 @@ public final class KeyMessages {
         .build();
   }
 
-  /** Of a deletion; throws why it was not applied. */
+  /** Builds the response to a delete; throws if it was not applied. */
   public static DeleteResponse delete(Outcome outcome) {
     Outcome.Deleted deleted = Refusals.expect(Outcome.Deleted.class, outcome);
     return DeleteResponse.newBuilder()
@@ -76,7 +76,7 @@ public final class KeyMessages {
   }
 
   /**
-   * Of a batch.
+   * Builds the response to a batch.
    *
    * @param results a {@link ReadResult}, {@link Outcome} or {@link QuorateException} for each
    *     operation
@@ -109,7 +109,7 @@ public final class KeyMessages {
     return response.build();
   }
 
-  /** Of a get that a batch's response has no room for. */
+  /** The error for a get whose result would exceed the batch response's size limit. */
   public static QuorateException full() {
     return ErrorCode.OVERLOADED.error("the response is full: get this key in another batch");
   }

@@ -8,11 +8,11 @@ import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.v1.KeyValue;
 
-/** Records as messages of kv.proto. */
+/** Converts records, errors and lifetimes from and to the messages of kv.proto. */
 public final class Records {
   private Records() {}
 
-  /** Nobody changes an entry's arrays once it is read, so they are not copied. */
+  /** Converts an entry without copying its arrays, which are never modified after the read. */
   public static KeyValue message(Entry entry) {
     KeyValue.Builder message =
         KeyValue.newBuilder()
@@ -28,7 +28,7 @@ public final class Records {
     return message.build();
   }
 
-  /** Why one operation of several was not done. */
+  /** Converts the error of one operation in a batch. */
   public static io.quorate.v1.Error message(QuorateException error) {
     io.quorate.v1.Error.Builder message =
         io.quorate.v1.Error.newBuilder()
@@ -42,9 +42,9 @@ public final class Records {
   }
 
   /**
-   * When a key ends that is put.
+   * Validates a put's TTL and lease id.
    *
-   * @throws QuorateException TTL_INVALID, or LEASE_NOT_FOUND for what is no lease's number
+   * @throws QuorateException TTL_INVALID, or LEASE_NOT_FOUND for an invalid lease id
    */
   public static Lifetime lifetime(long ttlMs, long leaseId) {
     if (ttlMs == 0 && leaseId == 0) {

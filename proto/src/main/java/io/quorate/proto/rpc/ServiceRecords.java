@@ -15,16 +15,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Addresses of nodes by SRV records of DNS, such as Consul and Kubernetes serve them. Nothing here
- * waits: callers try nodes in turn anyway, and get what the last lookup found, while the next one
- * is under way. Thread-safe.
+ * Node discovery by DNS SRV records, such as Consul and Kubernetes serve. Never blocks: callers get
+ * the result of the last lookup while the next one is in flight, and try the nodes one by one
+ * anyway. Thread-safe.
  */
 public final class ServiceRecords {
   private static final Logger log = LoggerFactory.getLogger(ServiceRecords.class);
 
   private static final long LOOKUP_NANOS = 1_000_000_000L;
 
-  /** Of each name server of the system. */
+  /** One client per system name server. */
   private final List<DnsClient> clients;
 
   private final Map<String, Found> byName = new ConcurrentHashMap<>();
@@ -42,7 +42,7 @@ public final class ServiceRecords {
             .toList();
   }
 
-  /** The addresses, with those of its records in the place of each {@link HostPort#isService}. */
+  /** Replaces each SRV name ({@link HostPort#isService}) with the addresses of its records. */
   public List<HostPort> resolve(List<HostPort> addresses) {
     return addresses.stream()
         .flatMap(address -> address.isService() ? of(address.host()) : Stream.of(address))
@@ -66,7 +66,7 @@ public final class ServiceRecords {
     return found.addresses().stream();
   }
 
-  /** Asks the name servers in turn. */
+  /** Queries the name servers in order until one succeeds. */
   private Future<List<HostPort>> lookUp(String name, int server) {
     Future<List<SrvRecord>> found = clients.get(server).resolveSRV(name);
     return server + 1 < clients.size()
@@ -76,7 +76,7 @@ public final class ServiceRecords {
 
   private static List<HostPort> addresses(List<SrvRecord> records) {
     return records.stream()
-        // RFC 2782: a lone dot says that there is no such service.
+        // RFC 2782: a target of "." means that the service is not available.
         .filter(srv -> srv.port() > 0 && !srv.target().matches("\\.?"))
         .map(srv -> new HostPort(srv.target().replaceFirst("\\.$", ""), srv.port()))
         .toList();

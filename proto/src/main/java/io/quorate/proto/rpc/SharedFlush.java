@@ -9,27 +9,27 @@ import io.vertx.core.net.impl.ConnectionBase;
 /**
  * Coalesces the flushes of all calls on one HTTP/2 connection into one system call.
  *
- * <p>Vert.x flushes each frame of an answer by itself, unless the answer is written while its own
- * connection is being read. Ours are written when the answer of another server is read: headers,
- * message and trailers of each call cost a system call each, more than half of what a small get by
- * gRPC cost the gateway.
+ * <p>Vert.x flushes each frame of a response separately, unless it is written during a read of its
+ * own connection. Ours are written while an upstream reply is read, so the headers, message and
+ * trailers of a call would each cost a system call: more than half of the gateway's cost of a small
+ * gRPC get.
  */
 public final class SharedFlush {
-  /** So many flushes that were put off make one at once: memory is bounded, and so is the wait. */
+  /** This many deferred flushes force an immediate one, which bounds memory and latency. */
   private static final int MOST_PUT_OFF = 256;
 
   private SharedFlush() {}
 
-  /** Whether a connection has many calls, and settings. */
+  /** Whether the connection uses HTTP/2. */
   public static boolean isHttp2(HttpConnection connection) {
     return connection instanceof ConnectionBase base
         && base.channelHandlerContext().handler() instanceof Http2ConnectionHandler;
   }
 
-  /** For a server's connection handler; leaves connections of HTTP/1 alone, which have one call. */
+  /** Installs this from a server's connection handler. Ignores HTTP/1, which does not multiplex. */
   public static void install(HttpConnection connection) {
     if (isHttp2(connection) && connection instanceof ConnectionBase base) {
-      // Nearer to the socket than HTTP/2, and before TLS, which then makes records of more bytes.
+      // Between the HTTP/2 handler and TLS, so that TLS also writes larger records.
       ChannelHandlerContext http2 = base.channelHandlerContext();
       http2
           .pipeline()

@@ -25,14 +25,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Between the messages of {@code Kv/Txn} and transactions: one place for both servers. Pure. */
+/** Converts transactions from and to {@code Kv/Txn} messages, for gateway and node alike. Pure. */
 public final class TxnMessages {
   private TxnMessages() {}
 
   /**
-   * The transaction that was asked for, within all limits.
+   * Converts a request to a transaction, and checks its limits.
    *
-   * @throws QuorateException what is wrong with it, and where
+   * @throws QuorateException with the problem and its position in the request
    */
   public static Txn read(TxnRequest request) {
     return new Txn(
@@ -129,7 +129,7 @@ public final class TxnMessages {
     return value.toByteArray();
   }
 
-  /** What a transaction did. */
+  /** Builds the response to a committed transaction. */
   public static TxnResponse response(Outcome.Committed committed) {
     TxnResponse.Builder response =
         TxnResponse.newBuilder()

@@ -11,14 +11,15 @@ import io.quorate.v1.KeyChange;
 import io.quorate.v1.WatchRequest;
 import java.util.Arrays;
 
-/** Watches as messages of watch.proto. */
+/** Converts watch requests and changes from and to the messages of watch.proto. */
 public final class WatchMessages {
   private WatchMessages() {}
 
   /**
-   * What is to be watched.
+   * The key range to watch.
    *
-   * @throws QuorateException for what is no range, or begins twice
+   * @throws QuorateException if the range is invalid, or both a resume token and a start revision
+   *     are set
    */
   public static KeyRange range(WatchRequest request) {
     byte[] key = request.getKey().toByteArray();

@@ -11,12 +11,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packs transactions into responses of {@code Watch/Watch} that gRPC clients accept by default. A
- * transaction that is larger continues in the next response; only the last of these has a resume
- * token behind it, so that a client that reconnects in between receives it again as a whole.
+ * Packs transactions into {@code Watch/Watch} responses within the default message size limit of
+ * gRPC clients. A larger transaction continues in the next response. The resume token moves past it
+ * only in the last of these, so a client that reconnects in between receives all of it again.
  */
 public final class WatchResponses {
-  /** Around a change: tags, lengths, and the group and revision of its transaction. */
+  /** Per-change overhead: tags, lengths, and the group and revision of its transaction. */
   private static final int OVERHEAD_BYTES = 64;
 
   private final Consumer<WatchResponse> out;
@@ -25,9 +25,9 @@ public final class WatchResponses {
   private long bytes;
 
   /**
-   * No response yet.
+   * Starts with an empty response.
    *
-   * @param before what the client has received so far
+   * @param before the positions delivered to the client so far
    */
   public WatchResponses(Positions before, Consumer<WatchResponse> out) {
     this.complete = before;
@@ -35,9 +35,9 @@ public final class WatchResponses {
   }
 
   /**
-   * Adds what one revision of a group changed.
+   * Adds the changes of one revision of a group.
    *
-   * @param at what the client has received with it
+   * @param at the client's positions after these changes
    */
   public void add(String group, long revision, List<Change> changes, Positions at) {
     WatchTransaction.@Nullable Builder transaction = null;
@@ -57,7 +57,7 @@ public final class WatchResponses {
     complete = at;
   }
 
-  /** Sends the rest, which may be nothing but progress. */
+  /** Sends the last response, which may be only a progress notification. */
   public void end(Positions after) {
     send(after);
   }

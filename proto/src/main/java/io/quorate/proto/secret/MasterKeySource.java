@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a process has its master keys from: a file, which may change while it runs, or its
- * environment, which does not. Without any, secrets stand in the catalog in the clear. Thread-safe.
+ * The source of a process's master keys: a file, which is reloaded when it changes, or a fixed
+ * configuration value. Without keys, the catalog stores secrets in plaintext. Thread-safe.
  */
 public final class MasterKeySource {
   public static final MasterKeySource NONE = new MasterKeySource("none", null);
@@ -25,9 +25,9 @@ public final class MasterKeySource {
   }
 
   /**
-   * Keys in a file.
+   * Loads the keys from a file.
    *
-   * @throws RuntimeException when there are none; later, a file that can't be used changes nothing
+   * @throws RuntimeException if it has no valid keys; on a later reload, an invalid file is ignored
    */
   public static MasterKeySource file(Path file) {
     return new MasterKeySource(file.toString(), LiveFile.open(file, MasterKeySource::parse));
@@ -42,9 +42,9 @@ public final class MasterKeySource {
   }
 
   /**
-   * Keys that were given.
+   * Parses the keys from a string.
    *
-   * @throws SealedException when they are none
+   * @throws SealedException if they are invalid
    */
   public static MasterKeySource text(String text) {
     MasterKeys keys = MasterKeys.parse(text);

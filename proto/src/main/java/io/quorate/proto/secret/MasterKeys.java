@@ -17,13 +17,13 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The keys that secrets in the catalog are encrypted under, by AES-256-GCM. The first one seals;
- * the others open what was sealed before, so that a key can be replaced while all of it is in use.
+ * The master keys that encrypt (seal) the catalog's secrets, with AES-256-GCM. The first key
+ * encrypts; the others only decrypt, so that keys can be rotated without downtime.
  *
- * <p>A sealed secret is, in this order: the version (1), the first 8 bytes of the SHA-256 of its
- * key, a nonce of 12 bytes, and the encrypted bytes with their tag of 16. The version, the key's
- * name and the name of the record are authenticated: a secret that somebody copies to another
- * record does not open there. Immutable and thread-safe.
+ * <p>A sealed secret is, in this order: the version (1), the key id (the first 8 bytes of the key's
+ * SHA-256), a 12-byte nonce, and the ciphertext with its 16-byte tag. The version, the key id and
+ * the record's name are authenticated, so a secret copied to another record fails to decrypt.
+ * Immutable and thread-safe.
  */
 public final class MasterKeys {
   private static final byte VERSION = 1;
@@ -44,10 +44,10 @@ public final class MasterKeys {
   }
 
   /**
-   * Reads keys.
+   * Parses master keys.
    *
-   * @param text one key a line, each 32 bytes in base64
-   * @throws SealedException when that is something else
+   * @param text one key per line, each 32 bytes in base64
+   * @throws SealedException if the text is not in that format
    */
   public static MasterKeys parse(String text) {
     List<String> lines = text.lines().map(String::strip).filter(line -> !line.isEmpty()).toList();
@@ -75,7 +75,7 @@ public final class MasterKeys {
   /**
    * Encrypts a secret.
    *
-   * @param record the name of the catalog's record that is to hold it
+   * @param record the name of the catalog record that will hold it
    */
   public byte[] seal(String record, byte[] secret) {
     byte[] nonce = new byte[NONCE_BYTES];
@@ -104,7 +104,7 @@ public final class MasterKeys {
    * Decrypts a secret.
    *
    * @param record the name of the record that holds it
-   * @throws SealedException when its key is not known, or it was changed or belongs elsewhere
+   * @throws SealedException if its key is unknown, or it was modified or belongs to another record
    */
   public byte[] open(String record, byte[] sealed) {
     if (sealed.length < HEAD_BYTES + NONCE_BYTES + TAG_BYTES || sealed[0] != VERSION) {
@@ -127,14 +127,14 @@ public final class MasterKeys {
     }
   }
 
-  /** The name of the key that a secret is encrypted under; empty when it is no sealed secret. */
+  /** The id of the key that encrypted a secret; empty if the bytes are not a sealed secret. */
   public static Optional<String> keyIdOf(byte[] sealed) {
     return sealed.length > HEAD_BYTES && sealed[0] == VERSION
         ? Optional.of(HexFormat.of().formatHex(sealed, 1, HEAD_BYTES))
         : Optional.empty();
   }
 
-  /** Whether a secret is encrypted under the first key; others should be sealed anew. */
+  /** Whether a secret is encrypted with the first key. Otherwise it should be re-encrypted. */
   public boolean isCurrent(byte[] sealed) {
     return keyIdOf(sealed).equals(Optional.of(HexFormat.of().formatHex(sealing)));
   }
@@ -155,7 +155,7 @@ public final class MasterKeys {
         return key;
       }
     } catch (IllegalArgumentException notBase64) {
-      // Its message would quote the key.
+      // Ignored: its message would quote the key.
     }
     throw new SealedException(
         "a master key must be "
@@ -163,7 +163,7 @@ public final class MasterKeys {
             + " bytes in base64; create one with: openssl rand -base64 32");
   }
 
-  /** The names of the keys, which tell nothing of them. */
+  /** Shows only the key ids, which reveal nothing about the keys. */
   @Override
   public String toString() {
     return "MasterKeys" + keys.keySet();

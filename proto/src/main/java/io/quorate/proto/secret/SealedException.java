@@ -1,6 +1,6 @@
 package io.quorate.proto.secret;
 
-/** A sealed secret that can't be opened, or keys that are none; the message holds no secret. */
+/** A secret can't be decrypted, or master keys are invalid. The message contains no secret. */
 public final class SealedException extends RuntimeException {
   SealedException(String message) {
     super(message);

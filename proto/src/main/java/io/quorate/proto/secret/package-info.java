@@ -1,2 +1,2 @@
-/** Secrets that the catalog keeps, encrypted under a key that it does not have. */
+/** Encryption of the catalog's secrets, with master keys that are kept outside the catalog. */
 package io.quorate.proto.secret;

@@ -4,8 +4,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A periodic task that logs a failure and gets a retry at its next period: a scheduler never runs a
- * task again that has thrown.
+ * A periodic task that logs a failure and is retried at its next period. Without this wrapper, a
+ * scheduler never again runs a task that has thrown.
  *
  * @param name for the log
  */

@@ -24,7 +24,7 @@ public final class TimeSpan {
 
   private TimeSpan() {}
 
-  /** Its milliseconds; empty when the text is no time span. */
+  /** Parses a time span into milliseconds; empty if the text is invalid. */
   public static OptionalLong parseMs(String text) {
     Matcher parts = FORM.matcher(text.toLowerCase(Locale.ROOT));
     Long unit = parts.matches() ? UNITS_MS.get(parts.group(2)) : null;
@@ -33,7 +33,7 @@ public final class TimeSpan {
         : OptionalLong.of(Long.parseLong(parts.group(1)) * unit);
   }
 
-  /** In the largest unit that says it exactly. */
+  /** Formats a time span in the largest unit that represents it exactly. */
   public static String text(long ms) {
     for (Map.Entry<String, Long> unit : UNITS_MS.entrySet()) {
       if (ms != 0 && ms % unit.getValue() == 0) {

@@ -1,2 +1,2 @@
-/** Spans of time as people write them, and tasks that are repeated. */
+/** Human-readable durations, and periodic tasks. */
 package io.quorate.proto.time;

@@ -11,16 +11,16 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Authorities of servers, for clients without a certificate of their own. */
+/** Trusted CAs from a PEM file, for clients without a certificate of their own. */
 public final class CaFile {
   private CaFile() {}
 
   /**
-   * For a client that trusts these authorities and no others. Each handshake goes by what the file
-   * says then, so that a client outlives its authority.
+   * Creates a client context that trusts only these CAs. Each handshake uses the file's current
+   * content, so a running client survives a CA rotation.
    *
    * @param file PEM, one certificate or more
-   * @throws TlsFileException when it can't be used
+   * @throws TlsFileException if the file is unreadable or invalid
    */
   public static SSLContext sslContext(Path file) {
     try {

@@ -13,34 +13,34 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process of the cluster that a certificate belongs to: {@code CN=n1, OU=node, OU=quorate}.
+ * The identity of a cluster process in its certificate: {@code CN=n1, OU=node, OU=quorate}.
  *
- * <p>An authority signs certificates for others too: for clients who go to storage nodes, or for a
- * whole company. So a good signature says nothing yet; the unit {@code quorate} tells the cluster's
- * own processes from those, and kind and name tell these apart, since a gateway must not pass for a
- * node. Only whoever runs the authority can write a subject.
+ * <p>The CA may also sign certificates for others, such as direct clients of storage nodes or a
+ * whole company, so a valid signature is not enough. The unit {@code quorate} marks the cluster's
+ * own processes, and kind and name distinguish them, since a gateway must not impersonate a node.
+ * Only the CA's operator can set a subject.
  */
 public record ClusterCertificate(Kind kind, String name) {
   private static final String UNIT = "quorate";
   private static final String IN_SESSION = ClusterCertificate.class.getName();
 
-  /** What a process is. */
+  /** The type of process. */
   public enum Kind {
     NODE,
     GATEWAY;
 
-    /** As the subject has it. */
+    /** The organizational unit (OU) of this kind in a subject. */
     public String unit() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
 
-  /** The subject that says this. */
+  /** The certificate subject for this identity. */
   public String subject() {
     return "CN=" + Rdn.escapeValue(name) + ",OU=" + kind.unit() + ",OU=" + UNIT;
   }
 
-  /** Empty for certificates of others. */
+  /** Parses a subject; empty if it is not that of a cluster process. */
   public static Optional<ClusterCertificate> ofSubject(String distinguishedName) {
     List<String> names = new ArrayList<>();
     List<String> units = new ArrayList<>();
@@ -66,7 +66,7 @@ public record ClusterCertificate(Kind kind, String name) {
     return Optional.empty();
   }
 
-  /** Who is at the other end; read once per TLS session. */
+  /** The identity of the TLS peer, parsed once per session. */
   public static Optional<ClusterCertificate> ofPeer(@Nullable SSLSession session) {
     if (session == null) {
       return Optional.empty();
@@ -90,8 +90,8 @@ public record ClusterCertificate(Kind kind, String name) {
   }
 
   /**
-   * Why the other end can't be that node; null when it can, as on a connection without TLS, where
-   * the cluster's secret has to do.
+   * Why the peer is not the given node, or null if it is accepted. Without TLS it is always
+   * accepted, and only the cluster secret authenticates it.
    */
   public static @Nullable String refusalAsNode(HttpConnection connection, String nodeId) {
     if (!connection.isSsl()) {

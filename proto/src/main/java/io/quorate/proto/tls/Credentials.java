@@ -23,9 +23,9 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Certificate, key and authorities that were found fit for use together. Immutable.
+ * A certificate, its private key and the trusted CAs, validated together. Immutable.
  *
- * @param trust absent when the other side is not asked for a certificate
+ * @param trust absent if the peer is not asked for a certificate
  */
 record Credentials(
     X509Certificate certificate,
@@ -33,9 +33,10 @@ record Credentials(
     Optional<X509ExtendedTrustManager> trust) {
 
   /**
-   * Reads them; the message of a failure is for a person, and holds nothing of the key.
+   * Parses and validates the PEM contents. Error messages are for users and contain no key
+   * material.
    *
-   * @throws TlsFileException when they can't be used
+   * @throws TlsFileException if they are invalid
    */
   static Credentials of(Vertx vertx, TlsFiles files, PemContents contents, Instant now) {
     requirePresent(files.certificate().toString(), contents.certificate());
@@ -65,7 +66,7 @@ record Credentials(
     }
   }
 
-  /** Vert.x reads all forms of PEM that keys come in. */
+  /** Delegates to Vert.x, which reads all PEM formats of private keys. */
   private static X509ExtendedKeyManager keys(Vertx vertx, TlsFiles files, PemContents contents) {
     try {
       KeyManager[] managers =
@@ -75,7 +76,7 @@ record Credentials(
               .getKeyManagerFactory(vertx)
               .getKeyManagers();
       return (X509ExtendedKeyManager) managers[0];
-    } catch (Exception e) { // As Vert.x declares it.
+    } catch (Exception e) { // Vert.x declares Exception.
       throw new TlsFileException(
           files.certificate()
               + " and "
@@ -113,7 +114,7 @@ record Credentials(
       signer.update(text);
       return signer.verify(signature);
     } catch (GeneralSecurityException e) {
-      return false; // A key of another kind, for one.
+      return false; // For example, a key of another algorithm.
     }
   }
 

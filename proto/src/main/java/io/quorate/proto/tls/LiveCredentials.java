@@ -22,14 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The certificate of a process and the authorities that it trusts, as their files have them now.
- * Certificates live for weeks and processes for months, so the files are looked at each second, and
- * what has changed in them is used from the next handshake on, by all servers and clients that were
- * made with this. Connections that are open stay.
+ * A process's certificate and trusted CAs, reloaded from their files for rotation. Certificates
+ * last weeks and processes months, so the files are checked every second. All servers and clients
+ * configured with this use new content from their next handshake on. Open connections are kept.
  *
- * <p>Files are replaced one after the other, and a half-written key must not close a door: new
- * content counts when two looks found the same, and when it is good. Otherwise the old one stays,
- * and {@link #state} says why.
+ * <p>Files are replaced one at a time, and a half-written key must not break handshakes. So new
+ * content is used only once two consecutive checks have read the same, and only if it is valid.
+ * Otherwise the old content stays in use, and {@link #state} says why.
  *
  * <p>Thread-safe; files are read on worker threads.
  */
@@ -55,14 +54,14 @@ public final class LiveCredentials {
           "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
 
   /**
-   * How it stands.
+   * The validity period of the certificate in use, and the last reload error.
    *
-   * @param expiresAt when the certificate in use ends
-   * @param refusal why what the files hold now is not in use; null when it is
+   * @param expiresAt when the certificate in use expires
+   * @param refusal why the files' current content was rejected; null if it was not
    */
   public record State(Instant issuedAt, Instant expiresAt, @Nullable String refusal) {
 
-    /** Whether it should have been replaced by now: a fifth of its time is left. */
+    /** Whether rotation is overdue: less than a fifth of the certificate's lifetime is left. */
     public boolean endsSoon(Instant now) {
       long lifetime = expiresAt.getEpochSecond() - issuedAt.getEpochSecond();
       return expiresAt.getEpochSecond() - now.getEpochSecond() < lifetime / 5;
@@ -95,9 +94,9 @@ public final class LiveCredentials {
   }
 
   /**
-   * Reads the files and keeps an eye on them until Vert.x ends. Blocks.
+   * Loads the files, and checks them for changes until Vert.x closes. Blocks.
    *
-   * @throws TlsFileException when they can't be used
+   * @throws TlsFileException if they are unreadable or invalid
    */
   public static LiveCredentials open(Vertx vertx, TlsFiles files) {
     LiveCredentials live = read(vertx, files);
@@ -110,7 +109,7 @@ public final class LiveCredentials {
     return live;
   }
 
-  /** Without looking again by itself. */
+  /** Loads the files once, without periodic checks. */
   static LiveCredentials read(Vertx vertx, TlsFiles files) {
     PemContents contents = PemContents.read(files);
     return new LiveCredentials(
@@ -121,13 +120,15 @@ public final class LiveCredentials {
     return state;
   }
 
-  /** Has a client speak TLS with them, and compare the name of each host that it goes to. */
+  /** Configures a client for TLS with these credentials and hostname verification. */
   public HttpClientOptions client(HttpClientOptions options) {
     common(options);
     return options.setVerifyHost(true);
   }
 
-  /** Has a server speak TLS with them; with a CA it demands a certificate of each client. */
+  /**
+   * Configures a server for TLS with these credentials. With a CA, it requires client certificates.
+   */
   public HttpServerOptions server(HttpServerOptions options) {
     common(options);
     return options.setClientAuth(asksForCertificates ? ClientAuth.REQUIRED : ClientAuth.NONE);
@@ -148,16 +149,16 @@ public final class LiveCredentials {
   }
 
   /**
-   * From now on the server's sessions end with the credentials that they began with: who resumes
-   * one shows no certificate again, not even one whose authority is not trusted any more.
+   * Invalidates the server's TLS sessions whenever the credentials are reloaded. A resumed session
+   * presents no certificate, so it would still be accepted after its CA is no longer trusted.
    *
-   * @param options that the server was made with
+   * @param options the options that the server was created with
    */
   public void follow(HttpServer server, HttpServerOptions options) {
     servers.put(server, options.getSslOptions());
   }
 
-  /** One look at the files; true when something new is in use. */
+  /** Checks the files once; true if new credentials were installed. */
   synchronized boolean look() {
     PemContents now = PemContents.read(files);
     if (now.equals(inUse)) {

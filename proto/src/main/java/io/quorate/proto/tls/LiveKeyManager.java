@@ -10,9 +10,9 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each handshake the present key. A handshake asks first for a key's alias and then for what
- * it stands for, and the key may change in between: so an alias names the reading that it is of,
- * and the one before the present is kept. Thread-safe.
+ * A key manager that gives each handshake the current key. A handshake first gets an alias and then
+ * looks up its key, and a reload may happen in between. So each alias carries the number of its
+ * reload, and the previous keys are kept. Thread-safe.
  */
 final class LiveKeyManager extends X509ExtendedKeyManager {
   private record Reading(long number, X509ExtendedKeyManager keys, @Nullable Reading previous) {
@@ -27,7 +27,7 @@ final class LiveKeyManager extends X509ExtendedKeyManager {
     present = new Reading(0, first, null);
   }
 
-  /** By one thread at a time. */
+  /** Must not be called concurrently. */
   void replace(X509ExtendedKeyManager keys) {
     Reading before = present;
     present =

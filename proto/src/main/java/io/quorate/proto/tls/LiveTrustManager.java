@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** Judges each certificate by the authorities of that moment. As thread-safe as who knows them. */
+/** Verifies each certificate against the current CAs. Thread-safe if the supplier is. */
 final class LiveTrustManager extends X509ExtendedTrustManager {
   private final Supplier<X509ExtendedTrustManager> present;
 
@@ -21,7 +21,7 @@ final class LiveTrustManager extends X509ExtendedTrustManager {
     present.get().checkClientTrusted(chain, authType, engine);
   }
 
-  /** Compares the host's name too, as the engine asks for it. */
+  /** Also verifies the hostname, if the engine is configured to. */
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the files hold at one moment; a file that can't be read is empty. Blocks while reading. */
+/** A snapshot of the PEM files; an unreadable file counts as empty. Reading blocks. */
 record PemContents(Buffer certificate, Buffer privateKey, Buffer ca) {
   private static final Logger log = LoggerFactory.getLogger(PemContents.class);
 

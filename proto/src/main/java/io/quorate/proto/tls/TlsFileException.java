@@ -1,6 +1,6 @@
 package io.quorate.proto.tls;
 
-/** Files that can't be used for TLS; the message says which and why. */
+/** TLS files are unreadable or invalid. The message says which and why. */
 public final class TlsFileException extends RuntimeException {
   TlsFileException(String message) {
     super(message);

@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * PEM files.
+ * The paths of a process's PEM files for TLS.
  *
- * @param certificate the process's own, followed by the authorities between it and the root, if any
- * @param ca the authorities whose certificates are accepted, one or more; without it the other side
- *     is not asked for a certificate, which suits a server for everybody
+ * @param certificate the process's certificate, followed by any intermediate CAs
+ * @param ca the trusted CAs, one or more; without it the peer is not asked for a certificate, which
+ *     suits a public server
  */
 public record TlsFiles(Path certificate, Path privateKey, Optional<Path> ca) {}

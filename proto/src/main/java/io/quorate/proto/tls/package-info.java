@@ -1,2 +1,2 @@
-/** TLS as all processes of a cluster speak it, and who their certificates say they are. */
+/** TLS for all processes of a cluster: certificate reloading and peer identity. */
 package io.quorate.proto.tls;
