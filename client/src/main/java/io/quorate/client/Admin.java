@@ -77,7 +77,7 @@ public final class Admin {
   /**
    * Sends any request of the admin API, such as {@code new GroupRequests.GetGroup("g1")}.
    *
-   * @return its response
+   * @return the decoded response
    */
   @SuppressWarnings({"unchecked", "NullAway"}) // As the request declares it; Void is always null.
   public <R> R call(AdminRequest<R> request) {
@@ -91,7 +91,7 @@ public final class Admin {
         : (R) Json.read(body, action.response());
   }
 
-  @SuppressWarnings("unchecked") // that of the request
+  @SuppressWarnings("unchecked") // R is the request's response type.
   private static <R> Class<? extends AdminRequest<R>> typeOf(AdminRequest<R> request) {
     return (Class<? extends AdminRequest<R>>) request.getClass();
   }
@@ -110,7 +110,7 @@ public final class Admin {
       switch (action.placeOf(member)) {
         case PATH -> path = path.replace("{" + name + "}", PercentEncoding.query(value.asText()));
         case QUERY -> {
-          if (!member.isBoolean() || value.asBoolean()) { // A flag that is left out is false.
+          if (!member.isBoolean() || value.asBoolean()) { // An omitted flag is false.
             query.add(name + "=" + PercentEncoding.query(value.asText()));
           }
         }
@@ -124,7 +124,7 @@ public final class Admin {
     return switch (method) {
       case "GET" -> HttpCall.get(path + query);
       case "DELETE" -> HttpCall.delete(path + query);
-      // These say what something is to be: the same again changes nothing.
+      // These set a desired state, so they are idempotent.
       case "PUT", "PATCH" ->
           new HttpCall(method, path + query, HttpCall.Effect.REPEATABLE).json(Json.body(body));
       default -> HttpCall.post(path + query).json(Json.body(body));
@@ -134,8 +134,8 @@ public final class Admin {
   /**
    * Downloads a file, such as {@code new GroupRequests.DownloadSnapshot("g1", "g1-9", null)}.
    *
-   * @return its content, to be read and closed by the caller; an {@link java.io.IOException} from
-   *     it says that the transfer broke
+   * @return the content, which the caller reads and closes; an {@link java.io.IOException} from the
+   *     stream means that the transfer failed
    */
   public InputStream open(AdminRequest<byte[]> request) {
     AdminAction<byte[]> action = AdminAction.of(typeOf(request));
@@ -173,12 +173,12 @@ public final class Admin {
     return call(new ListMembers(group));
   }
 
-  /** Moves leadership; {@code target} null leaves the choice to the leader. */
+  /** Transfers a group's leadership; if {@code target} is null, the leader chooses. */
   public Leadership transferLeader(String group, @Nullable String target) {
     return call(new TransferLeader(group, target));
   }
 
-  /** Makes a snapshot on {@code node}, or on the leader when that is null. */
+  /** Takes a snapshot on {@code node}, or on the leader if that is null. */
   public SnapshotInfo createSnapshot(String group, @Nullable String node) {
     return call(new CreateSnapshot(group, node));
   }
@@ -188,7 +188,7 @@ public final class Admin {
     return call(new ListSnapshots(group)).items();
   }
 
-  /** Gives up a group's history below a revision; null: below the present one. */
+  /** Compacts a group's history below a revision; null means the current revision. */
   public Compaction compact(String group, @Nullable Long revision) {
     return call(new CompactGroup(group, revision));
   }
@@ -201,12 +201,12 @@ public final class Admin {
     return call(new GetTenant(tenant));
   }
 
-  /** What a tenant stores, and may. */
+  /** Returns a tenant's storage usage and quota. */
   public TenantUsage tenantUsage(String tenant) {
     return call(new GetTenantUsage(tenant));
   }
 
-  @SuppressWarnings("NullAway") // overlooks that the owner may be null, as a nested type
+  @SuppressWarnings("NullAway") // NullAway misses that the owner, a nested type, is nullable.
   public TenantInfo createTenant(NewTenant tenant) {
     return call(
         new CreateTenant(
@@ -219,13 +219,13 @@ public final class Admin {
             tenant.owner()));
   }
 
-  /** Lets a tenant store no more than that; null: as much as there is room for. */
+  /** Sets a tenant's storage quota; null removes it. */
   public TenantInfo setQuota(String tenant, @Nullable StorageQuota quota) {
     StorageQuota none = new StorageQuota(null, null, null);
     return call(new UpdateTenant(tenant, null, Objects.requireNonNullElse(quota, none), null));
   }
 
-  /** Stops serving a tenant; its data stays. */
+  /** Suspends a tenant; its data is kept. */
   public TenantInfo suspendTenant(String tenant) {
     return call(new SuspendTenant(tenant));
   }
@@ -235,23 +235,23 @@ public final class Admin {
   }
 
   /**
-   * Deletes a tenant with all that it has.
+   * Deletes a tenant with all its data.
    *
-   * @param grace how long it can be undeleted, such as {@code 7d}, or {@code 0s}
+   * @param grace how long the tenant can be undeleted, such as {@code 7d}, or {@code 0s}
    */
   public TenantInfo deleteTenant(String tenant, String grace) {
     return call(new DeleteTenant(tenant, tenant, grace));
   }
 
-  /** Brings a deleted tenant back, as long as its grace period is not over. */
+  /** Restores a deleted tenant within its grace period. */
   public TenantInfo undeleteTenant(String tenant) {
     return call(new UndeleteTenant(tenant));
   }
 
   /**
-   * Lets a tenant read no further back than that.
+   * Limits how far back a tenant can read history.
    *
-   * @param window such as {@code 2m}; null: as far as the cluster keeps history
+   * @param window such as {@code 2m}; null for the cluster's history window
    */
   public TenantInfo setHistoryWindow(String tenant, @Nullable String window) {
     return call(new UpdateTenant(tenant, Objects.requireNonNullElse(window, ""), null, null));
@@ -275,7 +275,7 @@ public final class Admin {
     return call(new DeleteIssuer(name));
   }
 
-  /** Who did what. */
+  /** Returns the audit log API. */
   public Audit audit() {
     return new Audit(transport, this);
   }
@@ -286,27 +286,29 @@ public final class Admin {
   }
 
   /**
-   * Makes a new key that takes over in a while.
+   * Rotates the token signing key. The new key is published first and signs later.
    *
-   * @param publishFor how long all may learn of it before it signs, such as {@code 10m}; null: that
+   * @param publishFor how long the key is published before it signs, such as {@code 1h}; null for
+   *     the default of 10 minutes
    */
   public SigningKeyInfo rotateSigningKey(@Nullable String publishFor) {
     return rotateSigningKey(publishFor, false);
   }
 
   /**
-   * The same after a leak.
+   * Rotates the token signing key, and optionally revokes the older keys, as after a leak.
    *
-   * @param revokeOld deletes older keys when the new one signs: all users have to log in again
+   * @param revokeOld whether to delete the older keys when the new one starts signing; all users
+   *     must then log in again
    */
   public SigningKeyInfo rotateSigningKey(@Nullable String publishFor, boolean revokeOld) {
     return call(new RotateSigningKey(publishFor, revokeOld));
   }
 
   /**
-   * The roles that a tenant has made.
+   * Lists a tenant's custom roles.
    *
-   * @param tenant null for the own one; staff must name it
+   * @param tenant null for the caller's own tenant; staff must name one
    */
   public List<RoleInfo> roles(@Nullable String tenant) {
     return call(new ListRoles(tenant)).stream().map(RoleDefinition::info).toList();
@@ -320,12 +322,12 @@ public final class Admin {
     return call(new CreateRole(name, grants.stream().map(KeyGrant::of).toList(), tenant)).info();
   }
 
-  /** Gives a role other grants in the place of those it has. */
+  /** Replaces a role's grants. */
   public RoleInfo updateRole(@Nullable String tenant, String name, List<GrantInfo> grants) {
     return call(new ReplaceRole(name, grants.stream().map(KeyGrant::of).toList(), tenant)).info();
   }
 
-  /** Deletes a role that no user has. */
+  /** Deletes a role that is not assigned to any user. */
   public void deleteRole(@Nullable String tenant, String name) {
     call(new DeleteRole(name, tenant));
   }

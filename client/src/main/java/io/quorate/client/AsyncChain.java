@@ -15,7 +15,7 @@ abstract class AsyncChain<T> extends CompletableFuture<T> {
     var unused = whenComplete((result, error) -> pending.cancel());
   }
 
-  /** Goes on with what a step comes to; its failure is the end. */
+  /** Continues with a step's result. If the step fails, the chain fails. */
   final <S> void follow(CompletableFuture<S> step, Consumer<S> then) {
     pending.set(step);
     var unused =
@@ -29,7 +29,7 @@ abstract class AsyncChain<T> extends CompletableFuture<T> {
             });
   }
 
-  /** Does something unless it is over. A bug must not leave anybody waiting. */
+  /** Runs a step unless the chain is done. An exception fails the chain, so no caller hangs. */
   final void guarded(Runnable step) {
     if (isDone()) {
       return;
@@ -41,7 +41,7 @@ abstract class AsyncChain<T> extends CompletableFuture<T> {
     }
   }
 
-  /** What failed, without what the JDK put around it. */
+  /** Unwraps a CompletionException. */
   static Throwable unwrapped(Throwable error) {
     Throwable cause = error.getCause();
     return error instanceof CompletionException && cause != null ? cause : error;

@@ -4,25 +4,23 @@ import io.quorate.proto.error.QuorateException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The calls of a {@link QuorateClient} that do not wait: what they answer comes by a {@link
- * CompletableFuture}.
+ * The non-blocking API of a {@link QuorateClient}: calls return a {@link CompletableFuture}.
  *
  * <ul>
- *   <li>The same rules hold as for calls that block: a call is repeated while that can help and
- *       there is time, writes happen once, and a deadline covers all attempts.
- *   <li>A future fails with a {@link QuorateException} and nothing else; where a stage depends on
- *       another one, the JDK wraps it into a {@code CompletionException}. What is wrong with the
- *       arguments is thrown at once.
- *   <li>Cancelling the future that a method returned, or completing it with {@code orTimeout}, lets
- *       go of the request. A write may have happened all the same.
- *   <li>No thread waits for a call. Stages that follow run on threads that other calls need too:
- *       long work wants an executor of its own ({@code thenApplyAsync}).
- *   <li>How many calls are under way at a time is the caller's to bound: each holds its request in
- *       memory, and by HTTP/1.1 each takes a connection, of which a gateway has 10,000 for all.
+ *   <li>The rules of blocking calls apply: transient errors are retried, each write is applied at
+ *       most once, and one deadline covers all attempts.
+ *   <li>A future fails only with a {@link QuorateException}; in a dependent stage, the JDK wraps it
+ *       in a {@code CompletionException}. Invalid arguments throw immediately.
+ *   <li>Cancelling the future that a method returned, or completing it with {@code orTimeout},
+ *       cancels the request. A write may still be applied.
+ *   <li>No thread blocks on a call. Dependent stages run on threads that other calls share, so run
+ *       long work on your own executor ({@code thenApplyAsync}).
+ *   <li>The caller must bound the number of calls in flight. Each holds its request in memory and,
+ *       over HTTP/1.1, one connection; by default a gateway accepts 10,000 connections in total.
  * </ul>
  *
- * <p>To sign in, use {@link QuorateClient#auth()} once; renewals do not hold up calls' threads.
- * Safe for many threads.
+ * <p>Sign in once with {@link QuorateClient#auth()}; token refreshes do not block the threads of
+ * calls. Thread-safe.
  */
 public final class AsyncClient {
   private final Transport transport;

@@ -15,8 +15,8 @@ import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys and values of the tenant that is signed in, without waiting: see {@link AsyncClient} for
- * what the futures promise, and the methods of the same names in {@link Kv} for what they do.
+ * The non-blocking key-value API of the signed-in tenant. See {@link AsyncClient} for the
+ * guarantees of the futures, and the methods of the same name in {@link Kv} for the operations.
  */
 public final class AsyncKv {
   private final Transport transport;
@@ -25,7 +25,7 @@ public final class AsyncKv {
     this.transport = transport;
   }
 
-  /** The key's record; empty when it is absent. */
+  /** Reads a key; empty if it does not exist. */
   public CompletableFuture<Optional<KeyValue>> get(String key) {
     return get(bytes(key), ReadOptions.LATEST);
   }
@@ -59,7 +59,10 @@ public final class AsyncKv {
     return put(bytes(key), value, options);
   }
 
-  /** Writes; as {@link Kv#put(byte[], byte[], PutOptions)}. The value must not change meanwhile. */
+  /**
+   * Writes a key, as {@link Kv#put(byte[], byte[], PutOptions)} does. Do not modify the value until
+   * the future completes.
+   */
   public CompletableFuture<WriteResult> put(byte[] key, byte[] value, PutOptions options) {
     HttpCall call =
         conditional(
@@ -76,7 +79,7 @@ public final class AsyncKv {
     return delete(bytes(key), Condition.ALWAYS);
   }
 
-  /** Whether there was something to delete. */
+  /** Deletes a key; completes with whether it existed. */
   public CompletableFuture<Boolean> delete(byte[] key, Condition condition) {
     HttpCall call = conditional(HttpCall.delete(path(key)), condition).once();
     ResponseDecoder<Boolean> deleted = ResponseDecoder.of(response -> true);
@@ -94,7 +97,7 @@ public final class AsyncKv {
     return increment(key, by, Condition.ALWAYS);
   }
 
-  /** Adds to a counter; as {@link Kv#increment(byte[], long, Condition)}. */
+  /** Increments a counter, as {@link Kv#increment(byte[], long, Condition)} does. */
   public CompletableFuture<Counted> increment(byte[] key, long by, Condition condition) {
     HttpCall call =
         ofOneRevision(HttpCall.post(path(key) + "?op=increment&by=" + by), condition).once();
@@ -112,7 +115,7 @@ public final class AsyncKv {
     return append(key, suffix, Condition.ALWAYS);
   }
 
-  /** Adds at a value's end; as {@link Kv#append(byte[], byte[], Condition)}. */
+  /** Appends to a value, as {@link Kv#append(byte[], byte[], Condition)} does. */
   public CompletableFuture<WriteResult> append(byte[] key, byte[] suffix, Condition condition) {
     HttpCall call =
         ofOneRevision(HttpCall.post(path(key) + "?op=append").bytes(suffix), condition).once();
@@ -122,7 +125,7 @@ public final class AsyncKv {
         () -> NodeOperations.append(key.clone(), suffix, condition, call.requestId()));
   }
 
-  /** Compares and changes, atomically; as {@link Kv#commit}. */
+  /** Commits a transaction, as {@link Kv#commit} does. */
   public CompletableFuture<TransactionResult> commit(Transaction transaction) {
     HttpCall call =
         new HttpCall("POST", "/v1/txn", transaction.effect()).json(transaction.publisher()).once();
@@ -132,10 +135,10 @@ public final class AsyncKv {
         () -> NodeOperations.commit(transaction, call.requestId()));
   }
 
-  /** Deletes every key with that prefix; as {@link Kv#deletePrefix}. */
+  /** Deletes every key with the prefix, as {@link Kv#deletePrefix} does. */
   public CompletableFuture<Long> deletePrefix(byte[] prefix) {
     String encoded = PercentEncoding.query(prefix);
-    // Deleting again deletes what is left, so an unknown outcome is no reason to stop.
+    // A retry deletes the remaining keys, so it is safe after an unknown outcome.
     HttpCall call =
         new HttpCall(
             "DELETE",
@@ -145,7 +148,7 @@ public final class AsyncKv {
         call, ResponseDecoder.ofBody(body -> Json.object(body).path("deleted").asLong()));
   }
 
-  /** One page of at most so many rows; {@code pageToken} is null for the first. */
+  /** Reads one page of at most {@code rows} rows; {@code pageToken} is null for the first. */
   public CompletableFuture<Page> page(ScanRequest request, int rows, @Nullable String pageToken) {
     return transport.send(
         HttpCall.get(ROOT + request.query(rows, pageToken)),
@@ -153,19 +156,22 @@ public final class AsyncKv {
   }
 
   /**
-   * All rows of a scan in order, to each subscriber anew. A page is fetched when one before it was
-   * taken and more is wanted, so a page is in memory at a time; all pages are of one moment.
+   * Publishes the rows of a scan in order; each subscriber gets its own scan. The next page is
+   * fetched only on demand, so one page is in memory at a time. All pages are read at the same
+   * revisions.
    */
   public Flow.Publisher<KeyValue> scan(ScanRequest request) {
     return subscriber -> ScanFeed.start(this, request, subscriber);
   }
 
   /**
-   * What happens to keys, to each subscriber from the moment of its {@code onSubscribe} on: every
-   * change that is acknowledged after it is told, in the way of {@link Watch}. No more is read from
-   * the server than was requested, apart from what came with it. It ends with an error only when
-   * what it should tell is not kept any more ({@link ErrorCode#REVISION_COMPACTED}), or the server
-   * refuses the watch for good; never with {@code onComplete}.
+   * Publishes changes of keys; each subscriber gets its own watch. Every change that is
+   * acknowledged after {@code onSubscribe} is delivered, as with {@link Watch}.
+   *
+   * <p>The stream has backpressure: it reads from the server only on demand, and buffers only the
+   * events that arrived with the requested ones. It fails only if the changes to deliver were
+   * compacted ({@link ErrorCode#REVISION_COMPACTED}) or the server rejects the watch with a
+   * permanent error. It never calls {@code onComplete}.
    */
   public Flow.Publisher<WatchEvent> watch(WatchRequest request) {
     return subscriber -> {
@@ -173,12 +179,12 @@ public final class AsyncKv {
     };
   }
 
-  /** Sends the operations once; as {@link Kv#batch}. */
+  /** Sends a batch with an idempotency key, as {@link Kv#batch} does. */
   public CompletableFuture<List<BatchResult>> batch(Batch batch) {
     return send(batch, HttpCall.Effect.ONCE);
   }
 
-  /** Sends operations that may be applied more than once; as {@link Kv#batchRepeatable}. */
+  /** Sends a batch of idempotent operations, as {@link Kv#batchRepeatable} does. */
   public CompletableFuture<List<BatchResult>> batchRepeatable(Batch batch) {
     return send(batch, HttpCall.Effect.REPEATABLE);
   }

@@ -10,8 +10,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leases of the tenant that is signed in, without waiting: see {@link AsyncClient} for what the
- * futures promise, and the methods of the same names in {@link Leases} for what they do.
+ * The non-blocking lease API of the signed-in tenant. See {@link AsyncClient} for the guarantees of
+ * the futures, and the methods of the same name in {@link Leases} for the operations.
  */
 public final class AsyncLeases {
   private static final String ROOT = "/v1/leases";
@@ -23,12 +23,12 @@ public final class AsyncLeases {
     this.transport = transport;
   }
 
-  /** Grants a lease for keys anywhere, and keeps it alive until it is closed or lost. */
+  /** Grants a lease for keys of any shard, and renews it until it is closed or lost. */
   public CompletableFuture<Lease> hold(Duration ttl) {
     return hold(ttl, Map.of());
   }
 
-  /** As {@link #hold(Duration)}, for keys of the shard that this key is of. */
+  /** As {@link #hold(Duration)}, but only for keys in the shard of the key {@code scope}. */
   public CompletableFuture<Lease> hold(Duration ttl, byte[] scope) {
     return hold(ttl, Map.of("scope", scope));
   }
@@ -38,17 +38,17 @@ public final class AsyncLeases {
     return grant(ttl, options, id -> new Lease(this, id, ttl, calledNanos));
   }
 
-  /** Grants a lease that ends after that time, unless it is kept alive; its number. */
+  /** Grants a lease that expires after its TTL unless it is renewed; completes with its id. */
   public CompletableFuture<Long> grant(Duration ttl) {
     return grant(ttl, Map.of(), id -> id);
   }
 
-  /** As {@link #grant(Duration)}, for keys of the shard that this key is of. */
+  /** As {@link #grant(Duration)}, but only for keys in the shard of the key {@code scope}. */
   public CompletableFuture<Long> grant(Duration ttl, byte[] scope) {
     return grant(ttl, Map.of("scope", scope), id -> id);
   }
 
-  /** Grants a lease with a number that the caller chose, 1 to 2^62 - 1. */
+  /** Grants a lease with an id that the caller chooses, from 1 to 2^62 - 1. */
   public CompletableFuture<Long> grant(Duration ttl, long leaseId) {
     return grant(ttl, Map.of("id", Long.toString(leaseId)), id -> id);
   }
@@ -64,19 +64,19 @@ public final class AsyncLeases {
             json -> granted.apply(KvResponses.leaseId(Json.object(json).path("id")))));
   }
 
-  /** Renews a lease for its full TTL; completes with that time in milliseconds. */
+  /** Renews a lease for its full TTL; completes with the TTL in milliseconds. */
   public CompletableFuture<Long> keepAlive(long leaseId) {
     HttpCall call = new HttpCall("PUT", path(leaseId), HttpCall.Effect.REPEATABLE);
     return transport.send(
         call, ResponseDecoder.ofBody(body -> KvResponses.number(Json.object(body), "ttl_ms")));
   }
 
-  /** The same, within a time of its own. */
+  /** Renews a lease, with a timeout for this call. */
   CompletableFuture<Long> keepAlive(long leaseId, Duration timeout) {
     return new AsyncLeases(transport.withTimeout(timeout)).keepAlive(leaseId);
   }
 
-  /** Ends a lease, and deletes its keys. */
+  /** Revokes a lease and deletes its keys. */
   public CompletableFuture<Void> revoke(long leaseId) {
     return transport.send(HttpCall.delete(path(leaseId)).once(), ResponseDecoder.NOTHING);
   }
@@ -85,7 +85,7 @@ public final class AsyncLeases {
     return info(path(leaseId));
   }
 
-  /** With the keys that are attached to it. */
+  /** Describes a lease, including its attached keys. */
   public CompletableFuture<LeaseInfo> infoWithKeys(long leaseId) {
     return info(path(leaseId) + "?keys=true");
   }
@@ -95,7 +95,7 @@ public final class AsyncLeases {
         HttpCall.get(target), ResponseDecoder.ofBody(body -> KvResponses.lease(Json.object(body))));
   }
 
-  /** All leases of the tenant, by their numbers, without their keys. */
+  /** Lists the tenant's leases in id order, without their keys. */
   public CompletableFuture<List<LeaseInfo>> list() {
     return listAfter(null, new ArrayList<>());
   }

@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 interface AttemptSender<T> {
 
   /**
-   * Sends it once. Cancelling the future lets go of the request. It completes exceptionally only
-   * for answers that can't be read.
+   * Sends one attempt. Cancelling the future cancels the request. The future completes
+   * exceptionally only for a response that can't be decoded.
    *
-   * @param tokens null for calls that need no sign-in
+   * @param tokens null for unauthenticated calls
    */
   CompletableFuture<AttemptResult<T>> attempt(@Nullable Tokens tokens, Duration remaining);
 }

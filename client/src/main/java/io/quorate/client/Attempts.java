@@ -27,9 +27,9 @@ final class Attempts<T> extends AsyncChain<T> {
   private boolean isUnknown;
 
   /**
-   * A call that {@link #start} begins.
+   * Prepares a call; {@link #start} sends it.
    *
-   * @param credentials null for a call that needs no sign-in
+   * @param credentials null for an unauthenticated call
    */
   Attempts(
       AttemptSender<T> way,
@@ -71,7 +71,7 @@ final class Attempts<T> extends AsyncChain<T> {
   }
 
   private void retryOrFail(FailedAttempt last, @Nullable Tokens tokens) {
-    // What an earlier attempt may have done is not undone by a later one's refusal.
+    // A later attempt's rejection does not undo what an earlier attempt may have applied.
     isUnknown |= last.applied();
     FailedAttempt failure = isUnknown ? last.afterUnknown() : last;
     boolean refused = failure.error().code() == ErrorCode.UNAUTHENTICATED;

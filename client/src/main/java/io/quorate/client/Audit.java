@@ -24,16 +24,16 @@ public final class Audit {
     this.admin = admin;
   }
 
-  /** Newest first. */
+  /** Reads one page of an audit log, newest entry first. */
   public AuditPage page(Map<String, String> parameters) {
     return Json.read(get(parameters, "application/json"), AuditPage.class);
   }
 
   /**
-   * Lines as they are stored, oldest first, each ended by a newline.
+   * Exports audit lines as they are stored, oldest first, each terminated by a newline.
    *
-   * @param after the last line that is known: 0 for none
-   * @param limit 1,000 at most
+   * @param after the sequence number of the last line already read; 0 for none
+   * @param limit the maximum number of lines, up to 1,000
    */
   public byte[] export(Map<String, String> parameters, long after, int limit) {
     Map<String, String> all = new TreeMap<>(parameters);
@@ -43,7 +43,7 @@ public final class Audit {
   }
 
   /**
-   * Where a log ends.
+   * Returns the head of an audit log, which identifies its newest line.
    *
    * @param parameters {@code tenant} or none
    */
@@ -56,10 +56,10 @@ public final class Audit {
   }
 
   /**
-   * Changes how long logs are kept.
+   * Changes the retention of audit logs.
    *
-   * @param changes {@code max_age}, {@code max_lines}, {@code max_tenant_lines}; what is left out
-   *     stays
+   * @param changes any of {@code max_age}, {@code max_lines} and {@code max_tenant_lines}; omitted
+   *     settings are unchanged
    */
   public AuditSettings update(Map<String, Object> changes) {
     HttpCall call =

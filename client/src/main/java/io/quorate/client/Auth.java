@@ -17,11 +17,11 @@ public final class Auth {
     this.transport = transport;
   }
 
-  /** Who the server takes the caller for. */
+  /** The caller's identity, as the server authenticated it. */
   public record Identity(
       String subject, String tenant, List<String> roles, @Nullable String expiresAt) {}
 
-  /** What API keys begin with: it tells them from refresh tokens. */
+  /** The prefix that distinguishes API keys from refresh tokens. */
   private static final String API_KEY = "qk_";
 
   private record Login(String tenant, String username, String password) {}
@@ -35,18 +35,18 @@ public final class Auth {
   }
 
   /**
-   * Signs in by an API key. The token store keeps the key in the place of a refresh token, since
-   * the next access token is got by it.
+   * Signs in with an API key. The token store keeps the key in place of a refresh token, since the
+   * key is exchanged for each new access token.
    */
   public Tokens loginWithApiKey(String apiKey) {
     return stored(exchange(apiKey));
   }
 
   /**
-   * Signs in by the token of another issuer that staff have set up. There is no refresh token: ask
-   * again with a good one before this has ended.
+   * Signs in with a token of an external issuer that staff have configured. There is no refresh
+   * token: call this again with a valid token before the access token expires.
    *
-   * @param tenant null when the token gives one only
+   * @param tenant may be null if the token grants access to only one tenant
    */
   public Tokens loginWithToken(String token, @Nullable String tenant) {
     Map<String, String> body = new HashMap<>();
@@ -60,7 +60,7 @@ public final class Auth {
 
   /**
    * Changes a password, which may be a one-time one, and signs in with the new one. All other
-   * sessions of the user end.
+   * sessions of the user are revoked.
    */
   public Tokens changePassword(
       String tenant, String username, String password, String newPassword) {
@@ -69,8 +69,8 @@ public final class Auth {
   }
 
   /**
-   * Ends the session and forgets the tokens; the latter also when this throws. What an API key gave
-   * is forgotten only.
+   * Revokes the session and clears the stored tokens, which are cleared even if this throws. An API
+   * key has no session, so its tokens are only cleared.
    */
   public void logout() {
     TokenStore store = transport.credentials().store();
@@ -101,8 +101,8 @@ public final class Auth {
   }
 
   /**
-   * The token for requests that this client does not send itself; renewed first when it is about to
-   * end, so who asks again every few seconds always has a good one.
+   * Returns the access token, for requests that this client does not send itself. A token that is
+   * about to expire is refreshed first, so calling this every few seconds always gives a valid one.
    */
   public String accessToken() {
     return Blocking.read(transport.credentials().current()).accessToken();
@@ -126,7 +126,7 @@ public final class Auth {
     }
   }
 
-  /** A refresh token may be sent twice when its answer was lost: the server has some patience. */
+  /** Safe to retry after a lost response: the server briefly accepts a refresh token again. */
   private Tokens exchange(String secret) {
     boolean isKey = secret.startsWith(API_KEY);
     String kind = isKey ? "api_key" : "refresh_token";
@@ -135,7 +135,7 @@ public final class Auth {
     return isKey ? new Tokens(tokens.accessToken(), secret, tokens.expiresAt()) : tokens;
   }
 
-  /** Requests for tokens are sent without one. */
+  /** Token requests carry no access token. */
   private Tokens ask(HttpCall call, Object body) {
     return Blocking.write(
         transport.sendAnonymous(call.json(Json.body(body)), ResponseDecoder.ofBody(Auth::tokens)));

@@ -14,27 +14,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Operations that travel in one request, each of which succeeds or fails by itself.
+ * Independent operations that are sent in one request. Each succeeds or fails separately.
  *
- * <p>They are encoded as they are added, so that a part of a batch can be sent again without
- * another pass. For one thread at a time; sending leaves it as it is.
+ * <p>Operations are encoded as they are added, so a subset can be retried without encoding it
+ * again. Sending does not modify the batch. Not thread-safe.
  */
 public final class Batch {
   private static final byte[] OPEN = ascii("{\"operations\":[");
   private static final byte[] CLOSE = ascii("]}");
 
-  /** What a put takes beside its key and value, with a time to live and a lease. */
+  /** The maximum size of a put, with a TTL and a lease, excluding its key and value. */
   private static final long MAX_PUT_OVERHEAD = 128;
 
-  /**
-   * An operation for gateways, and for storage nodes; null where their messages can't express it.
-   */
+  /** An operation as JSON for gateways, and as protobuf for storage nodes (null if unsupported). */
   private record Encoded(byte[] json, @Nullable BatchOperation message) {}
 
   private final List<Encoded> operations = new ArrayList<>();
   private int jsonBytes;
 
-  /** How many operations it holds. */
+  /** Returns the number of operations. */
   public int size() {
     return operations.size();
   }
@@ -43,7 +41,7 @@ public final class Batch {
     return operations.isEmpty();
   }
 
-  /** The size of the request's body. */
+  /** Returns the size of the request body. */
   public int bytes() {
     return OPEN.length + jsonBytes + Math.max(0, size() - 1) + CLOSE.length;
   }
@@ -88,7 +86,7 @@ public final class Batch {
 
   /** Whether another put of that key and value would keep the batch within the server's limits. */
   public boolean hasRoomFor(byte[] key, byte[] value) {
-    // The worst that JSON makes of a byte is six; a batch that turns out smaller costs nothing.
+    // JSON escapes a byte to at most six. Only if that bound fails is the exact size computed.
     long most = bytes() + MAX_PUT_OVERHEAD + 6L * (key.length + (long) value.length);
     return size() < Limits.MAX_BATCH_OPERATIONS
         && (most <= Limits.MAX_REQUEST_BYTES || isEmpty() || fitsExactly(key, value));
@@ -101,7 +99,7 @@ public final class Batch {
     return bytes() + MAX_PUT_OVERHEAD + probe.size() <= Limits.MAX_REQUEST_BYTES;
   }
 
-  /** The operations with these indexes, in that order. */
+  /** Returns a batch of the operations at these indexes, in the given order. */
   public Batch subset(int[] indexes) {
     Batch part = new Batch();
     for (int index : indexes) {
@@ -110,7 +108,7 @@ public final class Batch {
     return part;
   }
 
-  /** The operations for storage nodes; none where their messages can't express one of them. */
+  /** The operations as protobuf; empty if storage nodes do not support one of them. */
   List<BatchOperation> messages() {
     List<BatchOperation> messages = new ArrayList<>();
     for (Encoded operation : operations) {

@@ -4,12 +4,12 @@ import io.quorate.proto.error.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of one operation of a batch.
+ * The result of one operation of a batch.
  *
- * @param status what the single route would have answered
- * @param error null when it succeeded
- * @param detail the error in words
- * @param item what a get found
+ * @param status the HTTP status that the operation would have as a single request
+ * @param error null on success
+ * @param detail the error message
+ * @param item the record that a get found
  */
 public record BatchResult(
     int status,

@@ -9,12 +9,12 @@ import java.util.concurrent.ExecutionException;
 final class Blocking {
   private Blocking() {}
 
-  /** A call without effect. */
+  /** Waits for a read. */
   static <T> T read(CompletableFuture<T> call) {
     return await(call, HttpCall.Effect.NONE);
   }
 
-  /** A call that may have happened though nobody waits for it any more. */
+  /** Waits for a write. After an interrupt, its outcome is unknown. */
   static <T> T write(CompletableFuture<T> call) {
     return await(call, HttpCall.Effect.ONCE);
   }

@@ -4,7 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 
-/** A growing byte array whose writes throw nothing. */
+/** A growable byte buffer whose writes throw no checked exception. */
 public final class ByteSink extends ByteArrayOutputStream {
   public ByteSink(int initialCapacity) {
     super(initialCapacity);

@@ -12,15 +12,17 @@ import io.quorate.v1.TxnRequest;
 import java.util.function.BiConsumer;
 
 /**
- * What must hold of keys for a {@link Transaction} to succeed. The numbers of an absent key are 0,
- * and no comparison of its value holds. For one thread.
+ * Builds the comparisons that must hold for a {@link Transaction} to succeed. For an absent key,
+ * the version, the revisions and the lease are 0, and every comparison of its value is false. Not
+ * thread-safe.
  *
- * <p>What is too much, too long or empty throws {@link QuorateException} and adds nothing.
+ * <p>An empty key, an oversized key or value, or a comparison over the limit throws {@link
+ * QuorateException} and adds nothing.
  */
 public final class Comparisons {
   private final ByteSink json = new ByteSink(256);
 
-  /** The same for storage nodes. */
+  /** The comparisons as protobuf, for storage nodes. */
   private final TxnRequest.Builder message = TxnRequest.newBuilder();
 
   Comparisons() {}
@@ -41,7 +43,7 @@ public final class Comparisons {
     return existence(key, false);
   }
 
-  /** The key's value is this one. */
+  /** Requires the key's value to equal the given one. */
   public Comparisons value(String key, byte[] value) {
     return value(key.getBytes(UTF_8), Relation.EQUAL, value);
   }
@@ -54,7 +56,7 @@ public final class Comparisons {
     return value(key, Relation.EQUAL, value);
   }
 
-  /** The key's value, as unsigned bytes, stands in the relation to this one. */
+  /** Compares the key's value with the given one, as unsigned bytes. */
   public Comparisons value(byte[] key, Relation relation, byte[] value) {
     Keys.checkValue(value.length);
     start(key, relation, "value").setValue(ByteString.copyFrom(value));
@@ -67,7 +69,7 @@ public final class Comparisons {
     return version(key.getBytes(UTF_8), relation, version);
   }
 
-  /** How many writes since the key was created, 1 for the first. */
+  /** Compares the key's version: the number of writes since it was created, starting at 1. */
   public Comparisons version(byte[] key, Relation relation, long version) {
     return number(key, relation, "version", version, Compare.Builder::setVersion);
   }
@@ -76,7 +78,7 @@ public final class Comparisons {
     return createRevision(key.getBytes(UTF_8), relation, revision);
   }
 
-  /** The revision that created the key. */
+  /** Compares the revision that created the key. */
   public Comparisons createRevision(byte[] key, Relation relation, long revision) {
     return number(key, relation, "create_revision", revision, Compare.Builder::setCreateRevision);
   }
@@ -85,7 +87,7 @@ public final class Comparisons {
     return modRevision(key.getBytes(UTF_8), relation, revision);
   }
 
-  /** The revision of the key's last write: the ETag. */
+  /** Compares the revision of the key's last write, which is its ETag. */
   public Comparisons modRevision(byte[] key, Relation relation, long revision) {
     return number(key, relation, "mod_revision", revision, Compare.Builder::setModRevision);
   }
@@ -94,12 +96,12 @@ public final class Comparisons {
     return lease(key.getBytes(UTF_8), relation, lease);
   }
 
-  /** The id of the lease that the key ends with. */
+  /** Compares the id of the lease that the key is attached to. */
   public Comparisons lease(byte[] key, Relation relation, long lease) {
     return number(key, relation, "lease", lease, Compare.Builder::setLease);
   }
 
-  /** Goes on with what happens when all of it holds. */
+  /** Starts the success branch: the operations that run if all comparisons hold. */
   public Operations then() {
     return new Operations(json.toByteArray(), message.clone());
   }

@@ -1,8 +1,8 @@
 package io.quorate.client;
 
 /**
- * What an increment did.
+ * The result of an increment.
  *
- * @param count what the counter is now
+ * @param count the counter's new value
  */
 public record Counted(long count, WriteResult write) implements TransactionResult.Step {}

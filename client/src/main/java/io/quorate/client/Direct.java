@@ -20,7 +20,7 @@ final class Direct {
   private final RouteTable table;
   private final @Nullable NodeTls tls;
 
-  /** Made for the first call of a node: where that is not allowed there are no threads for it. */
+  /** Created on the first call to a node, so no threads start if direct access is disabled. */
   private @Nullable NodeCalls nodes;
 
   private volatile boolean closed;
@@ -29,10 +29,10 @@ final class Direct {
   private final LongAdder answered = new LongAdder();
 
   /**
-   * Opens nothing yet.
+   * Creates the state without opening a connection.
    *
-   * @param gateway tells where data is
-   * @param tls null for nodes that speak plaintext
+   * @param gateway serves the routing table
+   * @param tls null for nodes that use plaintext
    */
   Direct(Transport gateway, @Nullable NodeTls tls) {
     this.table = new RouteTable(gateway);
@@ -40,8 +40,8 @@ final class Direct {
   }
 
   /**
-   * The same call by this way where that is open, else by the gateway's. When a node has left it
-   * without an answer, its further attempts are the gateway's.
+   * Returns a sender that uses direct access if it is available, else the gateway. Once a node
+   * fails to respond, the call's remaining attempts use the gateway.
    */
   <T> AttemptSender<T> way(
       DirectCall<?, ?, T> call, HttpCall.Effect effect, AttemptSender<T> gateway) {
@@ -57,7 +57,7 @@ final class Direct {
     };
   }
 
-  /** A node that was silent costs the next calls their patience too: they leave it alone. */
+  /** Skips a node for a while after a timeout, so that the next calls do not time out too. */
   void rest(String address) {
     restingUntilNanos.put(address, System.nanoTime() + REST_NANOS);
   }
@@ -74,7 +74,7 @@ final class Direct {
     return false;
   }
 
-  /** Null while this way is not open. */
+  /** The routing table; null while direct access is unavailable. */
   @Nullable Routes routes() {
     Routes routes = closed ? null : table.current();
     return routes == null || routes.isTls() != (tls != null) ? null : routes;
@@ -88,12 +88,12 @@ final class Direct {
     NodeCalls made = nodes == null ? new NodeCalls(tls) : nodes;
     nodes = made;
     if (closed) {
-      made.close(); // Whoever came late is told that nothing was sent.
+      made.close(); // A call after close() fails as not sent.
     }
     return made;
   }
 
-  /** What a group's leader record says or learns. */
+  /** Reads or updates a group's cached leader, under its lock. */
   <S> S leader(String groupId, Function<GroupLeader, S> use) {
     GroupLeader leader = leaders.computeIfAbsent(groupId, id -> new GroupLeader());
     synchronized (leader) {
@@ -112,7 +112,7 @@ final class Direct {
     answered.increment();
   }
 
-  /** How many calls storage nodes have answered. */
+  /** The number of calls that storage nodes have served. */
   long answered() {
     return answered.sum();
   }

@@ -21,13 +21,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class DirectAttempt<R, T> extends AsyncChain<AttemptResult<T>> {
   private static final int MAX_REDIRECTS = 3;
 
-  /** A node that is stopped, or cut off, must not cost a call its whole time. */
+  /** Timeout per node: a stopped or partitioned node must not use up the call's deadline. */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
   /**
-   * Where a call belongs.
+   * The route of a call.
    *
-   * @param isLost to be set when a node has left it without an answer
+   * @param isLost set when a node fails to respond to the call
    */
   record Place(Routes routes, String groupId, AtomicBoolean isLost) {}
 

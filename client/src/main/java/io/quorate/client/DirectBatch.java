@@ -25,8 +25,8 @@ final class DirectBatch extends AsyncChain<List<BatchResult>> {
   }
 
   /**
-   * The indexes of each group's operations; null when the table does not say it of all, so that the
-   * batch has to go as it is.
+   * Returns the indexes of each group's operations; null if the routing table lacks the group of a
+   * key, so that the batch must be sent whole.
    */
   static @Nullable List<int[]> split(List<BatchOperation> operations, Routes routes) {
     Map<String, List<Integer>> byGroup = new TreeMap<>();
@@ -51,7 +51,7 @@ final class DirectBatch extends AsyncChain<List<BatchResult>> {
     };
   }
 
-  /** Sends the parts, and puts their results together. */
+  /** Sends the parts and merges their results. */
   static DirectBatch send(
       Batch batch, List<int[]> split, Function<Batch, CompletableFuture<List<BatchResult>>> send) {
     DirectBatch whole = new DirectBatch(batch.size());
@@ -69,7 +69,7 @@ final class DirectBatch extends AsyncChain<List<BatchResult>> {
     return whole;
   }
 
-  /** When no part was answered, the batch was not; else each operation has its own end. */
+  /** Fails the batch if all parts failed; otherwise each operation gets its own result. */
   private void finish(@Nullable Throwable error) {
     if (error != null && parts.stream().allMatch(part -> part.sent().isCompletedExceptionally())) {
       completeExceptionally(unwrapped(error));

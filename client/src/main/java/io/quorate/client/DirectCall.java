@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A call to a storage node: gRPC method, request, and decoder of the response.
  *
- * @param key any key of the call; all are of its group
- * @param read what the answer says; throws QuorateException for what is an error all the same
- * @param absent what {@code not_found} means; null where that is an error
+ * @param key any key of the call; all its keys are in one group
+ * @param read decodes the response; throws QuorateException if that represents an error
+ * @param absent the result for {@code not_found}; null if that is an error
  */
 record DirectCall<Q, R, T>(
     byte[] key, Method<Q, R> method, Q message, Function<R, T> read, @Nullable T absent) {}

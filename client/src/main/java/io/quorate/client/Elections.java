@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Elections of the tenant that is signed in, by name: the first candidate leads until it resigns or
- * its lease ends, then the next one.
+ * Named leader elections of the signed-in tenant. The first candidate leads until it resigns or its
+ * lease expires; then the next one does.
  *
  * <pre>{@code
  * try (Leadership term = client.elections().campaign("scheduler", address, Duration.ofSeconds(15))) {
@@ -18,9 +18,8 @@ import java.util.Optional;
  * }
  * }</pre>
  *
- * <p>Who leads may have lost that before it knows: what was said of locks' fencing tokens in {@link
- * Locks} goes for leaders too. All calls block and throw {@link QuorateException}. Safe for many
- * threads.
+ * <p>A leader can lose its leadership before it notices, so use the fencing token as described in
+ * {@link Locks}. All calls block and throw {@link QuorateException}. Thread-safe.
  */
 public final class Elections {
   private final Kv kv;
@@ -34,10 +33,10 @@ public final class Elections {
   }
 
   /**
-   * Becomes leader, and waits for it as long as that takes.
+   * Campaigns, and blocks until this candidate is elected.
    *
-   * @param value what is proclaimed, the leader's address for instance
-   * @param ttl after which the next one leads when this process dies
+   * @param value the value to proclaim, such as the leader's address
+   * @param ttl the lease's TTL: if this process dies, the next candidate leads after that time
    */
   public Leadership campaign(String name, byte[] value, Duration ttl) {
     return campaign(name, value, ttl, QueueCalls.FOREVER)
@@ -45,7 +44,7 @@ public final class Elections {
             () -> ErrorCode.NOT_ELECTED.error("not elected within the maximum wait of ten years"));
   }
 
-  /** Becomes leader, and waits that long for it; empty when others lead all the time. */
+  /** Campaigns for at most {@code wait}; empty if this candidate is not elected in that time. */
   public Optional<Leadership> campaign(String name, byte[] value, Duration ttl, Duration wait) {
     QueueName queue = calls.name(name);
     Lease lease = leases.hold(ttl, queue.prefix());
@@ -54,7 +53,7 @@ public final class Elections {
         .map(token -> new Leadership(calls, queue, lease, token));
   }
 
-  /** Who leads now. */
+  /** Returns the current leader; empty if there is none. */
   public Optional<Leader> leader(String name) {
     JsonNode leader = calls.get(calls.path(calls.name(name))).path("leader");
     return leader.isObject()
@@ -67,7 +66,7 @@ public final class Elections {
         : Optional.empty();
   }
 
-  /** Each leader from now on, and each value that it proclaims; to be closed. */
+  /** Subscribes to changes of the leader and its value. The caller closes the observation. */
   public Observation observe(String name) {
     return new Observation(kv, calls.name(name));
   }

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  * so signals are serial without a lock.
  */
 final class Emitter<T> implements Flow.Subscription {
-  /** Where items come from. */
+  /** The producer of the items. */
   interface Source {
-    /** Something is wanted and nothing is ready; answered by adding, or by the end. */
+    /** Called when there is demand and the buffer is empty; the source adds items or ends. */
     void pull();
 
-    /** Nobody wants anything any more. */
+    /** Called when the subscription is cancelled. */
     void cancel();
   }
 
@@ -41,7 +41,7 @@ final class Emitter<T> implements Flow.Subscription {
     this.source = source;
   }
 
-  /** Whether the source was asked and has not answered. */
+  /** Whether a pull is pending. */
   boolean pulling() {
     return pulling;
   }
@@ -52,14 +52,14 @@ final class Emitter<T> implements Flow.Subscription {
     drain();
   }
 
-  /** Items after which there are no more. */
+  /** Adds the last items, and completes the stream after them. */
   void addLast(Collection<T> items) {
     ready.addAll(items);
     ending = new Ending(null);
     drain();
   }
 
-  /** Nothing follows what was added, and that is an error. */
+  /** Fails the stream after the buffered items. */
   void end(Throwable error) {
     ending = new Ending(error);
     drain();
@@ -92,13 +92,13 @@ final class Emitter<T> implements Flow.Subscription {
     int noted = 1;
     do {
       while (deliver()) {
-        // The next one.
+        // Deliver the next item.
       }
       noted = turns.addAndGet(-noted);
     } while (noted != 0);
   }
 
-  /** Delivers an item; false when there is nothing to do until a note comes. */
+  /** Delivers an item; false if there is nothing to do until the next signal. */
   private boolean deliver() {
     if (over) {
       ready.clear();
@@ -125,7 +125,7 @@ final class Emitter<T> implements Flow.Subscription {
     return false;
   }
 
-  /** A subscriber that throws has ended its subscription. */
+  /** Calls onNext. If the subscriber throws, its subscription is cancelled. */
   private void pass(T item) {
     try {
       subscriber.onNext(item);
@@ -144,7 +144,7 @@ final class Emitter<T> implements Flow.Subscription {
     }
   }
 
-  /** Tells a subscriber that there will be nothing. */
+  /** Fails a subscriber without delivering any item. */
   static void refuse(Flow.Subscriber<?> subscriber, Throwable error) {
     subscriber.onSubscribe(
         new Flow.Subscription() {

@@ -19,15 +19,15 @@ final class ErrorCodes {
     return code.retryable() || code == ErrorCode.OUTCOME_UNKNOWN;
   }
 
-  /** A newer server may name a code that this client does not know: the status decides then. */
+  /** Falls back to the status for an unknown name, which a newer server may send. */
   static ErrorCode of(@Nullable String name, int status) {
     ErrorCode named = name == null ? null : BY_NAME.get(name);
     return named != null ? named : ofStatus(status);
   }
 
   /**
-   * An answer without a code comes from something between here and the gateway, which may have
-   * forwarded the request: 502, 503 and 504 leave the outcome open.
+   * A response without a code comes from a proxy, which may have forwarded the request. So 502, 503
+   * and 504 mean an unknown outcome.
    */
   private static ErrorCode ofStatus(int status) {
     return switch (status) {

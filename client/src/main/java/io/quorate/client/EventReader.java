@@ -9,7 +9,7 @@ import java.util.List;
 
 /** Incremental parser of server-sent events. Not thread-safe. */
 final class EventReader {
-  /** Far above what a transaction's changes come to. */
+  /** Far larger than the changes of any transaction. */
   private static final int MAX_EVENT_BYTES = 64 << 20;
 
   private final ByteSink line = new ByteSink(1 << 10);
@@ -20,11 +20,11 @@ final class EventReader {
   /**
    * An event.
    *
-   * @param id the last one that was sent with this or an event before it
+   * @param id the last event id received, with this event or an earlier one
    */
   record Event(String id, String name, byte[] data) {}
 
-  /** The events that end in this piece. */
+  /** Parses a chunk, and returns the events that it completes. */
   List<Event> read(List<ByteBuffer> piece) {
     List<Event> events = new ArrayList<>();
     for (ByteBuffer buffer : piece) {

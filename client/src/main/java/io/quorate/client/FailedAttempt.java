@@ -16,15 +16,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * A failed attempt: its error, and whether its outcome is unknown.
  *
- * @param applied whether a write may have taken effect all the same
- * @param retryAfterMs what the server asked for, or 0
+ * @param applied whether the write may have been applied despite the error
+ * @param retryAfterMs the server's Retry-After, or 0
  */
 record FailedAttempt(QuorateException error, boolean applied, long retryAfterMs) {
 
-  /** What the JDK says of an answer that is not TLS, in any language. */
+  /** The JDK's message for a response that is not TLS; the same in every locale. */
   private static final String NOT_TLS = "unrecognized ssl message";
 
-  /** An answer that is no success. */
+  /** An HTTP error response. */
   static FailedAttempt of(HttpResponse<?> response, byte[] body, HttpCall.Effect effect) {
     JsonNode problem = parse(body);
     String detail = problem.path("detail").textValue();
@@ -39,7 +39,7 @@ record FailedAttempt(QuorateException error, boolean applied, long retryAfterMs)
         effect);
   }
 
-  /** An error that a server has answered with. */
+  /** An error that a server returned. */
   static FailedAttempt refused(
       ErrorCode told,
       String detail,
@@ -52,7 +52,7 @@ record FailedAttempt(QuorateException error, boolean applied, long retryAfterMs)
         code.error(detail, details), !read && code.fate() == ErrorCode.Fate.UNKNOWN, retryAfterMs);
   }
 
-  /** No answer, for another reason than time. */
+  /** An I/O failure other than the call's deadline. */
   static FailedAttempt of(IOException cause, HttpCall.Effect effect, URI server) {
     if (cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException) {
       return notSent("can't connect to " + server, cause);
@@ -80,9 +80,9 @@ record FailedAttempt(QuorateException error, boolean applied, long retryAfterMs)
   }
 
   /**
-   * A request that was sent and will not be answered.
+   * A request that was sent and got no response.
    *
-   * @param ofRead what that is for a request without effect
+   * @param ofRead the error code to use if the request is a read
    */
   static FailedAttempt lost(
       String detail, @Nullable Throwable cause, HttpCall.Effect effect, ErrorCode ofRead) {
@@ -100,7 +100,7 @@ record FailedAttempt(QuorateException error, boolean applied, long retryAfterMs)
         retryAfterMs);
   }
 
-  /** The same of a write of which an earlier attempt may have been applied. */
+  /** This failure, for a write that an earlier attempt may have applied. */
   FailedAttempt afterUnknown() {
     return error.code().retryable() ? unknown(error.detail(), error, retryAfterMs) : this;
   }
@@ -127,7 +127,7 @@ record FailedAttempt(QuorateException error, boolean applied, long retryAfterMs)
     try {
       return Json.MAPPER.readTree(body);
     } catch (IOException e) {
-      // Also what can't be the characters of any JSON, which Jackson does not call malformed.
+      // Includes an invalid character encoding, which Jackson does not report as malformed JSON.
       return Json.MAPPER.missingNode();
     }
   }

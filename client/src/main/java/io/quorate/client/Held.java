@@ -6,8 +6,8 @@ import io.quorate.proto.queue.QueueName;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A lock or a leadership: held until it is closed, or its lease is lost; the lease is kept alive
- * meanwhile. Safe for many threads.
+ * A lock or a leadership. It is held until it is closed or its lease is lost; the lease is renewed
+ * in the meantime. Thread-safe.
  */
 public abstract sealed class Held implements AutoCloseable permits Lock, Leadership {
   final QueueCalls calls;
@@ -22,19 +22,22 @@ public abstract sealed class Held implements AutoCloseable permits Lock, Leaders
     this.fencingToken = fencingToken;
   }
 
-  /** The key that stands for it; of the shard of {@code {name}}. */
+  /** Returns the key that represents this holder. It is in the shard of the tag {@code {name}}. */
   public byte[] key() {
     return queue.key(lease.id());
   }
 
-  /** A number that each holder has higher than all before; to be shown wherever it matters. */
+  /**
+   * Returns the fencing token, which is higher than that of every earlier holder. Pass it to the
+   * protected resource.
+   */
   public long fencingToken() {
     return fencingToken;
   }
 
   /**
-   * Begins a transaction that happens only while this is held; for keys with the tag {@code
-   * {name}}, which are of its shard.
+   * Starts a transaction that succeeds only while this is held. Its keys need the tag {@code
+   * {name}}, which puts them in the same shard.
    */
   public Comparisons whileHeld() {
     return Transaction.when().createRevision(key(), Compare.Relation.EQUAL, fencingToken);
@@ -44,7 +47,10 @@ public abstract sealed class Held implements AutoCloseable permits Lock, Leaders
     return lease;
   }
 
-  /** Completes with the reason when the lease, and so what it holds, is lost; never otherwise. */
+  /**
+   * Completes with the cause if the lease is lost, and with it the lock or leadership; never
+   * otherwise.
+   */
   public CompletionStage<QuorateException> onLost() {
     return lease.onLost();
   }
@@ -54,9 +60,11 @@ public abstract sealed class Held implements AutoCloseable permits Lock, Leaders
   }
 
   /**
-   * Releases it; nothing when it was lost. A lease that was granted for it ends.
+   * Releases the lock or leadership, and revokes its lease unless the caller supplied that. Does
+   * nothing if the lease was lost.
    *
-   * @throws QuorateException when the server did not confirm it; then it ends with its lease
+   * @throws QuorateException if the server did not confirm the release; it is then released when
+   *     its lease expires
    */
   @Override
   public abstract void close();

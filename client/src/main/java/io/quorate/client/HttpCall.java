@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #once} adds an idempotency key for deduplication.
  *
  * @param target path and query, encoded
- * @param headers names and values in turn
+ * @param headers alternating names and values
  */
 record HttpCall(
     String method,
@@ -24,13 +24,13 @@ record HttpCall(
 
   private static final String REQUEST_ID = "Idempotency-Key";
 
-  /** What sending it twice would do. */
+  /** Whether the request is safe to retry. */
   enum Effect {
-    /** A read: nothing. */
+    /** A read: always safe to retry. */
     NONE,
-    /** Something: it is sent again only when it was certainly not applied. */
+    /** A write that is retried only if it was certainly not applied. */
     ONCE,
-    /** The same again: the caller knows that repeating it is harmless. */
+    /** An idempotent or deduplicated write: safe to retry after an unknown outcome. */
     REPEATABLE
   }
 

@@ -22,7 +22,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The users of a tenant with their sessions and API keys: for its owners, and for staff with the
+ * Manages a tenant's users, sessions and API keys. It requires a tenant owner, or staff with the
  * role {@code admin}.
  */
 public final class Identities {
@@ -53,7 +53,7 @@ public final class Identities {
     return admin.call(new CreateUser(username, roles, password, false, tenant));
   }
 
-  /** Creates a user without a password, who signs in by API keys. */
+  /** Creates a user without a password, who signs in with API keys. */
   public UserInfo createServiceAccount(String username, List<String> roles) {
     return admin.call(new CreateUser(username, roles, null, true, tenant));
   }
@@ -82,11 +82,11 @@ public final class Identities {
   }
 
   /**
-   * Creates an API key. The key itself is in this response and in no other one.
+   * Creates an API key. Its secret is returned only in this response.
    *
-   * @param name what it is for
-   * @param username whose rights it has
-   * @param roles only these of the user's; empty: all
+   * @param name the key's purpose
+   * @param username the user whose permissions the key has
+   * @param roles a subset of the user's roles; empty for all
    * @param expiresIn such as {@code 90d}, or {@code never}
    */
   public ApiKeyInfo createApiKey(
@@ -98,22 +98,22 @@ public final class Identities {
     admin.call(new DeleteApiKey(id, tenant));
   }
 
-  /** Who is signed in with a password; null: of all users. */
+  /** Lists the sessions of a user's password logins; null lists those of all users. */
   public List<SessionInfo> sessions(@Nullable String username) {
     return all(token -> new ListSessions(username, PAGE, token, tenant));
   }
 
   /**
-   * Signs a user out.
+   * Revokes sessions of a user.
    *
-   * @param session null: all of the user's
-   * @return how many sessions that ended
+   * @param session the session to revoke; null for all of the user's
+   * @return the number of sessions revoked
    */
   public int endSessions(String username, @Nullable String session) {
     return admin.call(new EndSessions(username, session, tenant)).ended();
   }
 
-  /** All pages of a listing: these are bounded by what a tenant can have. */
+  /** Reads all pages of a listing. The tenant's limits bound its size. */
   private <T> List<T> all(Function<@Nullable String, AdminRequest<UserRequests.Page<T>>> request) {
     List<T> all = new ArrayList<>();
     String token = null;

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 
-/** JSON as the API writes it: snake_case, and unknown members are for newer clients. */
+/** The API's JSON: names are snake_case, and unknown fields are ignored for compatibility. */
 final class Json {
   static final ObjectMapper MAPPER = ApiJson.MAPPER;
 
@@ -25,7 +25,7 @@ final class Json {
     }
   }
 
-  /** The object that a response holds. */
+  /** Parses a response body that must be a JSON object. */
   static JsonNode object(byte[] body) {
     try {
       JsonNode json = MAPPER.readTree(body);
@@ -42,7 +42,7 @@ final class Json {
     return type.cast(read(body, MAPPER.constructType(type)));
   }
 
-  /** Of a list: the {@code items} of a listing. */
+  /** Decodes a response body; a collection type is read from its {@code items}. */
   static Object read(byte[] body, JavaType type) {
     try {
       JsonNode json = MAPPER.readTree(body);
@@ -57,7 +57,7 @@ final class Json {
     throw unreadable(new MalformedJsonException("null in the place of an object"));
   }
 
-  /** The server answered 200 with something else than the API promises. */
+  /** The error for a successful response whose body does not match the API. */
   static QuorateException unreadable(IOException cause) {
     return ErrorCode.INTERNAL.error(
         "invalid response from the server: " + cause.getMessage(), cause);

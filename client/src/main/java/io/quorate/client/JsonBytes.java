@@ -12,9 +12,8 @@ import java.util.Base64;
 /**
  * Keys and values in JSON: a string when they are UTF-8, else {@code {"base64":"…"}}.
  *
- * <p>Writing is canonical (RFC 8785 §3.2.2.2): only what JSON forces is escaped, in one way. So the
- * same records give the same bytes, whoever exports them. Text is never decoded for it, since UTF-8
- * in is UTF-8 out.
+ * <p>Output is canonical (RFC 8785 §3.2.2.2): only what JSON requires is escaped, always in the
+ * same way. So the same records always export to the same bytes. UTF-8 is copied without decoding.
  */
 public final class JsonBytes {
   private static final byte[] HEX = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
@@ -22,7 +21,7 @@ public final class JsonBytes {
 
   private JsonBytes() {}
 
-  /** Writes {@code bytes} as a string, or as a base64 object when they are no UTF-8. */
+  /** Writes {@code bytes} as a string, or as a base64 object if they are not valid UTF-8. */
   public static void write(ByteSink out, byte[] bytes) {
     if (!isUtf8(bytes)) {
       out.write(BASE64_OPEN);
@@ -65,10 +64,10 @@ public final class JsonBytes {
   }
 
   /**
-   * Reads the value that the parser stands on.
+   * Reads the value at the parser's current token.
    *
-   * @throws MalformedJsonException when it is neither a string nor a base64 object, or a string
-   *     that no UTF-8 can hold
+   * @throws MalformedJsonException if it is neither a string nor a base64 object, or is a string
+   *     that can't be encoded as UTF-8
    */
   public static byte[] read(JsonParser parser) throws IOException {
     return read(Json.MAPPER.<JsonNode>readTree(parser));

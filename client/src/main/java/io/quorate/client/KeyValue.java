@@ -5,12 +5,12 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key's record. Its arrays are the caller's: nothing else refers to them.
+ * A key with its value and metadata. The caller owns the arrays: the client keeps no reference.
  *
- * @param value null when it was not asked for
- * @param modRevision the write that made it; the ETag
- * @param version how many writes since the key was created, 1 for the first
- * @param end when the key ends, as of the answer
+ * @param value null for a keys-only read
+ * @param modRevision the revision of the key's last write, which is its ETag
+ * @param version the number of writes since the key was created, starting at 1
+ * @param end the key's remaining TTL at the time of the response, and its lease
  */
 public record KeyValue(
     byte[] key,
@@ -20,23 +20,23 @@ public record KeyValue(
     long version,
     Entry.End end) {
 
-  /** A record that never ends. */
+  /** Creates a record without a TTL or lease. */
   public KeyValue(
       byte[] key, byte @Nullable [] value, long modRevision, long createRevision, long version) {
     this(key, value, modRevision, createRevision, version, Entry.End.NEVER);
   }
 
-  /** The key as text; bytes that are no UTF-8 show as U+FFFD. */
+  /** Returns the key as text; invalid UTF-8 becomes U+FFFD. */
   public String keyText() {
     return new String(key, StandardCharsets.UTF_8);
   }
 
-  /** The value as text, of a read that asked for it; bytes that are no UTF-8 show as U+FFFD. */
+  /** Returns the value as text; invalid UTF-8 becomes U+FFFD. Throws after a keys-only read. */
   public String valueText() {
     return new String(requireValue(), StandardCharsets.UTF_8);
   }
 
-  /** The value, of a read that asked for it. */
+  /** Returns the value. Throws after a keys-only read. */
   public byte[] requireValue() {
     if (value == null) {
       throw new IllegalStateException("no value: the key was read with keysOnly");

@@ -9,11 +9,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys and values of the tenant that is signed in.
+ * The key-value API of the signed-in tenant.
  *
- * <p>All calls block and throw {@link QuorateException}. They retry transient errors until the
- * deadline. Writes carry an idempotency key, so the server applies each once; {@link
- * ErrorCode#OUTCOME_UNKNOWN} means that no response came before the deadline.
+ * <p>All calls block and throw {@link QuorateException}. They retry transient errors within the
+ * deadline and the {@link RetryPolicy}. Writes carry an idempotency key, so the server applies each
+ * once; {@link ErrorCode#OUTCOME_UNKNOWN} means that no attempt got a definite response.
  */
 public final class Kv {
   private final Transport transport;
@@ -45,10 +45,10 @@ public final class Kv {
   }
 
   /**
-   * Writes.
+   * Writes a key if the condition holds.
    *
-   * @throws QuorateException with {@link ErrorCode#PRECONDITION_FAILED} when the condition does not
-   *     hold; {@link ProblemDetails#currentRevision} tells what is there
+   * @throws QuorateException with {@link ErrorCode#PRECONDITION_FAILED} if the condition does not
+   *     hold; {@link ProblemDetails#currentRevision} has the key's current revision
    */
   public WriteResult put(byte[] key, byte[] value, Condition condition) {
     return put(key, value, PutOptions.DEFAULT.when(condition));
@@ -59,12 +59,12 @@ public final class Kv {
   }
 
   /**
-   * Writes a key that may end by itself.
+   * Writes a key with an optional condition, TTL and lease.
    *
-   * @throws QuorateException with {@link ErrorCode#PRECONDITION_FAILED}; with {@link
-   *     ErrorCode#LEASE_NOT_FOUND} when there is no such lease (any more), or it is for keys of
-   *     another shard; with {@link ErrorCode#TTL_INVALID} when the time is below 1 second or above
-   *     10 years
+   * @throws QuorateException with {@link ErrorCode#PRECONDITION_FAILED} if the condition does not
+   *     hold; with {@link ErrorCode#LEASE_NOT_FOUND} if the lease does not exist, has expired, or
+   *     is scoped to another shard; with {@link ErrorCode#TTL_INVALID} if the TTL is below 1 second
+   *     or above 10 years
    */
   public WriteResult put(byte[] key, byte[] value, PutOptions options) {
     return Blocking.write(async.put(key, value, options));
@@ -74,12 +74,12 @@ public final class Kv {
     return delete(bytes(key), Condition.ALWAYS);
   }
 
-  /** Whether there was something to delete. */
+  /** Deletes a key if the condition holds; returns whether the key existed. */
   public boolean delete(byte[] key, Condition condition) {
     return Blocking.write(async.delete(key, condition));
   }
 
-  /** Adds to a counter, as {@link #increment(byte[], long, Condition)} without a condition. */
+  /** Increments a counter, as {@link #increment(byte[], long, Condition)} without a condition. */
   public Counted increment(String key, long by) {
     return increment(bytes(key), by, Condition.ALWAYS);
   }
@@ -89,19 +89,19 @@ public final class Kv {
   }
 
   /**
-   * Adds to a counter, which is a decimal integer of 64 bits as text; an absent key counts as 0.
-   * Nobody's increment is lost, however many there are at once.
+   * Atomically adds to a counter, which is a 64-bit integer stored as decimal text. An absent key
+   * counts as 0. Concurrent increments are never lost.
    *
-   * @param condition of one revision at most
-   * @throws QuorateException with {@link ErrorCode#NOT_A_COUNTER} when the value is something else,
-   *     {@link ErrorCode#COUNTER_OVERFLOW} when 64 bits do not hold the sum, {@link
+   * @param condition may name at most one revision
+   * @throws QuorateException with {@link ErrorCode#NOT_A_COUNTER} when the value is not a counter,
+   *     {@link ErrorCode#COUNTER_OVERFLOW} when the sum overflows 64 bits, {@link
    *     ErrorCode#PRECONDITION_FAILED} when the condition does not hold
    */
   public Counted increment(byte[] key, long by, Condition condition) {
     return Blocking.write(async.increment(key, by, condition));
   }
 
-  /** Adds at a value's end, as {@link #append(byte[], byte[], Condition)} without a condition. */
+  /** Appends to a value, as {@link #append(byte[], byte[], Condition)} without a condition. */
   public WriteResult append(String key, byte[] suffix) {
     return append(bytes(key), suffix, Condition.ALWAYS);
   }
@@ -111,9 +111,9 @@ public final class Kv {
   }
 
   /**
-   * Adds bytes at the end of a value; an absent key has an empty one.
+   * Atomically appends bytes to a value. An absent key counts as an empty value.
    *
-   * @param condition of one revision at most
+   * @param condition may name at most one revision
    * @throws QuorateException with {@link ErrorCode#PRECONDITION_FAILED} when the condition does not
    *     hold
    */
@@ -122,45 +122,53 @@ public final class Kv {
   }
 
   /**
-   * Compares and changes, atomically. That the comparisons did not hold is a result, not an error.
+   * Commits a transaction atomically. A failed comparison is a result, not an error.
    *
-   * @throws QuorateException when an operation can't be done; then nothing was changed
+   * @throws QuorateException if an operation fails, in which case nothing is changed, or if the
+   *     request fails
    */
   public TransactionResult commit(Transaction transaction) {
     return Blocking.await(async.commit(transaction), transaction.effect());
   }
 
-  /** Deletes every key with that prefix, in steps of which each is atomic for one shard. */
+  /**
+   * Deletes every key with the prefix, and returns their number. It works in steps, each of which
+   * is atomic within one shard.
+   */
   public long deletePrefix(byte[] prefix) {
     return Blocking.write(async.deletePrefix(prefix));
   }
 
-  /** One page; {@code pageToken} is null for the first. */
+  /** Reads one page of a scan; {@code pageToken} is null for the first. */
   public Page page(ScanRequest request, int rows, @Nullable String pageToken) {
     return Blocking.read(async.page(request, rows, pageToken));
   }
 
-  /** All rows of a scan in order, a page in memory at a time; all pages are of one moment. */
+  /**
+   * Iterates over the rows of a scan in order, with one page in memory at a time. All pages are
+   * read at the same revisions.
+   */
   public Scan scan(ScanRequest request) {
     return new Scan(this, request);
   }
 
-  /**
-   * Watches keys; when this returns, every change that is acknowledged from now on will be told.
-   */
+  /** Opens a watch. Every change that is acknowledged after this returns is delivered. */
   public Watch watch(WatchRequest request) {
     return Watch.open(transport, request);
   }
 
-  /** Sends the operations once; the results stand in their order. */
+  /**
+   * Sends a batch with an idempotency key, so that a retry does not apply it twice. The results are
+   * in the order of the operations.
+   */
   public List<BatchResult> batch(Batch batch) {
     return Blocking.write(async.batch(batch));
   }
 
   /**
-   * Sends operations that may be applied more than once without harm, such as puts of fixed values:
-   * an unknown outcome of the whole request is repeated too. Results that failed one by one are the
-   * caller's to repeat ({@link Batch#subset}).
+   * Sends a batch of idempotent operations, such as puts of fixed values, without an idempotency
+   * key. The request is retried even after an unknown outcome, so operations may be applied more
+   * than once. The caller retries operations that failed individually ({@link Batch#subset}).
    */
   public List<BatchResult> batchRepeatable(Batch batch) {
     return Blocking.write(async.batchRepeatable(batch));

@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Reads responses of the gateway about keys and leases. Unknown members are skipped, missing
- * numbers of a record are 0. What is of another type than the API's is an invalid response: {@link
- * Json#unreadable}. Pure.
+ * Decodes the gateway's responses about keys and leases. Unknown fields are ignored, and missing
+ * numbers of a record are 0. A field of the wrong type makes the response invalid: {@link
+ * Json#unreadable}. Stateless.
  */
 final class KvResponses {
   private KvResponses() {}
@@ -69,7 +69,7 @@ final class KvResponses {
             json.hasNonNull("lease") ? Math.max(0, leaseId(json.get("lease"))) : 0));
   }
 
-  /** The result, when it is one of that transaction. */
+  /** Decodes a transaction's result, and checks that it matches the transaction's operations. */
   static TransactionResult transaction(byte[] body, Transaction transaction) {
     JsonNode json = Json.object(body);
     JsonNode succeeded = json.path("succeeded");
@@ -113,12 +113,12 @@ final class KvResponses {
         json.path("more_keys").asBoolean());
   }
 
-  /** An id of 63 bits, which is text because not every JSON parser has such numbers. */
+  /** Lease ids are sent as strings, since not every JSON parser supports 63-bit integers. */
   static long leaseId(JsonNode id) {
     return SingleKey.number(id.asText());
   }
 
-  /** A {@code change} of a watch. */
+  /** Decodes a {@code change} event of a watch. */
   static WatchEvent change(EventReader.Event event) {
     JsonNode json = Json.object(event.data());
     return new WatchEvent(
@@ -137,14 +137,14 @@ final class KvResponses {
         json.has("previous") ? keyValue(json.get("previous")) : null);
   }
 
-  /** Why the server ended a watch. */
+  /** Decodes the error with which the server ended a watch. */
   static QuorateException end(EventReader.Event event) {
     JsonNode json = Json.object(event.data());
     ErrorCode code = ErrorCodes.of(json.path("code").textValue(), 500);
     return code.error(json.path("detail").asText("the server ended the watch"));
   }
 
-  /** The elements of a list; none when it is missing. */
+  /** Decodes a list field; empty if the field is missing. */
   static <T> List<T> list(JsonNode json, String name, Function<JsonNode, T> reader) {
     JsonNode list = json.path(name);
     if (!list.isArray() && !list.isMissingNode()) {

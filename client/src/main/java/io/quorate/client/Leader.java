@@ -4,11 +4,11 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonProperty;
 
 /**
- * Who leads.
+ * The leader of an election.
  *
- * @param fencingToken higher than that of each leader before
- * @param value what it proclaims
- * @param modRevision of that
+ * @param fencingToken higher than that of every earlier leader
+ * @param value the value that the leader proclaims
+ * @param modRevision the revision at which that value was written
  */
 public record Leader(
     @JsonProperty("lease") @JsonFormat(shape = JsonFormat.Shape.STRING) long leaseId,

@@ -5,7 +5,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.queue.QueueName;
 
-/** A term as leader. Its {@link #key} holds what it proclaims. */
+/** A term as the leader of an election. Its {@link #key} holds the proclaimed value. */
 public final class Leadership extends Held {
 
   Leadership(QueueCalls calls, QueueName queue, Lease lease, long fencingToken) {
@@ -13,7 +13,7 @@ public final class Leadership extends Held {
   }
 
   /**
-   * Proclaims another value.
+   * Proclaims a new value.
    *
    * @throws QuorateException with {@link ErrorCode#NOT_A_CANDIDATE} when the term has ended
    */

@@ -18,12 +18,12 @@ import java.util.concurrent.TimeUnit;
  * }
  * }</pre>
  *
- * <p>It is lost when the server says so, and when no keep-alive was answered for its whole time:
- * whether the server still has it can't be known then, and others may hold what its keys stood for.
- * No thread waits for it. Safe for many threads.
+ * <p>The lease is lost when the server no longer has it, or when no keep-alive succeeds for a whole
+ * TTL. In the second case it may have expired, and other clients may hold its locks. Renewal blocks
+ * no thread. Thread-safe.
  */
 public final class Lease implements AutoCloseable {
-  /** No keep-alive waits longer for its answer, though the lease may have years. */
+  /** The maximum timeout of a keep-alive, however long the TTL is. */
   private static final long MAX_CALL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** With less time left than this, no further keep-alive is tried. */
@@ -34,15 +34,15 @@ public final class Lease implements AutoCloseable {
   private final long ttlNanos;
   private final CompletableFuture<QuorateException> lost = new CompletableFuture<>();
 
-  /** Counted from before a call: the server's time began after that. */
+  /** When the last successful grant or keep-alive was sent; the server's TTL began later. */
   private volatile long aliveSinceNanos;
 
   private final StepInFlight nextRenewal = new StepInFlight();
 
   /**
-   * A lease that was granted.
+   * Starts renewing a granted lease.
    *
-   * @param calledNanos before the grant was sent
+   * @param calledNanos the time just before the grant was sent
    */
   Lease(AsyncLeases leases, long id, Duration ttl, long calledNanos) {
     this.leases = leases;
@@ -57,8 +57,8 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Completes with the reason when the lease is lost, never otherwise; on a thread of the client,
-   * which is not to be held up.
+   * Completes with the cause if the lease is lost, and never otherwise. Callbacks run on a thread
+   * of the client and must not block.
    */
   public CompletionStage<QuorateException> onLost() {
     return lost.minimalCompletionStage();
@@ -68,7 +68,7 @@ public final class Lease implements AutoCloseable {
     return lost.isDone();
   }
 
-  /** What is left of its time since the last keep-alive that was answered; zero when it is lost. */
+  /** Returns the remaining TTL, counted from the last successful keep-alive; zero if lost. */
   public Duration remaining() {
     long leftNanos = leftNanos(System.nanoTime());
     return isLost() || leftNanos < 0 ? Duration.ZERO : Duration.ofNanos(leftNanos);
@@ -107,7 +107,7 @@ public final class Lease implements AutoCloseable {
     } else if (why.code() == ErrorCode.LEASE_NOT_FOUND) {
       lost.complete(why);
     } else if (leftNanos(System.nanoTime()) <= MIN_CALL_NANOS) {
-      // Whatever became of the last call, which may have timed out.
+      // The TTL has run out, whatever the last error was; it may be a timeout.
       String detail = "the lease was not renewed in time: " + why.getMessage();
       lost.complete(ErrorCode.UNAVAILABLE.error(detail, why));
     } else {
@@ -116,8 +116,8 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * A third of its time after the last keep-alive that was answered; a tenth after a failure, and
-   * less before its end.
+   * The delay until the next keep-alive: a third of the TTL after a success, a tenth after a
+   * failure, and less just before expiry.
    */
   private long pauseNanos() {
     long leftNanos = leftNanos(System.nanoTime());
@@ -130,15 +130,16 @@ public final class Lease implements AutoCloseable {
     return Duration.ofNanos(Math.min(leftNanos, MAX_CALL_NANOS));
   }
 
-  /** Stops renewing it without revoking it: it expires, with its keys, after its TTL. */
+  /** Stops renewing the lease without revoking it. It expires, with its keys, after its TTL. */
   public void abandon() {
     nextRenewal.cancel();
   }
 
   /**
-   * Revokes it, which deletes its keys. Nothing when it was lost.
+   * Revokes the lease, which deletes its keys. Does nothing if the lease was lost.
    *
-   * @throws QuorateException when the server did not confirm it; then it ends by itself
+   * @throws QuorateException if the server did not confirm the revocation; the lease then expires
+   *     after its TTL
    */
   @Override
   public void close() {

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.annotation.JsonFormat;
 import java.util.List;
 
 /**
- * A lease as the server has it.
+ * The state of a lease on the server.
  *
- * @param ttlMs what it has after each keep-alive
- * @param remainingMs what is left of that
- * @param keys that are attached to it, in their order, if they were asked for; 1,000 at most
- * @param moreKeys whether there are more
+ * @param ttlMs the TTL that each keep-alive restores
+ * @param remainingMs the remaining TTL
+ * @param keys the attached keys in order, up to 1,000; empty unless they were requested
+ * @param moreKeys whether more keys are attached than are listed
  */
 public record LeaseInfo(
     @JsonFormat(shape = JsonFormat.Shape.STRING) long id,

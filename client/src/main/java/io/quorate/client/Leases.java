@@ -6,11 +6,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Leases of the tenant that is signed in: numbers that keys are attached to and end with.
+ * The lease API of the signed-in tenant. Keys that are attached to a lease are deleted when it
+ * expires or is revoked.
  *
- * <p>{@link #hold} gives one that keeps itself alive; the others are single calls. All calls block
- * and throw {@link QuorateException}; {@link ErrorCode#LEASE_NOT_FOUND} is what they say of a lease
- * that was never granted, was revoked, or has expired.
+ * <p>{@link #hold} returns a lease that is renewed automatically; with the other methods, the
+ * caller renews it. All calls block and throw {@link QuorateException}. {@link
+ * ErrorCode#LEASE_NOT_FOUND} means that the lease was never granted, was revoked, or has expired.
  */
 public final class Leases {
   private final AsyncLeases async;
@@ -19,45 +20,46 @@ public final class Leases {
     this.async = async;
   }
 
-  /** Grants a lease for keys anywhere, and keeps it alive until it is closed or lost. */
+  /** Grants a lease for keys of any shard, and renews it until it is closed or lost. */
   public Lease hold(Duration ttl) {
     return Blocking.write(async.hold(ttl));
   }
 
   /**
-   * As {@link #hold(Duration)}, for keys of one shard: cheaper, as a lock wants it.
+   * As {@link #hold(Duration)}, but only for keys of one shard. Such a lease is cheaper; locks use
+   * one.
    *
-   * @param scope a key of that shard; keys with the same {tag} share one
+   * @param scope any key of that shard; keys with the same {@code {tag}} share a shard
    */
   public Lease hold(Duration ttl, byte[] scope) {
     return Blocking.write(async.hold(ttl, scope));
   }
 
-  /** Grants a lease that ends after that time, unless it is kept alive; returns its number. */
+  /** Grants a lease that expires after its TTL unless it is renewed; returns its id. */
   public long grant(Duration ttl) {
     return Blocking.write(async.grant(ttl));
   }
 
-  /** As {@link #grant(Duration)}, for keys of the shard that this key is of. */
+  /** As {@link #grant(Duration)}, but only for keys in the shard of the key {@code scope}. */
   public long grant(Duration ttl, byte[] scope) {
     return Blocking.write(async.grant(ttl, scope));
   }
 
   /**
-   * Grants a lease with a number that the caller chose, 1 to 2^62 - 1.
+   * Grants a lease with an id that the caller chooses, from 1 to 2^62 - 1.
    *
-   * @throws QuorateException with {@link ErrorCode#LEASE_EXISTS} when it is taken
+   * @throws QuorateException with {@link ErrorCode#LEASE_EXISTS} if the id is in use
    */
   public long grant(Duration ttl, long leaseId) {
     return Blocking.write(async.grant(ttl, leaseId));
   }
 
-  /** Renews a lease for its full TTL; returns that time in milliseconds. */
+  /** Renews a lease for its full TTL; returns the TTL in milliseconds. */
   public long keepAlive(long leaseId) {
     return Blocking.write(async.keepAlive(leaseId));
   }
 
-  /** Ends a lease, and deletes its keys. */
+  /** Revokes a lease and deletes its keys. */
   public void revoke(long leaseId) {
     var unused = Blocking.write(async.revoke(leaseId));
   }
@@ -66,12 +68,12 @@ public final class Leases {
     return Blocking.read(async.info(leaseId));
   }
 
-  /** With the keys that are attached to it. */
+  /** Describes a lease, including its attached keys. */
   public LeaseInfo infoWithKeys(long leaseId) {
     return Blocking.read(async.infoWithKeys(leaseId));
   }
 
-  /** All leases of the tenant, by their numbers, without their keys. */
+  /** Lists the tenant's leases in id order, without their keys. */
   public List<LeaseInfo> list() {
     return Blocking.read(async.list());
   }

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Locks of the tenant that is signed in, by name: held by a lease, in the order of coming.
+ * Named distributed locks of the signed-in tenant. A lock is held under a lease, and waiters
+ * acquire it in FIFO order.
  *
  * <pre>{@code
  * try (Lock lock = client.locks().lock("deploy", Duration.ofSeconds(15))) {
@@ -21,11 +22,11 @@ import java.util.Optional;
  * }
  * }</pre>
  *
- * <p>A lease may end before its owner knows, after a long pause of a process, say. So let what the
- * lock protects refuse a lower {@link Lock#fencingToken} than it has seen; changes of keys with the
- * same {tag} can be made by {@link Lock#whileHeld}.
+ * <p>A lease can expire before its holder notices, for example during a long process pause. So the
+ * protected resource must reject a {@link Lock#fencingToken} lower than the highest it has seen. To
+ * guard writes to keys with the lock's name as their {@code {tag}}, use {@link Lock#whileHeld}.
  *
- * <p>All calls block and throw {@link QuorateException}. Safe for many threads.
+ * <p>All calls block and throw {@link QuorateException}. Thread-safe.
  */
 public final class Locks {
   private final Leases leases;
@@ -37,9 +38,9 @@ public final class Locks {
   }
 
   /**
-   * Takes a lock, and waits for it as long as that takes.
+   * Acquires a lock, and blocks until it is available.
    *
-   * @param ttl after which it is free when this process dies
+   * @param ttl the lease's TTL: if this process dies, the lock is released after that time
    */
   public Lock lock(String name, Duration ttl) {
     return tryLock(name, ttl, QueueCalls.FOREVER)
@@ -49,12 +50,12 @@ public final class Locks {
                     "lock not acquired within the maximum wait of ten years"));
   }
 
-  /** Takes a lock if it is free. */
+  /** Acquires a lock if it is free; does not wait. */
   public Optional<Lock> tryLock(String name, Duration ttl) {
     return tryLock(name, ttl, Duration.ZERO);
   }
 
-  /** Takes a lock, and waits that long for it; empty when somebody else has it all the time. */
+  /** Acquires a lock, waiting at most {@code wait}; empty if the wait times out. */
   public Optional<Lock> tryLock(String name, Duration ttl, Duration wait) {
     QueueName queue = calls.name(name);
     Lease lease = leases.hold(ttl, queue.prefix());
@@ -64,8 +65,8 @@ public final class Locks {
   }
 
   /**
-   * As {@link #tryLock(String, Duration, Duration)}, under a lease of the caller's, who keeps it
-   * alive: it may hold many locks. The same lease has the same lock again.
+   * As {@link #tryLock(String, Duration, Duration)}, but under a lease that the caller owns. One
+   * lease can hold many locks. Acquiring a lock again with the lease that holds it succeeds.
    */
   public Optional<Lock> tryLock(String name, Lease lease, Duration wait) {
     QueueName queue = calls.name(name);
@@ -74,7 +75,7 @@ public final class Locks {
         .map(token -> new Lock(calls, queue, lease, false, token));
   }
 
-  /** Who holds a lock and who waits for it, 1,000 of these at most; empty when it is free. */
+  /** Lists a lock's holder, then up to 1,000 waiters; empty if the lock is free. */
   public List<LockHolder> queue(String name) {
     JsonNode answer = calls.get(calls.path(calls.name(name)) + "?queue=true");
     List<LockHolder> queue = new ArrayList<>();
@@ -93,7 +94,7 @@ public final class Locks {
   /**
    * A lease's place in a lock's queue; the first one holds the lock.
    *
-   * @param fencingToken higher than that of each holder before
+   * @param fencingToken higher than that of every earlier holder
    */
   public record LockHolder(
       @JsonProperty("lease") @JsonFormat(shape = JsonFormat.Shape.STRING) long leaseId,

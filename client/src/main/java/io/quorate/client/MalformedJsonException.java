@@ -2,7 +2,7 @@ package io.quorate.client;
 
 import java.io.IOException;
 
-/** JSON that is well-formed and is not what was expected. */
+/** Thrown for JSON that is invalid or does not have the expected structure. */
 public final class MalformedJsonException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * A call that fails after it was sent has an unknown outcome. Thread-safe.
  */
 final class NodeCalls {
-  /** A batch's answer holds some 16 MiB of values. */
+  /** The response to a batch holds up to about 16 MiB of values. */
   private static final long MAX_ANSWER_BYTES = 32L << 20;
 
   private static final int CONNECT_TIMEOUT_MS = 1_000;
@@ -84,7 +84,7 @@ final class NodeCalls {
   }
 
   /**
-   * Makes a call. Whoever cancels the future lets go of it.
+   * Sends a call. Cancelling the future cancels the request.
    *
    * @param address {@code host:port}
    */
@@ -102,7 +102,7 @@ final class NodeCalls {
               .onComplete(
                   request -> {
                     request.headers().set("authorization", "Bearer " + tokens.accessToken());
-                    // So that the node does not go on for a caller that has given up.
+                    // Propagates the deadline, so that the node stops when the caller has.
                     request.timeout(Math.max(1, timeout.toMillis()), TimeUnit.MILLISECONDS);
                     send(request, message, reply, address);
                   },
@@ -136,7 +136,7 @@ final class NodeCalls {
     request.send(message).onComplete(received::take, received::lost);
   }
 
-  /** The answer as it comes; on the event loop. */
+  /** Collects a response as it arrives. Runs on the event loop. */
   private static final class Received<R> {
     private final String address;
     private final CompletableFuture<NodeReply<R>> reply;
@@ -189,12 +189,15 @@ final class NodeCalls {
         number(said(response, "quorate-current-revision"), -1));
   }
 
-  /** Without our code it is the gRPC library that speaks: certain only where it never called us. */
+  /**
+   * A status without a Quorate code is the gRPC library's. Only UNIMPLEMENTED proves that the
+   * service did not run.
+   */
   private static ErrorCode ofStatus(@Nullable GrpcStatus status) {
     return status == GrpcStatus.UNIMPLEMENTED ? ErrorCode.UNAVAILABLE : ErrorCode.OUTCOME_UNKNOWN;
   }
 
-  /** A call that failed without a message has its trailers among the headers. */
+  /** Reads a trailer. A trailers-only response carries it in the headers. */
   private static String said(GrpcClientResponse<?, ?> response, String name) {
     String trailer = response.trailers() == null ? null : response.trailers().get(name);
     String header = trailer == null ? response.headers().get(name) : trailer;
@@ -205,7 +208,7 @@ final class NodeCalls {
     return text.isEmpty() ? otherwise : SingleKey.number(text);
   }
 
-  /** Ends the connections and the event loop. */
+  /** Closes the connections and the event loop. */
   void close() {
     var unused = vertx.close();
   }

@@ -52,7 +52,7 @@ final class NodeMessages {
         .setRequestId(requestId);
   }
 
-  /** The messages take one revision at most. */
+  /** The protobuf messages support at most one revision in a condition. */
   static boolean isSupported(Condition condition) {
     return !(condition instanceof Condition.Revisions wanted && wanted.revisions().length != 1);
   }
@@ -83,9 +83,9 @@ final class NodeMessages {
   }
 
   /**
-   * The result of the one step of an update.
+   * Returns the result of the single operation of an update.
    *
-   * @throws QuorateException PRECONDITION_FAILED, with what is there
+   * @throws QuorateException PRECONDITION_FAILED, with the key's current revision
    */
   static TxnResult updated(TxnResponse response) {
     if (response.getResultsCount() != 1) {
@@ -107,7 +107,7 @@ final class NodeMessages {
     return new Counted(increment.getValue(), written(increment.getRecord()));
   }
 
-  /** The result, when it is one of that transaction. */
+  /** Decodes a transaction's result, and checks that it matches the request's operations. */
   static TransactionResult committed(TxnResponse response, TxnRequest request) {
     List<TxnOperation> operations =
         response.getSucceeded() ? request.getSuccessList() : request.getFailureList();

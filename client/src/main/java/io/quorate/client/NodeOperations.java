@@ -91,7 +91,7 @@ final class NodeOperations {
         null);
   }
 
-  /** A transaction that was made by JSON, or has no key of its own, is for the gateway. */
+  /** Null if the transaction was built from JSON or has no key to route by. */
   static @Nullable DirectCall<?, ?, TransactionResult> commit(
       Transaction transaction, String requestId) {
     TxnRequest message = transaction.message();
@@ -130,7 +130,7 @@ final class NodeOperations {
     return null;
   }
 
-  /** Of operations of one group. */
+  /** Builds a batch call. All operations must belong to one group. */
   static @Nullable DirectCall<?, ?, List<BatchResult>> batch(
       List<BatchOperation> operations, String requestId) {
     if (operations.isEmpty()) {

@@ -7,22 +7,22 @@ sealed interface NodeReply<R> {
   record Answered<R>(R message) implements NodeReply<R> {}
 
   /**
-   * An error of the node's.
+   * An error that the node returned.
    *
-   * @param leader the address to go to instead, or empty
-   * @param epoch of the routing table that the node knows, or 0
-   * @param currentRevision of a failed precondition; -1 otherwise
+   * @param leader the leader's address to redirect to, or empty
+   * @param epoch the node's routing epoch, or 0
+   * @param currentRevision the key's revision after a failed precondition; -1 otherwise
    */
   record Refused<R>(ErrorCode code, String detail, String leader, long epoch, long currentRevision)
       implements NodeReply<R> {}
 
-  /** It was certainly not asked. */
+  /** The request was certainly not sent. */
   record NotSent<R>() implements NodeReply<R> {}
 
   /**
-   * It may have been asked, and will not answer.
+   * The request may have been sent, and got no response.
    *
-   * @param isSilent whether it just said nothing for its time
+   * @param isSilent whether it timed out, as opposed to losing its connection
    */
   record Lost<R>(String why, boolean isSilent) implements NodeReply<R> {}
 }

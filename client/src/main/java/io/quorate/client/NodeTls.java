@@ -3,11 +3,11 @@ package io.quorate.client;
 import java.nio.file.Path;
 
 /**
- * PEM files for clients that go to storage nodes which want TLS. Nodes demand a certificate that
- * the cluster's authority has signed; it names no tenant and grants nothing.
+ * PEM files for mutual TLS with storage nodes. Nodes require a client certificate signed by the
+ * cluster's CA. The certificate names no tenant and grants no permissions.
  *
- * @param certificate of the client
- * @param privateKey that belongs to it
- * @param ca the authority that signed the certificates of the nodes
+ * @param certificate the client certificate
+ * @param privateKey the certificate's private key
+ * @param ca the certificate of the CA that signed the nodes' certificates
  */
 public record NodeTls(Path certificate, Path privateKey, Path ca) {}

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * or its value, in order. It survives restarts and leader changes of groups. If the history was
  * compacted meanwhile, it continues with the current state.
  *
- * <p>One thread reads; another one may close it.
+ * <p>One thread reads; any thread may close the observation.
  */
 public final class Observation implements AutoCloseable {
   private final Kv kv;
@@ -25,7 +25,7 @@ public final class Observation implements AutoCloseable {
   private final Deque<Optional<Leader>> untold = new ArrayDeque<>();
   private Candidates candidates;
 
-  /** The leader's key and its revision as they were told last; 0: nobody led, -1: nothing yet. */
+  /** The last delivered fencing token and revision; 0: no leader, -1: nothing delivered yet. */
   private long toldToken = -1;
 
   private long toldRevision = -1;
@@ -39,9 +39,9 @@ public final class Observation implements AutoCloseable {
   }
 
   /**
-   * The next change; empty when nobody leads. Waits for it.
+   * Blocks until the next change, and returns the leader; empty if there is none.
    *
-   * @throws QuorateException when it was closed, or may not go on
+   * @throws QuorateException if the observation was closed or has failed
    */
   public Optional<Leader> next() {
     while (true) {
@@ -69,7 +69,7 @@ public final class Observation implements AutoCloseable {
     }
   }
 
-  /** Reads the candidates, and watches from there. */
+  /** Scans the candidates, and starts a watch at the scan's revisions. */
   private void begin() {
     candidates = new Candidates(name);
     ScanRequest scan = ScanRequest.prefix(name.prefix());

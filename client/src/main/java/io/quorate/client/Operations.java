@@ -20,13 +20,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link Transaction} does, in order: first for when its comparisons hold and, after {@link
- * #otherwise()}, for when they do not. For one thread.
+ * Builds the operations of a {@link Transaction}, in order: first the success branch and, after
+ * {@link #otherwise()}, the failure branch. Not thread-safe.
  *
- * <p>What is too much, too long or empty throws {@link QuorateException} and adds nothing.
+ * <p>An empty key, an oversized key or value, or an operation over the limit throws {@link
+ * QuorateException} and adds nothing.
  */
 public final class Operations {
-  /** The operations that there are, by their names in the API. */
+  /** The operation types, named as in the API. */
   enum Kind {
     GET,
     PUT,
@@ -35,7 +36,7 @@ public final class Operations {
     INCREMENT,
     APPEND;
 
-    /** All names, for messages. */
+    /** All names, for error messages. */
     static final String NAMES =
         Stream.of(values()).map(Kind::apiName).collect(Collectors.joining(", "));
 
@@ -60,7 +61,7 @@ public final class Operations {
     final ByteSink json = new ByteSink(256);
     final List<Kind> kinds = new ArrayList<>();
 
-    /** The same for storage nodes. */
+    /** The operations as protobuf, for storage nodes. */
     final List<TxnOperation> messages = new ArrayList<>();
   }
 
@@ -73,10 +74,10 @@ public final class Operations {
   private Branch branch = success;
 
   /**
-   * After those comparisons.
+   * Starts the operations that follow the given comparisons.
    *
    * @param comparisons the elements of a JSON list
-   * @param message the same for storage nodes
+   * @param message the comparisons as protobuf, for storage nodes
    */
   Operations(byte[] comparisons, TxnRequest.Builder message) {
     this.comparisons = comparisons;
@@ -97,7 +98,7 @@ public final class Operations {
     return getWithoutValue(key.getBytes(UTF_8));
   }
 
-  /** Reads a key's revisions and version, whatever the length of its value. */
+  /** Reads a key's metadata, such as its revisions and version, without its value. */
   public Operations getWithoutValue(byte[] key) {
     return start(Kind.GET, "key", Keys.check(key))
         .text(",\"keys_only\":true")
@@ -117,7 +118,7 @@ public final class Operations {
     return put(key.getBytes(UTF_8), value, lifetime);
   }
 
-  /** Writes a key that may end by itself; its result is a {@link TransactionResult.Wrote}. */
+  /** Writes a key with a TTL or lease; its result is a {@link TransactionResult.Wrote}. */
   public Operations put(byte[] key, byte[] value, Lifetime lifetime) {
     Keys.checkValue(value.length);
     start(Kind.PUT, "key", Keys.check(key)).bytes("value", value);
@@ -136,7 +137,7 @@ public final class Operations {
     return append(key.getBytes(UTF_8), suffix);
   }
 
-  /** Adds bytes at a value's end, as {@link Kv#append}; a {@link TransactionResult.Wrote}. */
+  /** Appends to a value, as {@link Kv#append}; its result is a {@link TransactionResult.Wrote}. */
   public Operations append(byte[] key, byte[] suffix) {
     Keys.checkValue(suffix.length);
     return start(Kind.APPEND, "key", Keys.check(key))
@@ -148,7 +149,7 @@ public final class Operations {
     return increment(key.getBytes(UTF_8), by);
   }
 
-  /** Adds to a counter, as {@link Kv#increment}; its result is a {@link Counted}. */
+  /** Increments a counter, as {@link Kv#increment}; its result is a {@link Counted}. */
   public Operations increment(byte[] key, long by) {
     return start(Kind.INCREMENT, "key", Keys.check(key))
         .text(",\"by\":" + by)
@@ -159,7 +160,7 @@ public final class Operations {
     return delete(key.getBytes(UTF_8));
   }
 
-  /** Deletes a key if it is there; its result is a {@link TransactionResult.Deleted}. */
+  /** Deletes a key if it exists; its result is a {@link TransactionResult.Deleted}. */
   public Operations delete(byte[] key) {
     return start(Kind.DELETE, "key", Keys.check(key))
         .end(operation -> operation.getDeleteBuilder().setKey(bytes(key)));
@@ -169,7 +170,10 @@ public final class Operations {
     return deletePrefix(prefix.getBytes(UTF_8));
   }
 
-  /** Deletes all keys with that prefix, 1,000 at most; {@link TransactionResult.Deleted}. */
+  /**
+   * Deletes all keys with the prefix; its result is a {@link TransactionResult.Deleted}. A
+   * transaction's range deletes may cover at most 1,000 keys.
+   */
   public Operations deletePrefix(byte[] prefix) {
     var unused = DeleteRange.ofPrefix(prefix);
     return start(Kind.DELETE_RANGE, "prefix", prefix)
@@ -181,8 +185,8 @@ public final class Operations {
   }
 
   /**
-   * Deletes all keys from {@code start} on and before {@code end}, 1,000 at most; an empty bound is
-   * none.
+   * Deletes all keys from {@code start}, inclusive, to {@code end}, exclusive; an empty bound means
+   * unbounded. A transaction's range deletes may cover at most 1,000 keys.
    */
   public Operations deleteRange(byte[] start, byte[] end) {
     var unused = DeleteRange.of(start, end);
@@ -193,7 +197,7 @@ public final class Operations {
                 operation.getDeleteRangeBuilder().setStart(bytes(start)).setEnd(bytes(end)));
   }
 
-  /** Goes on with what happens when some comparison does not hold. */
+  /** Starts the failure branch: the operations that run if a comparison does not hold. */
   public Operations otherwise() {
     if (branch == failure) {
       throw new IllegalStateException("otherwise() was already called");
@@ -202,7 +206,7 @@ public final class Operations {
     return this;
   }
 
-  /** All that was added so far. */
+  /** Builds the transaction from everything added so far. */
   public Transaction build() {
     ByteSink body = new ByteSink(1 << 10);
     body.write("{\"compare\":[".getBytes(UTF_8));
@@ -238,7 +242,7 @@ public final class Operations {
     return this;
   }
 
-  /** When a put's key ends, as members of the put; empty when it stays. */
+  /** A put's TTL and lease as JSON fields; empty if it has neither. */
   static String members(Lifetime lifetime) {
     return (lifetime.ttlMs() == 0 ? "" : ",\"ttl\":\"" + lifetime.ttlMs() + "ms\"")
         + (lifetime.leaseId() == 0 ? "" : ",\"lease\":\"" + lifetime.leaseId() + "\"");
@@ -256,7 +260,7 @@ public final class Operations {
     return text("}}");
   }
 
-  /** Copies, since the caller may go on with the array. */
+  /** Copies, since the caller may modify the array later. */
   private static ByteString bytes(byte[] bytes) {
     return ByteString.copyFrom(bytes);
   }

@@ -3,11 +3,11 @@ package io.quorate.client;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Key bytes as they stand in a path or a query.
+ * Percent-encodes key bytes for a URL path or query.
  *
- * <p>A slash stays readable, unless a proxy that normalises paths could remove it: {@code a//b} and
- * {@code a/../b} are keys as good as any. Encoding the dots would not help, since {@code %2E}
- * equals a dot (RFC 3986 §6.2.2.2).
+ * <p>A slash is left unencoded, unless a proxy that normalises paths could remove it: {@code a//b}
+ * and {@code a/../b} are valid keys. Encoding the dots would not help, since {@code %2E} equals a
+ * dot (RFC 3986 §6.2.2.2).
  */
 public final class PercentEncoding {
   private static final char[] HEX = "0123456789ABCDEF".toCharArray();
@@ -15,7 +15,7 @@ public final class PercentEncoding {
 
   private PercentEncoding() {}
 
-  /** A key in a path. */
+  /** Encodes a key for a URL path. */
   public static String path(byte[] key) {
     StringBuilder out = new StringBuilder(key.length + 16);
     for (int i = 0; i < key.length; i++) {
@@ -29,7 +29,7 @@ public final class PercentEncoding {
     return path.equals(".") || path.equals("..") ? path.replace(".", "%2E") : path;
   }
 
-  /** Bytes in a query. */
+  /** Encodes bytes for a query parameter. */
   public static String query(byte[] value) {
     StringBuilder out = new StringBuilder(value.length + 16);
     for (byte b : value) {
@@ -49,7 +49,7 @@ public final class PercentEncoding {
     }
   }
 
-  /** Whether the segment from there on, forwards or backwards, is empty, one dot or two. */
+  /** Whether the segment that starts at the index, in either direction, is empty, "." or "..". */
   private static boolean isRemovable(byte[] key, int from, int step) {
     int at = from;
     while (at >= 0 && at < key.length && key[at] == '.' && at != from + 2 * step) {

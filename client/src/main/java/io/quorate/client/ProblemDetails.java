@@ -6,8 +6,8 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a server's problem+json said beyond code and detail; the cause of the {@link
- * QuorateException} that a call throws.
+ * The details of a server's problem+json response other than its code and message. It is the cause
+ * of the {@link QuorateException} that a call throws.
  */
 public final class ProblemDetails extends Exception {
   private static final long serialVersionUID = 1L;
@@ -24,7 +24,7 @@ public final class ProblemDetails extends Exception {
     this.currentRevision = currentRevision;
   }
 
-  /** What the server said, when it was a server that said it. */
+  /** Returns the details of an error; empty unless a server's response is its direct cause. */
   public static Optional<ProblemDetails> of(QuorateException error) {
     return error.getCause() instanceof ProblemDetails details
         ? Optional.of(details)
@@ -35,12 +35,12 @@ public final class ProblemDetails extends Exception {
     return status;
   }
 
-  /** The id under which the server's log knows the request. */
+  /** Returns the id of the request in the server's log. */
   public Optional<String> requestId() {
     return Optional.ofNullable(requestId);
   }
 
-  /** Of a failed precondition: the key's present revision, 0 when it is absent. */
+  /** Returns the key's current revision after a failed precondition; 0 if the key is absent. */
   public OptionalLong currentRevision() {
     return currentRevision < 0 ? OptionalLong.empty() : OptionalLong.of(currentRevision);
   }

@@ -7,27 +7,27 @@ import io.quorate.proto.op.Lifetime;
 import java.time.Duration;
 
 /**
- * How a key is written.
+ * The options of a put: its condition, TTL and lease.
  *
  * <pre>{@code
  * kv.put(key, value, PutOptions.DEFAULT.endsAfter(Duration.ofMinutes(5)).when(Condition.ABSENT));
  * }</pre>
  *
- * @param condition what must hold of the key
- * @param lifetime when the key ends; forever if it is not told
+ * @param condition the precondition on the key
+ * @param lifetime the key's TTL and lease; by default the key never expires
  */
 public record PutOptions(Condition condition, Lifetime lifetime) {
   public static final PutOptions DEFAULT = new PutOptions(Condition.ALWAYS, Lifetime.FOREVER);
 
-  /** If that holds. */
+  /** Returns options that write only if the condition holds. */
   public PutOptions when(Condition newCondition) {
     return new PutOptions(newCondition, lifetime);
   }
 
   /**
-   * The key is deleted after that time, 1 second to 10 years; never earlier.
+   * Returns options with a TTL, from 1 second to 10 years. The key never expires early.
    *
-   * @throws QuorateException TTL_INVALID
+   * @throws QuorateException TTL_INVALID if the TTL is out of range
    */
   public PutOptions endsAfter(Duration ttl) {
     long ttlMs = Lifetime.checkTtl(ttl.toMillis());
@@ -35,9 +35,10 @@ public record PutOptions(Condition condition, Lifetime lifetime) {
   }
 
   /**
-   * The key is deleted when the lease ends; with a time of its own, when the first of both ends.
+   * Returns options that attach the key to a lease. The key is deleted when the lease expires or is
+   * revoked, or when its own TTL expires, whichever comes first.
    *
-   * @throws QuorateException LEASE_NOT_FOUND for a number that no lease has
+   * @throws QuorateException LEASE_NOT_FOUND if the id is not positive
    */
   public PutOptions endsWith(long leaseId) {
     if (leaseId <= 0) {
@@ -51,7 +52,7 @@ public record PutOptions(Condition condition, Lifetime lifetime) {
     return endsWith(lease.id());
   }
 
-  /** As a query of the API; empty when the key lives forever. */
+  /** The URL query; empty without a TTL or lease. */
   String query() {
     String ttl = lifetime.ttlMs() == 0 ? "" : "&ttl=" + lifetime.ttlMs() + "ms";
     String lease = lifetime.leaseId() == 0 ? "" : "&lease=" + lifetime.leaseId();

@@ -17,12 +17,12 @@ import org.jspecify.annotations.Nullable;
  * when the lease is lost. Thread-safe.
  */
 final class QueueCalls {
-  /** Below what gateways and proxies allow a connection on which nothing happens. */
+  /** Below the idle timeouts of gateways and proxies. */
   private static final long MAX_WAIT_MS = 20_000;
 
   private static final Duration ANSWER = Duration.ofSeconds(10);
 
-  /** As long as a wait takes. */
+  /** Stands for an unlimited wait. */
   static final Duration FOREVER = Duration.ofDays(3_650);
 
   private final Transport transport;
@@ -38,10 +38,10 @@ final class QueueCalls {
   }
 
   /**
-   * Waits for a lease's turn, and returns its fencing token; empty when the time is over, and then
-   * the place is given up.
+   * Waits until the lease is first in the queue, and returns its fencing token. On a timeout, it
+   * leaves the queue and returns empty.
    *
-   * @param value what the place proclaims; null for a lock
+   * @param value the value to proclaim; null for a lock
    */
   Optional<Long> await(QueueName name, Lease lease, byte @Nullable [] value, Duration wait) {
     long deadline = System.nanoTime() + wait.toNanos();
@@ -63,7 +63,7 @@ final class QueueCalls {
     }
   }
 
-  /** The same; the lease is revoked unless its turn came. */
+  /** Waits in the queue, and revokes the lease if the wait times out or fails. */
   Optional<Long> awaitOrRevoke(
       QueueName name, Lease lease, byte @Nullable [] value, Duration wait) {
     Optional<Long> token;
@@ -79,7 +79,7 @@ final class QueueCalls {
     return token;
   }
 
-  /** The last request of a wait has the server give the place up at its end. */
+  /** Sends one long poll. If the last one of a wait times out, the server dequeues the lease. */
   private long attempt(QueueName name, Lease lease, byte @Nullable [] value, long leftMs) {
     long waitMs = Math.min(leftMs, MAX_WAIT_MS);
     String query =
@@ -89,7 +89,7 @@ final class QueueCalls {
     return answer.path("fencing_token").asLong();
   }
 
-  /** What the next request may not meet; the lease says for how long it is worth trying. */
+  /** Whether to retry: the error is transient. Retries stop when the lease is lost. */
   private static boolean isPassing(QuorateException e) {
     return ErrorCodes.isTransient(e.code()) && !Thread.currentThread().isInterrupted();
   }
@@ -104,7 +104,7 @@ final class QueueCalls {
     }
   }
 
-  /** Gives a place up; nothing when there is none. */
+  /** Leaves the queue; does nothing if the lease is not in it. */
   void leave(QueueName name, Lease lease) {
     try {
       JsonNode unused = send(HttpCall.delete(path(name) + "?lease=" + lease.id()).once(), ANSWER);
@@ -115,7 +115,7 @@ final class QueueCalls {
     }
   }
 
-  /** Releases something after a failure, which is reported to the caller. */
+  /** Cleans up after a failure; an error of the cleanup is added to it as suppressed. */
   private static void release(Runnable release, RuntimeException failure) {
     // An interrupted thread can't send anything.
     boolean wasInterrupted = Thread.interrupted();

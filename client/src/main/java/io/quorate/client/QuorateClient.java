@@ -9,7 +9,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to a cluster's gateway.
+ * A client of a Quorate cluster, which connects to a gateway.
  *
  * <pre>{@code
  * QuorateClient client = QuorateClient.builder(URI.create("http://127.0.0.1:8080")).build();
@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * client.kv().put("greeting", "hello".getBytes(UTF_8));
  * }</pre>
  *
- * <p>Safe for many threads; keep one and share it. Threads and connections end when it is no longer
- * reachable, except those to storage nodes ({@link Builder#direct()}), which {@link #close} ends.
+ * <p>Thread-safe; create one and share it. Its threads and connections are released when it is
+ * garbage collected, except those for storage nodes ({@link Builder#direct()}), which need {@link
+ * #close}.
  */
 public final class QuorateClient implements AutoCloseable {
   private final Transport transport;
@@ -43,7 +44,7 @@ public final class QuorateClient implements AutoCloseable {
     return new Leases(new AsyncLeases(transport));
   }
 
-  /** The same data, by calls that do not wait. */
+  /** Returns the non-blocking API. */
   public AsyncClient async() {
     return new AsyncClient(transport);
   }
@@ -60,12 +61,12 @@ public final class QuorateClient implements AutoCloseable {
     return new Admin(transport);
   }
 
-  /** The users of the caller's own tenant. */
+  /** Returns the user management API of the caller's own tenant. */
   public Identities identities() {
     return new Identities(transport, null);
   }
 
-  /** The users of any tenant, for staff. */
+  /** Returns the user management API of any tenant; it requires a staff login. */
   public Identities identities(String tenant) {
     return new Identities(transport, tenant);
   }
@@ -75,7 +76,7 @@ public final class QuorateClient implements AutoCloseable {
   }
 
   /**
-   * How many calls storage nodes have answered to this client; 0 if it does not go to them.
+   * Returns the number of this client's calls that storage nodes served; 0 without direct access.
    *
    * @see Builder#direct()
    */
@@ -85,9 +86,8 @@ public final class QuorateClient implements AutoCloseable {
   }
 
   /**
-   * Ends the connections to storage nodes, for this client and those that {@link #withTimeout} made
-   * of it. Calls that are under way there fail. Without {@link Builder#direct()} there is nothing
-   * to end.
+   * Closes the connections to storage nodes, which this client shares with those derived by {@link
+   * #withTimeout}. Calls in flight on them fail. Does nothing without {@link Builder#direct()}.
    */
   @Override
   public void close() {
@@ -97,12 +97,12 @@ public final class QuorateClient implements AutoCloseable {
     }
   }
 
-  /** The same client with another deadline for its calls. */
+  /** Returns a client with another call timeout. It shares this client's connections and tokens. */
   public QuorateClient withTimeout(Duration timeout) {
     return new QuorateClient(transport.withTimeout(timeout));
   }
 
-  /** Settings; all but the server have defaults. */
+  /** Builds a client. Every setting but the server has a default. */
   public static final class Builder {
     private final URI server;
     private TokenStore tokens = TokenStore.inMemory();
@@ -134,7 +134,7 @@ public final class QuorateClient implements AutoCloseable {
       return this;
     }
 
-    /** How long a call may take, with all its attempts. */
+    /** Sets the timeout of a call, including all its retries. The default is 10 seconds. */
     public Builder timeout(Duration newTimeout) {
       timeout = newTimeout;
       return this;
@@ -151,10 +151,10 @@ public final class QuorateClient implements AutoCloseable {
     }
 
     /**
-     * Trusts these authorities, and no others, to sign the gateway's certificate. The file is read
-     * again when it has changed.
+     * Trusts only these CAs to sign the gateway's certificate. The file is reloaded when it
+     * changes. By default, the JDK's trust store is used.
      *
-     * @param pemFile one certificate or more; without one, those that the JDK knows are trusted
+     * @param pemFile one or more CA certificates
      */
     public Builder ca(Path pemFile) {
       ca = pemFile;
@@ -162,16 +162,18 @@ public final class QuorateClient implements AutoCloseable {
     }
 
     /**
-     * Gets, puts, deletions, increments, appends, transactions and batches go straight to the
-     * storage node that leads the key's group, one hop less. All other calls go through the
-     * gateway, and so does everything while nodes can't be reached, or where the operator does not
-     * allow clients to go there ({@code gateway.direct_access}). Errors and promises are the same;
-     * a write has one id on both ways. A node gets two seconds to answer, then its answer is taken
-     * for lost. A client should be closed then.
+     * Enables direct access to storage nodes, which saves one hop. Gets, puts, deletes, increments,
+     * appends, transactions and batches go to the leader of the key's group. Close such a client
+     * after use.
      *
-     * <p>What still goes through the gateway: conditions with several revisions, transactions made
-     * from JSON, and those that only delete ranges. The parts of a batch for different groups are
-     * calls of their own: one may fail alone, and its operations say so.
+     * <p>All other calls use the gateway, as do conditions with several revisions, transactions
+     * built from JSON, and transactions that only delete ranges. Every call falls back to the
+     * gateway while nodes are unreachable, or if the operator has disabled direct access ({@code
+     * gateway.direct_access}).
+     *
+     * <p>Errors and guarantees are the same on both paths, and a write keeps its idempotency key. A
+     * request to a node times out after two seconds. A batch is split into one call per group; if
+     * one of them fails, the results of its operations carry the error.
      */
     public Builder direct() {
       isDirect = true;
@@ -179,7 +181,7 @@ public final class QuorateClient implements AutoCloseable {
       return this;
     }
 
-    /** As {@link #direct()}, where storage nodes want TLS. */
+    /** As {@link #direct()}, for storage nodes that require TLS. */
     public Builder direct(NodeTls tls) {
       isDirect = true;
       nodeTls = tls;
@@ -200,7 +202,7 @@ public final class QuorateClient implements AutoCloseable {
           throw new IllegalArgumentException(e.getMessage(), e);
         }
       }
-      // Requests for tokens are sent without one.
+      // Token requests carry no access token.
       Transport anonymous =
           new Transport(
               http.build(),

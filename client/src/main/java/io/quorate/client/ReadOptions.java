@@ -1,13 +1,14 @@
 package io.quorate.client;
 
 /**
- * How a key is read.
+ * The options of a read: its revision and consistency.
  *
- * @param revision of the past, or 0 for the present
- * @param stale whether any replica may answer from what it has: faster, and perhaps old
+ * @param revision the past revision to read at, or 0 for the latest
+ * @param stale whether any replica may serve the read from its local state, which is faster but may
+ *     be out of date
  */
 public record ReadOptions(long revision, boolean stale) {
-  /** The present, linearizable. */
+  /** A linearizable read of the latest revision. */
   public static final ReadOptions LATEST = new ReadOptions(0, false);
 
   public static ReadOptions atRevision(long revision) {
@@ -18,7 +19,7 @@ public record ReadOptions(long revision, boolean stale) {
     return new ReadOptions(0, true);
   }
 
-  /** As a query of the API; empty for the present. */
+  /** The URL query; empty for the defaults. */
   String query() {
     String both =
         (revision > 0 ? "&revision=" + revision : "") + (stale ? "&consistency=stale" : "");

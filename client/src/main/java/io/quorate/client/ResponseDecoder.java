@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decodes a gateway's response into the result of a call.
  *
- * @param read of a success (2xx)
- * @param absent of {@code not_found}; null where that is an error
+ * @param read decodes a successful (2xx) response
+ * @param absent the result for {@code not_found}; null if that is an error
  */
 record ResponseDecoder<T>(Function<HttpResponse<byte[]>, T> read, @Nullable T absent) {
-  /** Of calls that there is nothing to know of but that they were done. */
+  /** For calls without a result. */
   @SuppressWarnings("NullAway") // Void has no other value.
   static final ResponseDecoder<Void> NOTHING = new ResponseDecoder<>(response -> null, null);
 

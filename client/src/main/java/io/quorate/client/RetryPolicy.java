@@ -20,7 +20,7 @@ public record RetryPolicy(int maxAttempts, Duration firstDelay, Duration maxDela
     }
   }
 
-  /** Before attempt {@code failed + 1}; the server's Retry-After is a floor up to the maximum. */
+  /** The delay before attempt {@code failed + 1}: at least Retry-After, at most the maximum. */
   long delayMs(int failed, long retryAfterMs) {
     long ceiling = Math.min(maxDelay.toMillis(), firstDelay.toMillis() << Math.min(failed - 1, 20));
     long drawn = ceiling <= 0 ? 0 : ThreadLocalRandom.current().nextLong(ceiling / 2, ceiling + 1);

@@ -20,9 +20,9 @@ final class RouteTable {
   private volatile long lookedNanos = System.nanoTime() - MAX_AGE_NANOS - 1;
 
   /**
-   * What the last answer said.
+   * The last response.
    *
-   * @param routes null while nothing is known, and where clients may not go to nodes
+   * @param routes null until the table is loaded, and if direct access is disabled
    */
   private record Known(@Nullable Routes routes, String etag) {}
 
@@ -37,14 +37,14 @@ final class RouteTable {
     return known.routes();
   }
 
-  /** Somebody met a sign that it is old. */
+  /** Refreshes the table, rate limited, after a sign that it is stale. */
   void suspect() {
     if (System.nanoTime() - lookedNanos > PAUSE_NANOS) {
       look();
     }
   }
 
-  /** A node knows a routing table of that epoch. */
+  /** Refreshes the table if a node reports a newer routing epoch. */
   void heard(long epoch) {
     Routes routes = known.routes();
     if (routes != null && epoch > routes.epoch()) {
@@ -69,7 +69,7 @@ final class RouteTable {
                   if (error == null) {
                     known = now;
                   } else {
-                    // What was known stays in use; the next sign, or a while, has it looked at.
+                    // Keep the cached table, and allow a retry after a short pause.
                     lookedNanos = System.nanoTime() - MAX_AGE_NANOS + PAUSE_NANOS;
                   }
                   looking.set(false);

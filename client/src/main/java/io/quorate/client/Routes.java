@@ -31,9 +31,9 @@ final class Routes {
   }
 
   /**
-   * Of an answer; null when clients may not go to nodes.
+   * Decodes a response; null if direct access is disabled.
    *
-   * @throws QuorateException INTERNAL for an answer that makes no sense
+   * @throws QuorateException INTERNAL for an invalid response
    */
   static @Nullable Routes read(byte[] body) {
     JsonNode json = Json.object(body);
@@ -92,7 +92,7 @@ final class Routes {
     return isTls;
   }
 
-  /** The group that has a key; null when the table does not say, or knows no node of it. */
+  /** The group of a key; null if the table has no group for it, or no replica of that group. */
   @Nullable String groupOf(byte[] key) {
     String group = groupOfShard[Shards.shardOf(key, groupOfShard.length)];
     return group == null || replicas(group).isEmpty() ? null : group;
@@ -102,7 +102,7 @@ final class Routes {
     return replicas.getOrDefault(groupId, List.of());
   }
 
-  /** A token goes to nodes that the gateway named, and to no others. */
+  /** Whether the gateway listed this address. Tokens are sent to no other. */
   boolean isNode(String address) {
     return addresses.contains(address);
   }

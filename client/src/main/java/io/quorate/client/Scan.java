@@ -9,9 +9,8 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * A walk over rows that fetches the next page when the last one is used up and another row is asked
- * for. It holds a page of rows and no resource of the server: who stops early just stops. For one
- * thread, once.
+ * An iterator over the rows of a scan that fetches pages lazily. It holds one page and no server
+ * resource, so it needs no closing. Single-use, and not thread-safe.
  */
 public final class Scan implements Iterator<KeyValue> {
   private final Kv kv;
@@ -47,8 +46,8 @@ public final class Scan implements Iterator<KeyValue> {
   }
 
   /**
-   * The rows that are left, one by one: a page that no operation of the stream asks for is not
-   * fetched, and there is nothing to close.
+   * Returns the remaining rows as a lazy stream. It fetches only the pages that it consumes, and
+   * needs no closing.
    */
   public Stream<KeyValue> stream() {
     return StreamSupport.stream(

@@ -8,7 +8,7 @@ final class ScanFeed implements Emitter.Source {
   private final AsyncKv kv;
   private final Emitter<KeyValue> emitter;
 
-  /** Changes while a page is fetched, which is once at a time. */
+  /** Updated by each page fetch; only one is in flight at a time. */
   private volatile ScanPosition position;
 
   private final StepInFlight fetching = new StepInFlight();

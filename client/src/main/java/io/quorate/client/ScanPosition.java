@@ -3,10 +3,10 @@ package io.quorate.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a scan stands between two of its pages.
+ * The cursor of a scan between two pages.
  *
- * @param remaining rows that are still wanted; never negative
- * @param pageToken of the next page; null for the first
+ * @param remaining the rows left until the limit; never negative
+ * @param pageToken the token of the next page; null for the first
  * @param over whether there is no next page
  */
 record ScanPosition(ScanRequest request, long remaining, @Nullable String pageToken, boolean over) {
@@ -16,7 +16,7 @@ record ScanPosition(ScanRequest request, long remaining, @Nullable String pageTo
     return new ScanPosition(request, limit, null, false);
   }
 
-  /** How many rows the next page should have. */
+  /** The number of rows to request for the next page. */
   int rows() {
     return (int) Math.min(remaining, request.pageSize());
   }

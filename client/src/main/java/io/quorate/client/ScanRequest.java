@@ -5,14 +5,14 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which keys to walk over, and how.
+ * The key range and options of a scan.
  *
- * @param prefix excludes {@code start} and {@code end}; empty for none
- * @param start inclusive; empty for the first key
- * @param end exclusive; empty for beyond the last key
- * @param limit how many rows at most; 0 for all
- * @param pageSize how many rows to ask for at a time
- * @param before how long ago the keys were as they are read, exact to some ten seconds; zero: now
+ * @param prefix empty for none; can't be combined with {@code start} or {@code end}
+ * @param start inclusive; empty to start at the first key
+ * @param end exclusive; empty for no upper bound
+ * @param limit the maximum number of rows; 0 for no limit
+ * @param pageSize the number of rows to request at a time
+ * @param before how far in the past to read, accurate to about ten seconds; zero for now
  */
 public record ScanRequest(
     byte[] prefix,
@@ -23,7 +23,7 @@ public record ScanRequest(
     boolean keysOnly,
     boolean reverse,
     Duration before) {
-  /** Rows of one page unless told otherwise; the server ends a page by bytes too. */
+  /** The default number of rows per page. The server also limits the bytes of a page. */
   public static final int DEFAULT_PAGE_SIZE = 1_000;
 
   private static final byte[] NONE = {};
@@ -37,7 +37,7 @@ public record ScanRequest(
     }
   }
 
-  /** Of the present. */
+  /** Creates a request that reads the current state. */
   public ScanRequest(
       byte[] prefix,
       byte[] start,
@@ -77,12 +77,14 @@ public record ScanRequest(
     return new ScanRequest(prefix, start, end, limit, pageSize, keysOnly, newReverse, before);
   }
 
-  /** The keys as they were that long ago, within the history. */
+  /**
+   * Returns a request that reads the keys as they were that long ago, within the history window.
+   */
   public ScanRequest withBefore(Duration newBefore) {
     return new ScanRequest(prefix, start, end, limit, pageSize, keysOnly, reverse, newBefore);
   }
 
-  /** The query of one page. */
+  /** The URL query for one page. */
   String query(int rows, @Nullable String pageToken) {
     StringBuilder query = new StringBuilder("?limit=").append(rows);
     PercentEncoding.parameter(query, "prefix", prefix);

@@ -14,12 +14,12 @@ import java.util.stream.Collectors;
 final class SingleKey {
   static final String ROOT = "/v1/kv";
 
-  /** Of an answer that is none, such as a proxy's page. */
+  /** How much of an invalid response, such as a proxy's page, an error message quotes. */
   private static final int SHOWN_CHARACTERS = 40;
 
   private SingleKey() {}
 
-  /** The call with its condition as headers. */
+  /** Adds the condition to the call as headers. */
   static HttpCall conditional(HttpCall call, Condition condition) {
     if (condition instanceof Condition.Absent) {
       return call.with("If-None-Match", "*");
@@ -37,7 +37,7 @@ final class SingleKey {
     return call;
   }
 
-  /** The same for requests that know no more than one revision. */
+  /** Adds the condition to a call that supports at most one revision. */
   static HttpCall ofOneRevision(HttpCall call, Condition condition) {
     if (condition instanceof Condition.Revisions wanted && wanted.revisions().length > 1) {
       throw new IllegalArgumentException(
@@ -46,7 +46,7 @@ final class SingleKey {
     return conditional(call, condition);
   }
 
-  /** What the head of an answer says of the key's record. */
+  /** Decodes a key's revisions and version from the response headers. */
   static WriteResult written(HttpResponse<byte[]> response) {
     HttpHeaders headers = response.headers();
     String etag = headers.firstValue("ETag").orElse("0");
@@ -57,7 +57,7 @@ final class SingleKey {
         number(headers.firstValue("Quorate-Version").orElse("0")));
   }
 
-  /** A record that was asked for. */
+  /** Decodes the response to a get. */
   static KeyValue found(byte[] key, HttpResponse<byte[]> response) {
     WriteResult record = written(response);
     return new KeyValue(
@@ -69,13 +69,13 @@ final class SingleKey {
         end(response));
   }
 
-  /** What an increment did. */
+  /** Decodes the response to an increment. */
   static Counted counted(HttpResponse<byte[]> response) {
     long count = number(new String(response.body(), StandardCharsets.UTF_8));
     return new Counted(count, written(response));
   }
 
-  /** What it says of the key's end. */
+  /** Decodes a key's remaining TTL and lease from the response headers. */
   private static Entry.End end(HttpResponse<byte[]> response) {
     String seconds = response.headers().firstValue("Quorate-Expires-In").orElse("");
     return new Entry.End(
@@ -83,7 +83,7 @@ final class SingleKey {
         number(response.headers().firstValue("Quorate-Lease").orElse("0")));
   }
 
-  /** A number that an answer has as text. */
+  /** Parses a number that a response carries as text. */
   static long number(String text) {
     try {
       return Long.parseLong(text);
@@ -94,7 +94,7 @@ final class SingleKey {
     }
   }
 
-  /** The target of a key. */
+  /** The URL path of a key. */
   static String path(byte[] key) {
     if (key.length == 0) {
       throw QuorateException.invalid("the key is empty").thrownHere();

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The body of a streaming response: a publisher on success, else the buffered error.
  *
- * @param content of a success; null for an error
- * @param refusal what a refusal says, which is short
+ * @param content the body of a successful response; null for an error
+ * @param refusal the body of an error response, which is short
  */
 record StreamBody(Flow.@Nullable Publisher<List<ByteBuffer>> content, byte[] refusal) {
   private static final byte[] NONE = {};

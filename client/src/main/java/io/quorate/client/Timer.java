@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 final class Timer {
   private Timer() {}
 
-  /** Cancelling what is returned, before it is due, is as if it had not been asked for. */
+  /** Runs the task after the delay, unless the returned future is cancelled first. */
   static Future<?> in(Duration delay, Runnable task) {
     CompletableFuture<Boolean> due =
         new CompletableFuture<Boolean>()

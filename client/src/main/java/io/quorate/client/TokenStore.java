@@ -5,41 +5,44 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a client keeps its tokens: in memory, or in a file that several processes share.
+ * Stores a client's tokens: in memory, or in a file that several processes share.
  *
- * <p>A refresh token may be good for one use only, so two threads or two processes must not spend
- * the same one: {@link #renew} is the one place where tokens are replaced, and an implementation
- * runs it under a lock as wide as its storage. Safe for use by many threads.
+ * <p>A refresh token may be single-use, so two threads or processes must not use the same one. Only
+ * {@link #renew} refreshes tokens, and an implementation runs it under a lock that covers all users
+ * of its storage. Implementations must be thread-safe.
  */
 public interface TokenStore {
-  /** Does not wait for a renewal, whose response may need the calling thread. */
+  /**
+   * Returns the stored tokens. Must not block on a refresh, whose response may need the calling
+   * thread.
+   */
   Optional<Tokens> load();
 
-  /** Keeps what a login gave. */
+  /** Stores the tokens of a login. */
   void save(Tokens tokens);
 
-  /** Forgets everything. */
+  /** Deletes the stored tokens. */
   void clear();
 
   /**
-   * Replaces {@code stale} by what {@code exchange} makes of it, and returns what is stored then.
-   * When someone else has replaced it meanwhile, {@code exchange} is not called.
+   * Replaces {@code stale} with the result of {@code exchange}, and returns the stored tokens. If
+   * another caller has already replaced them, {@code exchange} is not called.
    */
   Tokens renew(Tokens stale, UnaryOperator<Tokens> exchange);
 
-  /** A store that ends with the process. */
+  /** Returns an empty in-memory store. */
   static TokenStore inMemory() {
     return new InMemory();
   }
 
-  /** A store that holds {@code tokens} already. */
+  /** Returns an in-memory store that holds {@code tokens}. */
   static TokenStore of(Tokens tokens) {
     TokenStore store = new InMemory();
     store.save(tokens);
     return store;
   }
 
-  /** Replaced under its own monitor, which a renewal holds while it waits for the server. */
+  /** An in-memory store. Writes take its monitor, which a refresh holds during its request. */
   final class InMemory implements TokenStore {
     private volatile @Nullable Tokens tokens;
 

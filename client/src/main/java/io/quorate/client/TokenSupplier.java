@@ -20,9 +20,9 @@ final class TokenSupplier {
   private record Renewal(Tokens stale, CompletableFuture<Tokens> renewed) {}
 
   /**
-   * Of a store.
+   * Creates a supplier that is backed by a store.
    *
-   * @param exchange gets new tokens for old ones, and may block
+   * @param exchange exchanges old tokens for new ones; may block
    */
   TokenSupplier(TokenStore store, UnaryOperator<Tokens> exchange) {
     this.store = store;
@@ -33,7 +33,7 @@ final class TokenSupplier {
     return store;
   }
 
-  /** Tokens that do not end right now; fails with UNAUTHENTICATED for who is not signed in. */
+  /** The tokens, refreshed if about to expire; fails with UNAUTHENTICATED if not signed in. */
   CompletableFuture<Tokens> current() {
     Optional<Tokens> stored = store.load();
     if (stored.isEmpty()) {
@@ -45,7 +45,7 @@ final class TokenSupplier {
         : CompletableFuture.completedFuture(tokens);
   }
 
-  /** What stands in the place of {@code stale}. Whoever cancels it stops waiting, no more. */
+  /** Refreshes {@code stale}. Cancelling the future does not cancel the shared refresh. */
   synchronized CompletableFuture<Tokens> renew(Tokens stale) {
     Renewal running = renewal;
     if (running == null || running.renewed().isDone() || !running.stale().equals(stale)) {

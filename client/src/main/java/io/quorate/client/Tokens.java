@@ -4,17 +4,17 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What signing in gave: a short-lived token that goes with every request, and one to get the next.
+ * The tokens of a login: a short-lived access token for every request, and a refresh token.
  *
  * @param refreshToken null when there is none, as with a token from the environment
- * @param expiresAt when the access token ends; null when that is not known
+ * @param expiresAt when the access token expires; null if unknown
  */
 public record Tokens(
     String accessToken, @Nullable String refreshToken, @Nullable Instant expiresAt) {
-  /** Renewed this long before it ends, so that it does not end on its way to the server. */
+  /** A token is refreshed this long before its expiry, so that it does not expire in transit. */
   private static final long RENEW_BEFORE_SECONDS = 20;
 
-  /** A token from elsewhere, which is used as it is and can't be renewed. */
+  /** Wraps an access token that was obtained elsewhere. It can't be refreshed. */
   public static Tokens of(String accessToken) {
     return new Tokens(accessToken, null, null);
   }
@@ -27,7 +27,7 @@ public record Tokens(
     return expiresAt != null && now.isAfter(expiresAt.minusSeconds(RENEW_BEFORE_SECONDS));
   }
 
-  /** Secrets stay out of logs. */
+  /** Omits the tokens, to keep them out of logs. */
   @Override
   public String toString() {
     return "Tokens[expiresAt=" + expiresAt + "]";

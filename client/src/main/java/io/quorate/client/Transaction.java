@@ -8,8 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Comparisons and what follows from them, atomically: if all of them hold, the operations of one
- * branch happen, else those of the other; all at one revision or, when one can't be done, none.
+ * An atomic if-then-else transaction. If all comparisons hold, the success branch runs; otherwise
+ * the failure branch does. All operations of the branch apply at one revision; if one fails, none
+ * applies.
  *
  * <pre>{@code
  * Transaction pay =
@@ -23,19 +24,19 @@ import org.jspecify.annotations.Nullable;
  *         .build();
  * }</pre>
  *
- * <p>Operations see what those before them did. All keys must be of one shard, as keys with a
- * common {@code {tag}} are. It is encoded as it is built and does not change afterwards: safe for
- * many threads, and to be committed as often as wanted.
+ * <p>Each operation sees the effects of the earlier ones. All keys must be in one shard, as keys
+ * with the same {@code {tag}} are. A transaction is encoded when it is built. It is immutable and
+ * thread-safe, and can be committed repeatedly.
  */
 public final class Transaction {
   private final byte[] body;
   private final List<Operations.Kind> success;
   private final List<Operations.Kind> failure;
 
-  /** The same for storage nodes; null where only the JSON is known. */
+  /** The transaction as protobuf, for storage nodes; null if it was built from JSON. */
   private final @Nullable TxnRequest message;
 
-  /** Takes the body as its own. */
+  /** Takes ownership of the body. */
   Transaction(
       byte[] body,
       List<Operations.Kind> success,
@@ -47,28 +48,28 @@ public final class Transaction {
     this.failure = List.copyOf(failure);
   }
 
-  /** Begins with what must hold. */
+  /** Starts a transaction with its comparisons. */
   public static Comparisons when() {
     return new Comparisons();
   }
 
-  /** Begins with operations that need nothing to hold: they happen together or not at all. */
+  /** Starts a transaction without comparisons. Its operations apply together or not at all. */
   public static Operations always() {
     return when().then();
   }
 
   /**
-   * A transaction in the JSON of {@code POST /v1/txn}. It is sent as it is; all but its form and
-   * the names of its operations is for the server to judge.
+   * Creates a transaction from the JSON body of {@code POST /v1/txn}, which is sent unchanged. The
+   * client checks only its structure and operation names; the server validates the rest.
    *
-   * @throws MalformedJsonException with line and column of what is wrong
+   * @throws MalformedJsonException with the line and column of the error
    * @throws QuorateException when it has too many operations
    */
   public static Transaction ofJson(byte[] json) throws MalformedJsonException {
     return TransactionJson.read(json.clone());
   }
 
-  /** The body of {@code POST /v1/txn}. */
+  /** Returns the JSON body of {@code POST /v1/txn}. */
   public byte[] toJson() {
     return body.clone();
   }
@@ -81,12 +82,12 @@ public final class Transaction {
     return BodyPublishers.ofByteArray(body);
   }
 
-  /** What the results must be of. */
+  /** The operation types of a branch, which its results must match. */
   List<Operations.Kind> operations(boolean succeeded) {
     return succeeded ? success : failure;
   }
 
-  /** What only reads can be sent as often as a get can. */
+  /** A read-only transaction is as safe to retry as a get. */
   HttpCall.Effect effect() {
     boolean writes = success.stream().anyMatch(Operations.Kind::writes);
     return writes || failure.stream().anyMatch(Operations.Kind::writes)

@@ -15,8 +15,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads of a transaction in JSON what its results must be known by: the names of its operations.
- * The rest is skipped, since the server judges it and knows its rules better.
+ * Extracts the operation names from a JSON transaction; they are needed to decode its results. The
+ * rest is skipped, since the server validates it.
  */
 final class TransactionJson {
   private static final JsonFactory FACTORY =
@@ -38,7 +38,7 @@ final class TransactionJson {
     } catch (JsonProcessingException e) {
       throw malformed(e.getLocation(), e.getOriginalMessage());
     } catch (IOException e) {
-      // What begins as UTF-16 or UTF-32 would, and is neither.
+      // The input starts like UTF-16 or UTF-32, but is neither.
       throw new MalformedJsonException(String.valueOf(e.getMessage()));
     }
   }

@@ -4,46 +4,45 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What became of a transaction. Its results are those of the branch that happened, in the order of
- * its operations.
+ * The result of a transaction, with one entry for each operation of the branch that ran, in order.
  *
  * @param succeeded whether all comparisons held
- * @param revision of all that was written; of what was read, when nothing was
+ * @param revision the revision of the writes, or of the reads if nothing was written
  */
 public record TransactionResult(boolean succeeded, long revision, List<Step> results) {
 
-  /** What one operation found or did. */
+  /** The result of one operation. */
   public sealed interface Step permits Got, Wrote, Deleted, Counted {}
 
-  /** Of a get: empty when the key is absent. */
+  /** The result of a get; empty if the key is absent. */
   public record Got(Optional<KeyValue> item) implements Step {}
 
-  /** Of a put or an append. */
+  /** The result of a put or an append. */
   public record Wrote(WriteResult write) implements Step {}
 
-  /** Of deletions: how many keys went. */
+  /** The result of a delete or a range delete: the number of keys deleted. */
   public record Deleted(long count) implements Step {}
 
   public TransactionResult {
     results = List.copyOf(results);
   }
 
-  /** What the get at that index found. */
+  /** Returns the result of the get at the index. */
   public Optional<KeyValue> got(int index) {
     return step(index, Got.class).item();
   }
 
-  /** What the put or append at that index did. */
+  /** Returns the result of the put or append at the index. */
   public WriteResult wrote(int index) {
     return step(index, Wrote.class).write();
   }
 
-  /** How many keys the deletion at that index deleted. */
+  /** Returns the number of keys that the delete at the index removed. */
   public long deleted(int index) {
     return step(index, Deleted.class).count();
   }
 
-  /** What the increment at that index did. */
+  /** Returns the result of the increment at the index. */
   public Counted counted(int index) {
     return step(index, Counted.class);
   }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Sends calls over HTTP to a gateway, or directly to storage nodes. {@link Attempts} has the retry
  * rules. Thread-safe.
  *
- * @param direct null for a transport that knows the gateway only
+ * @param direct null for a transport that uses only the gateway
  */
 record Transport(
     HttpClient http,
@@ -43,7 +43,7 @@ record Transport(
     return new Transport(http, server, newCredentials, retries, timeout, userAgent, direct);
   }
 
-  /** The same, that goes to storage nodes where it can. */
+  /** Returns a transport that uses direct access where it can. */
   Transport by(Direct way) {
     return new Transport(http, server, credentials, retries, timeout, userAgent, way);
   }
@@ -53,21 +53,21 @@ record Transport(
     return Blocking.await(send(call, answer), call.effect());
   }
 
-  /** Sends a request for tokens, which carries none. */
+  /** Sends a token request, which carries no access token. */
   <T> CompletableFuture<T> sendAnonymous(HttpCall call, ResponseDecoder<T> answer) {
     return new Attempts<>(throughGateway(call, answer), call.effect(), null, retries, timeout)
         .start();
   }
 
-  /** Completes with what the answer says, or with a QuorateException for every other end. */
+  /** Sends a call through the gateway; completes with its result or a QuorateException. */
   <T> CompletableFuture<T> send(HttpCall call, ResponseDecoder<T> answer) {
     return start(call, throughGateway(call, answer));
   }
 
   /**
-   * The same, straight to a storage node where that is open.
+   * Sends a call directly to a storage node if possible, else through the gateway.
    *
-   * @param onNode how a node takes the call; null when it can't
+   * @param onNode builds the call for a node; returns null if nodes do not support it
    */
   <T> CompletableFuture<T> send(
       HttpCall call,
@@ -85,7 +85,7 @@ record Transport(
         exchange(call, BodyHandlers.ofByteArray(), tokens, remaining, read(call, answer));
   }
 
-  /** The body of a successful answer, as it comes: for streams, whose bodies have no deadline. */
+  /** Sends a call and streams its response body. The deadline does not apply to the body. */
   CompletableFuture<Flow.Publisher<List<ByteBuffer>>> stream(HttpCall call) {
     Function<HttpResponse<StreamBody>, AttemptResult<Flow.Publisher<List<ByteBuffer>>>> read =
         response -> {
@@ -136,7 +136,7 @@ record Transport(
         tried.whenComplete(
             (result, error) -> {
               late.cancel(true);
-              sent.cancel(true); // Nothing, unless nobody waits for it any more.
+              sent.cancel(true); // A no-op, unless the attempt timed out or was cancelled.
             });
     return tried;
   }

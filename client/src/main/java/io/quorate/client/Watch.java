@@ -25,20 +25,20 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>It reads ahead by a few events; who does not take them holds the server up and not its memory.
- * To be used by one thread at a time; {@link #close} by any.
+ * <p>The watch buffers a few events. Beyond that, a slow consumer causes backpressure on the server
+ * instead of using more memory. Only one thread at a time may read; any may call {@link #close}.
  */
 public final class Watch implements AutoCloseable {
   private static final int READ_AHEAD = 64;
 
   private final Inbox inbox = new Inbox();
 
-  /** An event, or the end. */
+  /** An event, or the terminal error. */
   private record Heard(@Nullable WatchEvent event, @Nullable Throwable end) {}
 
   private Watch() {}
 
-  /** Opens the first stream, so that what comes after this is told. */
+  /** Blocks until the first stream is open, so that every later change is delivered. */
   static Watch open(Transport transport, WatchRequest request) {
     Watch watch = new Watch();
     var unused = Blocking.read(WatchFeed.start(transport, request, watch.inbox));
@@ -46,9 +46,9 @@ public final class Watch implements AutoCloseable {
   }
 
   /**
-   * The next event; waits for it.
+   * Blocks until the next event, and returns it.
    *
-   * @throws QuorateException when the watch can't go on
+   * @throws QuorateException if the watch was closed or has failed permanently
    */
   public WatchEvent next() {
     while (true) {
@@ -59,7 +59,7 @@ public final class Watch implements AutoCloseable {
     }
   }
 
-  /** As {@link #next()}, but empty when nothing came in time. */
+  /** As {@link #next()}, but returns empty if no event arrives within the timeout. */
   public Optional<WatchEvent> next(Duration timeout) {
     try {
       Heard next = inbox.heard.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
@@ -76,7 +76,7 @@ public final class Watch implements AutoCloseable {
       var unused = inbox.subscription.thenAccept(subscription -> subscription.request(1));
       return event;
     }
-    inbox.heard.add(next); // Whoever asks again hears it again.
+    inbox.heard.add(next); // Later calls throw the same error.
     if (next.end() instanceof QuorateException error) {
       throw error.thrownHere();
     }
@@ -89,7 +89,7 @@ public final class Watch implements AutoCloseable {
     inbox.onError(ErrorCode.UNAVAILABLE.error("the watch was closed"));
   }
 
-  /** What was read ahead: as many events as were requested, and the end. */
+  /** The read-ahead buffer: at most the requested events, and the terminal error. */
   private static final class Inbox implements Flow.Subscriber<WatchEvent> {
     final BlockingQueue<Heard> heard = new LinkedBlockingQueue<>();
     final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();

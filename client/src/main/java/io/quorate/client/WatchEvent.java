@@ -4,9 +4,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one revision of a group did to the watched keys: a transaction comes whole.
+ * The changes to the watched keys at one revision of a group. A transaction is never split.
  *
- * @param resumeToken where a later watch of the same keys goes on after this event
+ * @param resumeToken resumes a later watch of the same keys after this event
  */
 public record WatchEvent(String group, long revision, List<Change> changes, String resumeToken) {
   public WatchEvent {
@@ -14,10 +14,11 @@ public record WatchEvent(String group, long revision, List<Change> changes, Stri
   }
 
   /**
-   * One key's change.
+   * The change of one key.
    *
-   * @param put what the key holds since; null when it was deleted or has expired
-   * @param previous what it held before, when that was asked for; null when it was absent
+   * @param put the key's new record; null if the key was deleted or has expired
+   * @param previous the key's previous record; null if the key was absent, or previous values were
+   *     not requested
    */
   public record Change(byte[] key, @Nullable KeyValue put, @Nullable KeyValue previous) {
     public boolean isPut() {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * client's threads; no thread waits.
  */
 final class WatchFeed implements Emitter.Source {
-  /** The server gives a sign of life every 15 seconds. */
+  /** The server sends a heartbeat every 15 seconds. */
   private static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(45);
 
   private static final Duration IDLE_CHECK_INTERVAL = Duration.ofSeconds(15);
@@ -36,7 +36,7 @@ final class WatchFeed implements Emitter.Source {
   private volatile long aliveNanos = System.nanoTime();
   private volatile boolean closed;
 
-  /** The backoff or the request while there is no stream. */
+  /** The backoff timer or the pending request of a reconnect. */
   private final StepInFlight reconnect = new StepInFlight();
 
   private final StepInFlight idleCheck = new StepInFlight();
@@ -50,9 +50,10 @@ final class WatchFeed implements Emitter.Source {
   }
 
   /**
-   * Opens a stream, and subscribes then: what is acknowledged after {@code onSubscribe} is told.
+   * Opens a stream, then calls {@code onSubscribe}: every change that is acknowledged after that is
+   * delivered.
    *
-   * @return completes when it is open
+   * @return completes when the stream is open
    */
   static CompletableFuture<Flow.Publisher<List<ByteBuffer>>> start(
       Transport transport, WatchRequest request, Flow.Subscriber<? super WatchEvent> subscriber) {
@@ -90,7 +91,7 @@ final class WatchFeed implements Emitter.Source {
     if (stream != null) {
       stream.readOn();
     }
-    // Else the next stream looks whether something is wanted.
+    // Otherwise the next stream checks for demand when it opens.
   }
 
   @Override
@@ -154,7 +155,7 @@ final class WatchFeed implements Emitter.Source {
     scheduleIdleCheck();
   }
 
-  /** One stream of the server, until it ends. Its signals come one after the other. */
+  /** One response stream from the server. Its signals are serial. */
   private final class Stream implements Flow.Subscriber<List<ByteBuffer>> {
     private final EventReader reader = new EventReader();
     private volatile Flow.@Nullable Subscription source;
@@ -212,7 +213,7 @@ final class WatchFeed implements Emitter.Source {
             end(why);
             return;
           }
-        } // Else a sign of life, or an event of a newer server.
+        } // Otherwise a heartbeat, or an event type of a newer server.
         token = event.id();
         failures.set(0);
       }

@@ -5,12 +5,13 @@ import io.quorate.proto.op.Limits;
 import java.util.Arrays;
 
 /**
- * What to watch, and from where on. Immutable; {@code with} methods make another one.
+ * The key range, filters and start position of a watch. Immutable: methods return a modified copy.
  *
- * @param start the first key, included; empty for the first of all
- * @param end the last key, not included; empty for beyond the last
- * @param after a {@link WatchEvent#resumeToken}: tells what came after it; empty for from now on
- * @param startRevision tells this revision first, where one group has all the keys; 0 for none
+ * @param start inclusive; empty to start at the first key
+ * @param end exclusive; empty for no upper bound
+ * @param after a {@link WatchEvent#resumeToken} to resume after; empty to start now
+ * @param startRevision the first revision to deliver, which requires all keys to be in one group; 0
+ *     for none
  */
 public record WatchRequest(
     byte[] start,
@@ -36,7 +37,7 @@ public record WatchRequest(
   }
 
   public static WatchRequest key(byte[] key) {
-    // The next key is longer by a zero byte, unless no key can be longer.
+    // A key's successor is the key plus a zero byte, unless the key has the maximum length.
     return key.length < Limits.MAX_KEY_BYTES
         ? range(key, Arrays.copyOf(key, key.length + 1))
         : prefix(key);
@@ -58,7 +59,7 @@ public record WatchRequest(
     return new WatchRequest(start, end, false, true, previousValues, after, startRevision);
   }
 
-  /** With what keys held before. */
+  /** Returns a request whose changes include each key's previous value. */
   public WatchRequest withPreviousValues() {
     return new WatchRequest(start, end, puts, deletes, true, after, startRevision);
   }
@@ -71,7 +72,7 @@ public record WatchRequest(
     return new WatchRequest(start, end, puts, deletes, previousValues, "", revision);
   }
 
-  /** The request's target, to go on after a token. */
+  /** The URL path and query that resume after a token. */
   String target(String resumeToken) {
     StringBuilder query = new StringBuilder();
     PercentEncoding.parameter(query, "start", start);

@@ -1,4 +1,4 @@
 package io.quorate.client;
 
-/** What a put did. */
+/** The result of a put or an append: the key's metadata after the write. */
 public record WriteResult(boolean created, long modRevision, long createRevision, long version) {}

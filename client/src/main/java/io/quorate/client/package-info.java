@@ -1,8 +1,8 @@
 /**
- * A Java client of Quorate: {@link io.quorate.client.QuorateClient} is the door.
+ * The Java client of Quorate. Start with {@link io.quorate.client.QuorateClient}.
  *
- * <p>What follows is one program, in pieces. A test takes it from here, compiles it, runs it on a
- * cluster, and compares what it prints with what the comments say.
+ * <p>The examples below form one program. A test compiles it, runs it against a cluster, and
+ * compares its output with the comments.
  *
  * <pre>{@code
  * import static java.nio.charset.StandardCharsets.UTF_8;
@@ -18,9 +18,9 @@
  *
  * <h2>Signing in</h2>
  *
- * A client belongs to one gateway, or to a load balancer in front of several. It is safe for many
- * threads: make one and share it. Signing in gives a token for some minutes, which the client
- * renews by itself for 12 hours.
+ * A client connects to one gateway, or to a load balancer in front of several. It is thread-safe:
+ * create one and share it. Signing in returns an access token that is valid for some minutes. The
+ * client refreshes it automatically until the session expires after 12 hours.
  *
  * <pre>{@code
  * QuorateClient client = QuorateClient.builder(URI.create("http://127.0.0.1:8080")).build();
@@ -30,8 +30,9 @@
  *
  * <h2>Writing and reading</h2>
  *
- * Keys and values are bytes; a key may also be given as text, which is encoded as UTF-8. What a get
- * finds has the revision of the write that made it, and how many writes there were.
+ * Keys and values are bytes; a key may also be given as text, which is encoded as UTF-8. A get
+ * returns the value, the revision of the key's last write, and its version: the number of writes
+ * since the key was created.
  *
  * <pre>{@code
  * Kv kv = client.kv();
@@ -42,7 +43,7 @@
  * System.out.println(kv.get("tutorial/village").isPresent()); // prints false
  * }</pre>
  *
- * A value of the past can be read for as long as the cluster keeps history.
+ * A past revision can be read until it is compacted.
  *
  * <pre>{@code
  * kv.put("tutorial/city", "Rome".getBytes(UTF_8));
@@ -53,8 +54,9 @@
  *
  * <h2>Conditions</h2>
  *
- * A write can want its key to be absent, to be there, or to be as it was read. When it is not, the
- * write is refused, and the error tells what is there.
+ * A write can require its key to be absent, to exist, or to be unchanged since it was read
+ * (compare-and-swap). If the condition does not hold, the write is rejected, and the error has the
+ * key's current revision.
  *
  * <pre>{@code
  * KeyValue read = kv.get(key).orElseThrow();
@@ -72,7 +74,7 @@
  *
  * <h2>Counters and logs</h2>
  *
- * Counting and appending need no condition and no loop: they happen where the value is.
+ * Increments and appends are atomic on the server, so they need no compare-and-swap loop.
  *
  * <pre>{@code
  * kv.increment("tutorial/visits", 1);
@@ -84,8 +86,8 @@
  *
  * <h2>Transactions</h2>
  *
- * Several keys change together or not at all. They must share a shard, as keys with the same <code>
- * {tag}</code> do. That a comparison does not hold is a result, not an error.
+ * A transaction changes several keys atomically. They must be in one shard, as keys with the same
+ * <code>{tag}</code> are. A failed comparison is a result, not an error.
  *
  * <pre>{@code
  * kv.put("{order-7}/state", "open".getBytes(UTF_8));
@@ -105,10 +107,10 @@
  * System.out.println(again.got(0).map(KeyValue::valueText).orElse("absent")); // prints paid
  * }</pre>
  *
- * <h2>Many keys at once</h2>
+ * <h2>Batches and scans</h2>
  *
- * A {@link io.quorate.client.Batch} saves round trips. Each of its operations succeeds or fails by
- * itself; the results stand in their order.
+ * A {@link io.quorate.client.Batch} saves round trips. Each of its operations succeeds or fails
+ * separately. The results are in the order of the operations.
  *
  * <pre>{@code
  * Batch batch = new Batch();
@@ -118,9 +120,8 @@
  * System.out.println(kv.batch(batch).stream().allMatch(BatchResult::ok)); // prints true
  * }</pre>
  *
- * A scan walks over keys in order. It fetches a page when one is used up, and all pages show the
- * same moment, whatever is written meanwhile. As a stream it fetches no page that nobody asks for,
- * and nothing needs to be closed.
+ * A scan iterates over keys in order and fetches pages lazily. All pages are read at the same
+ * revisions, so concurrent writes do not affect it. A scan needs no closing.
  *
  * <pre>{@code
  * ScanRequest rows = ScanRequest.prefix("tutorial/row/".getBytes(UTF_8)).withPageSize(2);
@@ -132,10 +133,10 @@
  *
  * <h2>Watches</h2>
  *
- * A watch tells every change that is acknowledged after it was opened, each once, and what one
- * transaction changed in one event. Connections may break and servers go: it goes on by itself.
- * Each event has a token, by which a program that was started anew goes on where it was; a page's
- * {@code revisions} are as good, to read first and watch from there.
+ * A watch delivers every change that is acknowledged after it was opened, exactly once. The changes
+ * of one transaction arrive in one event. The watch reconnects and resumes after connection and
+ * server failures. Each event has a resume token, from which a restarted program can continue. A
+ * watch can also start from a page's {@code revisions}: scan first, then watch from there.
  *
  * <pre>{@code
  * WatchRequest jobs = WatchRequest.prefix("tutorial/jobs/".getBytes(UTF_8));
@@ -153,11 +154,11 @@
  * }
  * }</pre>
  *
- * <h2>Keys that end</h2>
+ * <h2>TTLs and leases</h2>
  *
- * A key may end after a time, never earlier and perhaps later. Or it ends with a lease: a number
- * that keys are attached to, and that lives as long as it is kept alive. A held lease keeps itself
- * alive; closing it deletes its keys, and so does the end of the process, when its time is over.
+ * A key with a TTL expires after that time: never earlier, but possibly later. A key can also be
+ * attached to a lease, which lives as long as it is renewed. A held lease is renewed automatically.
+ * Closing it deletes its keys; if the process dies, they are deleted when the lease expires.
  *
  * <pre>{@code
  * PutOptions halfMinute = PutOptions.DEFAULT.endsAfter(Duration.ofSeconds(30));
@@ -174,11 +175,10 @@
  *
  * <h2>Locks and elections</h2>
  *
- * A lock has one holder at a time, and who waits for it gets it in the order of coming. A holder
- * that was paused for long may have lost it without knowing: so what the lock protects has to look
- * at the fencing token, which each holder has higher than all before. Keys with the lock's name as
- * their tag are looked after by the cluster: what is committed while the lock is held happens only
- * then.
+ * A lock has one holder at a time, and waiters acquire it in FIFO order. A holder that was paused
+ * can lose the lock without noticing. So the protected resource must check the fencing token, which
+ * increases with each holder. For keys with the lock's name as their tag, the cluster can do that
+ * check: a transaction that starts with {@code whileHeld()} succeeds only while the lock is held.
  *
  * <pre>{@code
  * try (Lock lock = client.locks().lock("nightly", Duration.ofSeconds(15))) {
@@ -190,7 +190,7 @@
  * }
  * }</pre>
  *
- * An election is a lock whose holder tells something to all, where it can be reached for instance.
+ * An election is a lock whose holder publishes a value, such as its address.
  *
  * <pre>{@code
  * byte[] address = "10.0.0.7:80".getBytes(UTF_8);
@@ -205,10 +205,10 @@
  * <h2>Errors</h2>
  *
  * Every failure is a {@link io.quorate.proto.error.QuorateException} with a code from {@link
- * io.quorate.proto.error.ErrorCode}. Calls are repeated by themselves while that can help and there
- * is time, 10 seconds unless the client is told otherwise; writes carry an id, so that each happens
- * once however often it was sent. {@code OUTCOME_UNKNOWN} means that nobody answered until the
- * deadline: the write may have happened or not.
+ * io.quorate.proto.error.ErrorCode}. The client retries transient errors, up to 8 attempts within
+ * 10 seconds by default. Writes carry an idempotency key, so a retry never applies one twice.
+ * {@code OUTCOME_UNKNOWN} means that no attempt got a definite response: the write may or may not
+ * have been applied.
  *
  * <pre>{@code
  * kv.put("tutorial/name", "no number".getBytes(UTF_8));
@@ -225,11 +225,11 @@
  * System.out.println(hasty.get("tutorial/name").isPresent()); // prints true
  * }</pre>
  *
- * <h2>Without waiting</h2>
+ * <h2>Asynchronous calls</h2>
  *
- * The same calls as futures, with the same rules; {@link io.quorate.client.AsyncClient} has the
- * small print. Scans and watches are {@link java.util.concurrent.Flow.Publisher publishers}, which
- * read no more than is asked of them.
+ * The key-value and lease calls are also available as futures, with the same guarantees; see {@link
+ * io.quorate.client.AsyncClient}. Scans and watches are {@link java.util.concurrent.Flow.Publisher
+ * publishers} with backpressure.
  *
  * <pre>{@code
  * AsyncKv async = client.async().kv();
@@ -243,11 +243,11 @@
  * System.out.println(page2.join().items().get(0).keyText()); // prints tutorial/row/c
  * }</pre>
  *
- * <h2>Straight to storage nodes</h2>
+ * <h2>Direct access to storage nodes</h2>
  *
- * Where the operator allows it, a client can ask storage nodes itself, one hop less. Nothing else
- * changes: what nodes can't do, or can't do now, goes through the gateway, and so does everything
- * where it is not allowed. Such a client has connections and a thread of its own: close it.
+ * If the operator allows it, a client can call storage nodes directly, which saves one hop. The API
+ * is the same. A call falls back to the gateway if nodes do not support it, are unavailable, or
+ * direct access is disabled. Such a client has its own connections and thread, so close it.
  *
  * <pre>{@code
  * URI server = URI.create("http://127.0.0.1:8080");
@@ -257,7 +257,7 @@
  * }
  * }</pre>
  *
- * <h2>Tidying up</h2>
+ * <h2>Cleaning up</h2>
  *
  * <pre>{@code
  * System.out.println(kv.deletePrefix("tutorial/".getBytes(UTF_8)) > 0); // prints true
