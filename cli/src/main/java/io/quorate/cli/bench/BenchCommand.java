@@ -69,7 +69,7 @@ import picocli.CommandLine.Parameters;
       "  quorate bench put --direct --node 127.0.0.1:7101"
     })
 public final class BenchCommand extends ResultCommand {
-  /** How requests travel. */
+  /** The wire protocol of the requests. */
   enum ProtocolName {
     HTTP,
     GRPC
@@ -130,7 +130,7 @@ public final class BenchCommand extends ResultCommand {
     Workload work = workload.workload(name);
     LoadPlan plan = load.plan(work, connection.timeout());
     QuorateClient client = client();
-    // Says what is wrong with address or sign-in before anything is written.
+    // Reports a wrong address or login before anything is written.
     var unused = client.auth().whoami();
     List<String> targets = direct ? storageNodes() : List.of();
     BenchReport.@Nullable Stored stored = noLoad ? null : store(work, client);

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 
-/** Writes all keys of a workload by batches, so that reads find them. */
+/** Writes all keys of a workload in batches, so that reads find them. */
 public final class Preload {
   private static final int SENDERS = 4;
   private static final int ENOUGH_BYTES = 1 << 20;
@@ -30,9 +30,9 @@ public final class Preload {
   private final AtomicLong stored = new AtomicLong();
 
   /**
-   * Ready to run.
+   * Prepares the load phase.
    *
-   * @param progress is told how many are stored, on any thread
+   * @param progress receives the number of keys stored so far, on any thread
    */
   public Preload(Workload workload, Kv kv, LongConsumer progress) {
     this.workload = workload;
@@ -42,9 +42,9 @@ public final class Preload {
   }
 
   /**
-   * Returns when all keys are there.
+   * Blocks until all keys are stored.
    *
-   * @throws CliException when one is refused
+   * @throws CliException if a key is rejected
    */
   public void run() throws InterruptedException {
     ExecutorService threads = Executors.newFixedThreadPool(SENDERS);

@@ -4,7 +4,7 @@ import io.quorate.cli.bench.workload.Distribution;
 import io.quorate.cli.bench.workload.Mix;
 import java.util.Locale;
 
-/** The workloads that can be asked for: single kinds of operations, and those of YCSB. */
+/** The named workloads: basic operation mixes, and those of YCSB. */
 @SuppressWarnings("ImmutableEnumChecker") // a mix is a record of numbers
 enum WorkloadName {
   PUT(Mix.PUTS, Distribution.UNIFORM),
@@ -18,7 +18,7 @@ enum WorkloadName {
 
   final Mix mix;
 
-  /** Unless another is asked for. */
+  /** The default key distribution. */
   final Distribution distribution;
 
   WorkloadName(Mix mix, Distribution distribution) {

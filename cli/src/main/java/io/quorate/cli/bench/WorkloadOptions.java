@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 
 /** Options for the keys, values and operation mix of a load test. */
 final class WorkloadOptions {
-  /** What a page of a scan holds at most. */
+  /** The maximum size of one page of a scan. */
   private static final int MAX_SCAN_BYTES = 4 << 20;
 
   private static final long MAX_KEYS = KeySpace.MAX_KEYS - KeySpace.MAX_KEYS / 10;

@@ -30,10 +30,10 @@ public record BatchSender(Kv kv, Duration retryFor) {
   }
 
   /**
-   * Returns when nothing is left to send.
+   * Blocks until each put is acknowledged or rejected.
    *
-   * @param numbers of the lines that the puts come from, in their order
-   * @throws QuorateException when the whole batch is refused, or time has run out
+   * @param numbers the input line number of each put, in order
+   * @throws QuorateException if the whole batch is rejected, or the retry time has run out
    */
   public void send(Batch puts, long[] numbers, Rejections rejections) throws InterruptedException {
     Batch batch = puts;
@@ -64,7 +64,7 @@ public record BatchSender(Kv kv, Duration retryFor) {
     }
   }
 
-  /** The indexes of the operations to send again. */
+  /** Reports rejected lines, and returns the indexes of the operations to retry. */
   private static int[] judge(List<BatchResult> results, long[] lines, Rejections rejections) {
     IntStream.Builder again = IntStream.builder();
     for (int i = 0; i < results.size(); i++) {
@@ -76,7 +76,7 @@ public record BatchSender(Kv kv, Duration retryFor) {
       if (repeatable(error)) {
         again.add(i);
       } else if (ExitCode.of(error) == ExitCode.NOT_ALLOWED) {
-        // It will be the same for every other line.
+        // Every other line would be denied too.
         throw error.error(detail(error, result));
       } else {
         rejections.reject(lines[i], error.code() + ": " + detail(error, result));

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate kv convert}: what other stores export, as an import takes it. */
+/** {@code quorate kv convert}: converts an etcd or Consul export to the import format. */
 @Command(
     name = "convert",
     header = "Convert an export of etcd or Consul to records for `kv import`.",
@@ -55,7 +55,8 @@ public final class ConvertCommand extends ShellCommand implements Callable<Integ
   }
 
   /**
-   * An array of records, or an object that has one as {@code kvs}; keys of Consul are plain text.
+   * Converts a JSON export. Consul's is an array of records with plain-text keys; etcd's is an
+   * object with the records in {@code kvs}.
    */
   private void json(OutputStream out) throws IOException {
     try (JsonParser json = ApiJson.MAPPER.createParser(file.toFile())) {

@@ -19,10 +19,10 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * A snapshot of etcd, as {@code etcdctl snapshot save} writes it: a bbolt file, with its SHA-256
- * behind it. Its bucket {@code key} has every version of every key, by its revision; a key of 18
- * bytes marks a deletion. Pages are read one by one, from the last one back, so that the first
- * version of a key that is met is its present one. For one thread.
+ * Reads an etcd snapshot, as {@code etcdctl snapshot save} writes it: a bbolt file followed by its
+ * SHA-256. The bucket {@code key} holds every version of every key by revision; an 18-byte revision
+ * marks a tombstone. Pages are read one at a time in reverse order, so the first version seen of a
+ * key is its latest. Not thread-safe.
  */
 record EtcdSnapshot(FileChannel file, int pageBytes, long root) implements AutoCloseable {
   private static final int MAGIC = 0xED0CDAED;
@@ -41,7 +41,7 @@ record EtcdSnapshot(FileChannel file, int pageBytes, long root) implements AutoC
   /** No tree is deeper, unless its pages form a cycle. */
   private static final int MAX_DEPTH = 32;
 
-  /** Takes a key with its value; the lease is 0 for none. */
+  /** Receives a key with its value; the lease is 0 for none. */
   interface Sink {
     void accept(byte[] key, byte[] value, long leaseId) throws IOException;
   }
@@ -64,7 +64,7 @@ record EtcdSnapshot(FileChannel file, int pageBytes, long root) implements AutoC
       if (file.size() % pageBytes == DIGEST_BYTES) {
         requireDigest(file);
       }
-      // Two pages take turns as the newest one.
+      // bbolt alternates between two meta pages; use the newer valid one.
       ByteBuffer second = read(file, pageBytes + PAGE_HEAD_BYTES, META_BYTES);
       boolean isSecond =
           !isValid(first) || (isValid(second) && second.getLong(48) > first.getLong(48));
@@ -94,7 +94,7 @@ record EtcdSnapshot(FileChannel file, int pageBytes, long root) implements AutoC
     }
   }
 
-  /** FNV-1a over all that is before it. */
+  /** Checks a meta page's magic number and its checksum, FNV-1a over the preceding bytes. */
   private static boolean isValid(ByteBuffer meta) {
     long hash = 0xcbf29ce484222325L;
     for (int i = 0; i < 56; i++) {
@@ -113,7 +113,7 @@ record EtcdSnapshot(FileChannel file, int pageBytes, long root) implements AutoC
     return bytes.flip().order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  /** Passes on the present keys, the last written one first. */
+  /** Passes the live keys to the sink, the most recently written first. */
   void forEach(Sink sink) throws IOException {
     Set<ByteString> seen = new HashSet<>();
     Visitor versions =
@@ -144,7 +144,7 @@ record EtcdSnapshot(FileChannel file, int pageBytes, long root) implements AutoC
           if ((flags & SUBBUCKET) != 0 && Arrays.equals(name, bucket)) {
             ByteBuffer head = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
             long page = head.getLong(0);
-            // A small bucket has its only page behind its head.
+            // A small bucket is inline: its only page follows its header.
             visit(
                 page == 0
                     ? head.position(BUCKET_HEAD_BYTES).slice().order(ByteOrder.LITTLE_ENDIAN)
@@ -159,7 +159,7 @@ record EtcdSnapshot(FileChannel file, int pageBytes, long root) implements AutoC
     void accept(int flags, byte[] key, byte[] value) throws IOException;
   }
 
-  /** Visits the elements of a page and those below it, the last one first. */
+  /** Visits the elements of a page and its descendants, in reverse order. */
   private void visit(ByteBuffer page, int depth, Visitor visitor) throws IOException {
     if (depth > MAX_DEPTH) {
       throw damaged("its pages form a cycle");

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code quorate kv export}: records of one moment, in key order, as an import takes them. */
+/** {@code quorate kv export}: writes records in key order, each group at one revision. */
 @Command(
     name = "export",
     header = "Write records as NDJSON, in key order.",

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Objects;
 
 /**
- * How far an export came.
+ * The checkpoint of an export.
  *
  * @param owner the user, the cluster and the prefix
- * @param pageToken of the next page
- * @param bytes how much of the partial file is good
+ * @param pageToken the token of the next page
+ * @param bytes the length of the valid part of the partial file
  */
 record ExportState(
     @JsonProperty("source") String owner,

@@ -24,7 +24,7 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Writes pages of a scan as canonical lines, a page in memory at a time. For one thread. */
+/** Writes a scan as canonical NDJSON, with one page in memory at a time. Not thread-safe. */
 final class Exporter {
   private static final int PAGE_ROWS = 5_000;
   private static final long SAVE_EVERY_NANOS = 1_000_000_000;
@@ -52,19 +52,19 @@ final class Exporter {
         + skippedText(skipped);
   }
 
-  /** How many keys of leases were skipped. */
+  /** The number of keys that were skipped because they are attached to a lease. */
   long skipped() {
     return skipped;
   }
 
-  /** The end of a summary; empty when nothing was skipped. */
+  /** The suffix of a summary; empty when nothing was skipped. */
   static String skippedText(long skipped) {
     return skipped == 0
         ? ""
         : String.format(Locale.ROOT, ", skipped %,d keys of leases, locks and elections", skipped);
   }
 
-  /** To a pipe; ends early when nobody reads it any more. */
+  /** Exports to a stream; stops early if its reader has closed it. */
   void toStream(PrintStream out) throws IOException {
     String token = null;
     do {
@@ -73,7 +73,7 @@ final class Exporter {
     progress.clear();
   }
 
-  /** To a file, which is there when it is complete. */
+  /** Exports to a partial file, which is renamed when it is complete. */
   void toFile(Path file, StateFile<ExportState> state, boolean restart) throws IOException {
     Path partial = file.resolveSibling(file.getFileName() + ".partial");
     Optional<ExportState> kept =
@@ -86,7 +86,7 @@ final class Exporter {
       do {
         token = pageOrExplain(token, out);
         if (token != null && System.nanoTime() - savedAt > SAVE_EVERY_NANOS) {
-          // The file first: what the state vouches for must be there.
+          // Sync the data before saving the checkpoint that refers to it.
           channel.force(false);
           state.save(new ExportState(state.owner(), token, channel.position(), records, skipped));
           savedAt = System.nanoTime();

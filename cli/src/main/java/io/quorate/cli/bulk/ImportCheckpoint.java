@@ -21,13 +21,13 @@ final class ImportCheckpoint {
 
   private final Progress progress;
 
-  /** Batches that are done, by number, whose predecessors are not. */
+  /** Batches that were acknowledged out of order, by number. */
   private final Map<Long, InputPosition> early = new TreeMap<>();
 
-  /** The number of the first batch that is not done. */
+  /** The number of the first batch that is not acknowledged. */
   private long nextBatch;
 
-  /** Null when nothing is kept, also after it could not be written. */
+  /** Null if progress is not saved, or after a save has failed. */
   private @Nullable StateFile<ImportState> file;
 
   private InputPosition position = InputPosition.START;
@@ -40,7 +40,7 @@ final class ImportCheckpoint {
     this.progress = progress;
   }
 
-  /** Moves the reader behind what is acknowledged, having made sure that it is the same input. */
+  /** Advances the reader to the checkpoint, and verifies that the input is unchanged. */
   synchronized InputPosition start(LineReader reader, boolean restart) throws IOException {
     Optional<ImportState> kept = file == null || restart ? Optional.empty() : file.load();
     if (kept.isEmpty()) {
@@ -48,7 +48,7 @@ final class ImportCheckpoint {
     }
     InputPosition wanted = kept.get().position();
     while (reader.position().lines() < wanted.lines() && reader.next()) {
-      // The reader sums up what it passes.
+      // The reader checksums the lines that it skips.
     }
     InputPosition found = reader.position();
     if (found.bytes() != wanted.bytes() || found.crc32c() != wanted.crc32c()) {
@@ -63,9 +63,9 @@ final class ImportCheckpoint {
   }
 
   /**
-   * Notes an acknowledged batch.
+   * Records an acknowledged batch.
    *
-   * @param end the position behind its last line
+   * @param end the position after its last line
    * @param rejections how many lines were rejected since the batch before it
    */
   synchronized void done(long batch, InputPosition end, int rejections) {
@@ -80,8 +80,8 @@ final class ImportCheckpoint {
   }
 
   /**
-   * Saves the position, unless the import is complete. It matters less than the import, which goes
-   * on without it.
+   * Saves the position, unless the import is complete. If saving fails, the import continues
+   * without a checkpoint.
    */
   synchronized void keep() {
     if (file == null || completed || position.equals(saved)) {
@@ -101,7 +101,7 @@ final class ImportCheckpoint {
     }
   }
 
-  /** Everything is acknowledged: there is nothing to resume. */
+  /** Deletes the checkpoint, once everything is acknowledged. */
   synchronized void complete() throws IOException {
     completed = true;
     if (file != null) {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate kv import}: a file of records into the store, in parallel batches. */
+/** {@code quorate kv import}: writes the records of an NDJSON file in parallel batches. */
 @Command(
     name = "import",
     header = "Write the records of an NDJSON file.",
@@ -76,7 +76,7 @@ public final class ImportCommand extends ResultCommand {
   @Option(names = "--dry-run", description = "Check all lines without writing any.")
   boolean dryRun;
 
-  /** What a program gets. */
+  /** The machine-readable output of an import. */
   private record Report(
       long imported, long skipped, long rejected, long resumedAtLine, long elapsedMs) {}
 
@@ -156,7 +156,7 @@ public final class ImportCommand extends ResultCommand {
     return new StateFile<>(file, ImportState.class, target);
   }
 
-  /** Runs while the process is being ended by a signal; the exit code is the signal's. */
+  /** The shutdown hook for a signal; the signal determines the exit code. */
   private void interrupted(Importer importer, ImportCheckpoint resumption, Progress progress) {
     try {
       importer.stop(Duration.ofSeconds(3));
@@ -168,7 +168,7 @@ public final class ImportCommand extends ResultCommand {
     resumption.interrupted();
   }
 
-  /** Imports into nowhere. */
+  /** Runs a dry run: parses all lines and discards the batches. */
   private int check(InputStream in, Progress progress) throws IOException, InterruptedException {
     Importer.Sender discard = (puts, lines, rejections) -> {};
     ImportCheckpoint unsaved = new ImportCheckpoint(null, progress);

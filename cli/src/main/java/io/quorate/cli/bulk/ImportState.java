@@ -5,10 +5,9 @@ import java.util.HexFormat;
 import java.util.Objects;
 
 /**
- * How far an import came.
+ * The saved checkpoint of an import.
  *
- * @param owner the user and the cluster: an input that one cluster has acknowledged is news to
- *     another
+ * @param owner the user and the cluster; a checkpoint is not valid for another cluster
  */
 record ImportState(
     @JsonProperty("target") String owner, long lines, long bytes, String crc32c, long rejected)

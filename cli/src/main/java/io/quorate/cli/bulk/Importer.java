@@ -29,13 +29,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class Importer {
   /**
-   * Where an import ended up.
+   * The totals of an import.
    *
-   * @param skipped records of leases
+   * @param skipped the number of records that are attached to a lease
    */
   record Outcome(long imported, long skipped, long rejected) {}
 
-  /** Returns when each put of a batch is acknowledged or rejected. */
+  /** Sends a batch, and blocks until each put is acknowledged or rejected. */
   interface Sender {
     void send(Batch puts, long[] lines, BatchSender.Rejections rejections)
         throws InterruptedException;
@@ -62,9 +62,9 @@ final class Importer {
   /**
    * Prepares an import.
    *
-   * @param reader behind the last line that is acknowledged
+   * @param reader positioned after the last acknowledged line
    * @param progress receives each rejected line, with {@code keepGoing}
-   * @param keepGoing whether to go on after such a line
+   * @param keepGoing whether to continue after a rejected line
    */
   Importer(
       LineReader reader,
@@ -104,7 +104,7 @@ final class Importer {
     return new Outcome(imported.get(), skipped, rejected.get());
   }
 
-  /** Takes no more, and waits so long for what is in flight. */
+  /** Stops reading, and waits at most that long for the batches in flight. */
   void stop(Duration patience) throws InterruptedException {
     stopping.set(true);
     boolean unused = ended.await(patience.toMillis(), TimeUnit.MILLISECONDS);
@@ -122,7 +122,7 @@ final class Importer {
     try {
       put = parser.parse(reader.buffer(), reader.offset(), reader.length());
     } catch (MalformedJsonException e) {
-      // What stands before the bad line is good and goes out first.
+      // Send the valid lines before the malformed one first.
       dispatch(senders, reader.positionBefore());
       reject(current, reader.line(), String.valueOf(e.getMessage()));
       return;
@@ -177,7 +177,7 @@ final class Importer {
     } catch (RuntimeException e) {
       fail(e);
     } catch (Error e) {
-      // Such as a lack of memory: nobody else would hear that the batch is missing.
+      // Such as OutOfMemoryError: otherwise the batch would be lost silently.
       fail(new IllegalStateException("a batch was not sent: " + e, e));
     } finally {
       batch.done.countDown();
@@ -195,7 +195,7 @@ final class Importer {
     }
   }
 
-  /** The first failure is the one to tell; those after it follow from it. */
+  /** Stops the import. Only the first failure is reported; later ones follow from it. */
   private void fail(RuntimeException cause) {
     failure.compareAndSet(null, cause);
     stopping.set(true);

@@ -1,11 +1,10 @@
 package io.quorate.cli.bulk;
 
 /**
- * A place between two lines of an input, and what came before it.
+ * A position between two lines of an input.
  *
- * @param crc32c over all bytes before it: the fingerprint by which a later run knows that it reads
- *     the same input
- * @param rejected how many lines before it were rejected
+ * @param crc32c the checksum of all preceding bytes, with which a later run verifies its input
+ * @param rejected the number of preceding lines that were rejected
  */
 record InputPosition(long lines, long bytes, int crc32c, long rejected) {
   static final InputPosition START = new InputPosition(0, 0, 0, 0);

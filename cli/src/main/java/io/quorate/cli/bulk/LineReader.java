@@ -11,18 +11,18 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * Lines as bytes, with the position that follows each. The line is a window into a buffer that the
- * next call uses again: nothing is copied or decoded. For one thread.
+ * Reads lines as bytes, and tracks the position after each. A line is a view of a buffer that the
+ * next call reuses: nothing is copied or decoded. Not thread-safe.
  */
 final class LineReader {
-  /** Beyond what any record can take: a value of 1 MiB as escapes, six bytes each. */
+  /** Larger than any record: a 1 MiB value with every byte escaped takes 6 MiB. */
   static final int MAX_LINE_BYTES = 8 << 20;
 
   private final InputStream in;
   private final CRC32C crc = new CRC32C();
   private byte[] buffer = new byte[256 << 10];
 
-  /** The line is {@code [start, end)} of the buffer; what is read reaches to {@code filled}. */
+  /** The line is {@code [start, end)} of the buffer; valid data ends at {@code filled}. */
   private int start;
 
   private int end;
@@ -85,7 +85,7 @@ final class LineReader {
     return true;
   }
 
-  /** Reads more behind what there is; makes room first by dropping lines that are done. */
+  /** Reads more input, after dropping the consumed lines from the buffer. */
   private boolean fill() throws IOException {
     if (start > 0) {
       System.arraycopy(buffer, start, buffer, 0, filled - start);
@@ -115,7 +115,7 @@ final class LineReader {
     return end - start;
   }
 
-  /** Whether the line says nothing. */
+  /** Whether the line has only whitespace. */
   boolean blank() {
     for (int i = start; i < end; i++) {
       if (buffer[i] != ' ' && buffer[i] != '\t' && buffer[i] != '\r') {
@@ -130,12 +130,12 @@ final class LineReader {
     return lines;
   }
 
-  /** The position behind the line. */
+  /** The position after the line. */
   InputPosition position() {
     return new InputPosition(lines, bytes, (int) crc.getValue(), 0);
   }
 
-  /** The position in front of the line. */
+  /** The position before the line. */
   InputPosition positionBefore() {
     return before;
   }

@@ -10,8 +10,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Records that are sent together: filled by the reader, then handed to a sender and not changed
- * again. No key is in it twice, so its operations can be repeated one by one.
+ * Records that are sent together. The reader fills the batch, then hands it to a sender and no
+ * longer changes it. Its keys are distinct, so its operations can be retried individually.
  */
 final class PendingBatch {
   /** Small enough that several in flight keep both sides busy. */
@@ -36,7 +36,7 @@ final class PendingBatch {
     batch.put(put.key(), put.value(), put.options());
   }
 
-  /** The numbers of the operations' lines, in order. */
+  /** The input line number of each operation, in order. */
   long[] lines() {
     return Arrays.copyOf(lines, batch.size());
   }

@@ -5,9 +5,8 @@ import io.quorate.cli.output.StatusLine;
 import java.util.Locale;
 
 /**
- * What a person sees of an import or an export: messages, and one line on a terminal that says how
- * far it is and how long it will take. That line shows after a second, and never in a pipe or a
- * log. For many threads.
+ * The progress display of an import or an export: messages, and a status line with the progress and
+ * the remaining time. The status line appears after a second, and only on a terminal. Thread-safe.
  */
 final class Progress implements BatchSender.Rejections {
   private static final long FIRST_MS = 1_000;
@@ -18,7 +17,7 @@ final class Progress implements BatchSender.Rejections {
   private final StatusLine line;
   private final String verb;
 
-  /** 0 when the end is not known. */
+  /** 0 if the input's size is unknown. */
   private final long totalBytes;
 
   private final long begun = System.nanoTime();
@@ -59,13 +58,13 @@ final class Progress implements BatchSender.Rejections {
             leftSeconds);
   }
 
-  /** Says something in the place of the line. */
+  /** Clears the status line and prints a message. */
   void say(String message) {
     line.clear();
     shell.say(message);
   }
 
-  /** Shows a rejected line of the input, if it is one of the first. */
+  /** Prints a rejected input line, up to a limit. */
   @Override
   public synchronized void reject(long lineNumber, String why) {
     rejections++;
@@ -76,7 +75,7 @@ final class Progress implements BatchSender.Rejections {
     }
   }
 
-  /** Removes the line, so that a result can take its place. */
+  /** Clears the status line before a result is printed. */
   void clear() {
     line.clear();
   }

@@ -16,20 +16,20 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One line to one record, as exports and scans write it. Revisions and versions are skipped, an
- * unknown member is rejected: it may be a misspelt one.
+ * Parses one NDJSON line, as exports and scans write it, into a record. Revisions and versions are
+ * ignored. An unknown field is rejected, since it may be a typo.
  */
 final class RecordParser {
   private final JsonFactory json = new JsonFactory();
 
   /**
-   * A key, its value, and when it ends.
+   * A key with its value and expiry.
    *
-   * @param expiresInMs what was left of its time to live; -1 when it has none
-   * @param isLeased whether the key ends with a lease, which no other cluster or time has
+   * @param expiresInMs the remaining TTL; -1 for none
+   * @param isLeased whether the key is attached to a lease, which an import can't restore
    */
   record ParsedRecord(byte[] key, byte[] value, long expiresInMs, boolean isLeased) {
-    /** The shortest time to live is a second: a key never ends early. */
+    /** Rounds the TTL up to the minimum of one second, so that a key never expires early. */
     PutOptions options() {
       return expiresInMs < 0
           ? PutOptions.DEFAULT
@@ -38,7 +38,7 @@ final class RecordParser {
     }
   }
 
-  /** The record of a line. */
+  /** Parses one line. */
   ParsedRecord parse(byte[] buffer, int offset, int length) throws IOException {
     byte @Nullable [] key = null;
     byte @Nullable [] value = null;
@@ -108,7 +108,7 @@ final class RecordParser {
       throw new MalformedJsonException(
           "the value has %s bytes, more than %s".formatted(value.length, Limits.MAX_VALUE_BYTES));
     }
-    // Older exports hold the places of locks and elections without their leases.
+    // Older exports have the queue keys of locks and elections without their leases.
     return new ParsedRecord(key, value, expiresInMs, hasLease || QueueName.isPlace(key));
   }
 }

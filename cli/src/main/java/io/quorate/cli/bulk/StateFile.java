@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state file of an import or an export, from which the same command resumes.
  *
- * @param owner what is copied, and from or to which cluster: a state of another one is rejected
+ * @param owner identifies the data and the cluster; the state of another owner is rejected
  */
 record StateFile<S extends StateFile.State>(Path path, Class<S> type, String owner) {
-  /** How far a command came: a record that validates itself. */
+  /** A command's checkpoint: a record that validates its own fields. */
   interface State {
     String owner();
   }
@@ -54,7 +54,7 @@ record StateFile<S extends StateFile.State>(Path path, Class<S> type, String own
   }
 
   void delete() throws IOException {
-    // Where no file can be, deleteIfExists fails instead.
+    // deleteIfExists would throw for a path at which no file can exist.
     if (Files.exists(path)) {
       Files.delete(path);
     }

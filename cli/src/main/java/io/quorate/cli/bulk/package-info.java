@@ -1,4 +1,2 @@
-/**
- * Import and export: NDJSON files in, NDJSON files out, both to be continued after an interruption.
- */
+/** Resumable import and export of NDJSON files. */
 package io.quorate.cli.bulk;

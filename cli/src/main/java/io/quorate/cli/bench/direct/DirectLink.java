@@ -43,7 +43,7 @@ final class DirectLink implements Link, Link.Owner {
     nodes.forEach(this::nodeOf);
   }
 
-  /** The number of the node at an address; a new one is connected to. */
+  /** The index of the node at an address; connects to a new node. */
   private int nodeOf(String address) {
     int known = addresses.indexOf(address);
     if (known >= 0 || addresses.size() == Byte.MAX_VALUE) {
@@ -70,7 +70,7 @@ final class DirectLink implements Link, Link.Owner {
     links.get(openNear(leaders.node(slot, slot % links.size()))).send(call);
   }
 
-  /** That node, or another one that can be reached and will know; -1 when none can. */
+  /** That node if it is connected, else another one, which will redirect; -1 if none is. */
   private int openNear(int wanted) {
     for (int i = 0; i < links.size(); i++) {
       int node = (wanted + i) % links.size();
@@ -92,7 +92,7 @@ final class DirectLink implements Link, Link.Owner {
     owner.ended(call, error);
   }
 
-  /** Whether it was sent on. */
+  /** Follows a redirect; returns whether the call was resent. */
   private boolean follow(CallSlot call, String leader) {
     int times = redirects.merge(call, 1, Integer::sum);
     int node = nodeOf(leader);
@@ -110,8 +110,8 @@ final class DirectLink implements Link, Link.Owner {
   @Override
   public void ready(Link link) {
     long open = links.stream().filter(Link::isOpen).count();
-    // At first all are waited for. Later, what was under way on a lost one ends at once, and the
-    // others carry on; only when the last was lost too did everything end.
+    // Initially, wait for all connections. Later, a lost connection fails only its own calls, so
+    // the owner is notified again only after all connections were lost.
     if (ready ? open == 1 : open == links.size()) {
       ready = true;
       owner.ready(this);

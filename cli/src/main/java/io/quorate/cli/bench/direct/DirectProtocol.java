@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 /**
  * gRPC to the storage nodes.
  *
- * @param nodes addresses to begin with, as {@code host:port}; refusals name the others
- * @param streams operations at a time on each link
+ * @param nodes seed addresses, as {@code host:port}; redirects name the others
+ * @param streams concurrent operations on each link
  */
 public record DirectProtocol(
     List<String> nodes, int streams, KeySpace keySpace, Supplier<GrpcTarget> targets)

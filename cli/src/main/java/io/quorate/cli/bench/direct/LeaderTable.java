@@ -4,17 +4,17 @@ import io.quorate.proto.key.Shards;
 import java.util.Arrays;
 
 /**
- * Which node leads a key's group, learned from refusals.
+ * Leader cache: the node that leads a key's group, learned from redirects.
  *
- * <p>A client of the public interface does not know how many shards its tenant has, but that it is
- * a power of two: the shard by the largest number decides on the shard by any smaller one. So
- * leaders are kept by the former, and a new one is taken for a guess about its unknown siblings.
- * For one event loop.
+ * <p>A client of the public API does not know its tenant's shard count, only that it is a power of
+ * two. A key's shard at the maximum count determines its shard at any smaller count. So leaders are
+ * cached by the former, and a new leader is also the guess for sibling slots without one. Runs on
+ * one event loop.
  */
 final class LeaderTable {
   private static final int SLOTS = Shards.MAX_SHARDS;
 
-  /** As many as a tenant has by default. */
+  /** A tenant's default shard count. */
   private static final int USUAL_SHARDS = 16;
 
   private static final byte UNKNOWN = -1;
@@ -29,7 +29,7 @@ final class LeaderTable {
     return Shards.shardOf(key, SLOTS);
   }
 
-  /** The number of a node; {@code otherwise} when nothing is known. */
+  /** The index of the slot's leader; {@code otherwise} if it is unknown. */
   int node(int slot, int otherwise) {
     return nodes[slot] == UNKNOWN ? otherwise : nodes[slot];
   }

@@ -1,2 +1,2 @@
-/** Load that goes to storage nodes without a gateway, each key to its group's leader. */
+/** Load sent directly to storage nodes: each key goes to its group's leader. */
 package io.quorate.cli.bench.direct;

@@ -28,12 +28,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Unary and streaming calls on one HTTP/2 connection, so many at a time. Frames are written by hand
- * and read by Netty's parser, without its objects per stream: they would cost more than the call.
- * All on one event loop.
+ * A bounded number of concurrent unary and streaming gRPC calls on one HTTP/2 connection. It writes
+ * frames itself and reads them with Netty's parser, since Netty's per-stream objects would cost
+ * more than the call. Runs on one event loop.
  */
 final class GrpcLink extends SocketLink {
-  /** Holds the largest answer, so that streams need no updates of their own. */
+  /** Fits the largest response, so that streams need no window updates. */
   private static final int WINDOW_BYTES = 16 << 20;
 
   private static final int PREFIX_BYTES = 5;
@@ -49,7 +49,7 @@ final class GrpcLink extends SocketLink {
   /** Null until the server has sent its settings. */
   private @Nullable Http2HeadersEncoder encoder;
 
-  /** By path; encoded, each costs a byte for a field once the server has seen it. */
+  /** Request headers by path. HPACK encodes a field in one byte once the server has seen it. */
   private final Map<String, Http2Headers> heads = new HashMap<>();
 
   private String authorization = "";
@@ -196,7 +196,7 @@ final class GrpcLink extends SocketLink {
     }
   }
 
-  /** What the server sends. */
+  /** Handles the frames from the server. */
   private final class Listener extends Http2FrameAdapter {
     @Override
     public void onSettingsRead(ChannelHandlerContext context, Http2Settings settings)

@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 /**
  * gRPC to one server.
  *
- * @param streams calls at a time on each connection
- * @param targets makes one for each link
+ * @param streams concurrent calls on each connection
+ * @param targets creates a target for each link
  */
 public record GrpcProtocol(Server server, int streams, Supplier<GrpcTarget> targets)
     implements Protocol {

@@ -6,13 +6,13 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a call ended.
+ * The outcome of a gRPC call.
  *
  * @param trailers null when the server sent none
- * @param messageBytes of all messages, with five bytes before each
+ * @param messageBytes the size of all response messages, including their five-byte prefixes
  */
 public record GrpcSummary(@Nullable Http2Headers trailers, long messageBytes) {
-  /** The number of its gRPC status; -1 when the server gave none. */
+  /** The numeric gRPC status; -1 if the server sent none. */
   public int status() {
     return trailers == null ? -1 : trailers.getInt("grpc-status", -1);
   }
@@ -21,7 +21,7 @@ public record GrpcSummary(@Nullable Http2Headers trailers, long messageBytes) {
     return trailers == null ? null : trailers.get(name);
   }
 
-  /** Such as {@code grpc_unavailable}. */
+  /** The status as an error code, such as {@code grpc_unavailable}. */
   public String statusCode() {
     GrpcStatus known = GrpcStatus.valueOf(status());
     return "grpc_" + (known == null ? "status_" + status() : known.name().toLowerCase(Locale.ROOT));

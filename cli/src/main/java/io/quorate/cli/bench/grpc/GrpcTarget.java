@@ -8,15 +8,15 @@ import org.jspecify.annotations.Nullable;
 
 /** A gRPC service under load. An instance belongs to one link. */
 public interface GrpcTarget {
-  /** Such as {@code /quorate.v1.Kv/Put}; a constant for each kind. */
+  /** The method's path, such as {@code /quorate.v1.Kv/Put}; constant for each kind. */
   String path(OperationKind kind);
 
   /** The value of the metadata {@code authorization}; empty for none. */
   String authorization();
 
-  /** Writes the request message, without gRPC's five bytes before it. */
+  /** Writes the request message, without gRPC's five-byte prefix. */
   void encode(LoadOperation operation, ByteBuf out);
 
-  /** Null when it did what was asked, else a stable code of what went wrong. */
+  /** Classifies a response: null for success, else a stable error code. */
   @Nullable String judge(CallSlot call, GrpcSummary answer);
 }

@@ -3,7 +3,7 @@ package io.quorate.cli.bench.grpc;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 
-/** HTTP/2 frames as a client writes them (RFC 9113). */
+/** Writes the HTTP/2 frames of a client (RFC 9113). */
 public final class Http2Frames {
   static final int HEADER_BYTES = 9;
 
@@ -22,7 +22,7 @@ public final class Http2Frames {
 
   private Http2Frames() {}
 
-  /** What a client says first. */
+  /** Writes the connection preface, with the settings and the initial window update. */
   public static void preface(int windowBytes, ByteBuf out) {
     out.writeBytes(Http2CodecUtil.connectionPrefaceBuf());
     header(12, SETTINGS, 0, 0, out);
@@ -31,24 +31,24 @@ public final class Http2Frames {
     windowUpdate(0, windowBytes, out);
   }
 
-  /** Leaves room for a frame's header; returns where it is. */
+  /** Reserves space for a frame header; returns its offset. */
   public static int begin(ByteBuf out) {
     int at = out.writerIndex();
     out.writeZero(HEADER_BYTES);
     return at;
   }
 
-  /** Completes headers that were written after {@link #begin}. */
+  /** Completes a HEADERS frame whose payload was written after {@link #begin}. */
   public static void endHeaders(int at, int streamId, ByteBuf out) {
     patch(at, out.writerIndex() - at - HEADER_BYTES, HEADERS, END_HEADERS, streamId, out);
   }
 
-  /** Completes the only data of a stream that was written after {@link #begin}. */
+  /** Completes a DATA frame that was started by {@link #begin}, and ends the stream. */
   public static void endData(int at, int streamId, ByteBuf out) {
     patch(at, out.writerIndex() - at - HEADER_BYTES, DATA, END_STREAM, streamId, out);
   }
 
-  /** The same for a stream that the client keeps open. */
+  /** Completes a DATA frame, and keeps the stream open. */
   public static void keepData(int at, int streamId, ByteBuf out) {
     patch(at, out.writerIndex() - at - HEADER_BYTES, DATA, 0, streamId, out);
   }

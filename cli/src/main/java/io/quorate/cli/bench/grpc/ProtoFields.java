@@ -2,14 +2,14 @@ package io.quorate.cli.bench.grpc;
 
 import io.netty.buffer.ByteBuf;
 
-/** Fields of protobuf messages, written straight into a request. */
+/** Writes protobuf fields directly into a request buffer. */
 public final class ProtoFields {
   private static final int VARINT = 0;
   private static final int BYTES = 2;
 
   private ProtoFields() {}
 
-  /** Begins a field of so many bytes, which the caller writes next. */
+  /** Writes the tag and length of a bytes field; the caller writes its content next. */
   public static void bytes(int field, int length, ByteBuf out) {
     varint((field << 3) | BYTES, out);
     varint(length, out);

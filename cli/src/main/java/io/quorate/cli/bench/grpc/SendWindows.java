@@ -19,7 +19,7 @@ final class SendWindows {
     return initial;
   }
 
-  /** Whether a request of that size can go as one frame at once; then it counts as sent. */
+  /** Reserves the windows for a request, if it can be sent now as a single frame. */
   boolean takesWhole(StreamCall exchange, int bytes) {
     if (bytes > DEFAULT_FRAME || bytes > connection || bytes > exchange.sendWindow) {
       return false;
@@ -29,7 +29,7 @@ final class SendWindows {
     return true;
   }
 
-  /** Sends what fits; the rest waits its turn. */
+  /** Sends as much as the windows allow, and queues the rest. */
   void send(StreamCall exchange, ByteBuf out) {
     if (!sendNow(exchange, out)) {
       waiting.add(exchange);
@@ -66,7 +66,7 @@ final class SendWindows {
     sendWaiting(out);
   }
 
-  /** The server changed what streams begin with, for those that are there too. */
+  /** Applies a new initial window size, also to the open streams. */
   void initialIs(long bytes, Iterable<StreamCall> exchanges, ByteBuf out) {
     for (StreamCall exchange : exchanges) {
       exchange.sendWindow += bytes - initial;
@@ -76,7 +76,7 @@ final class SendWindows {
   }
 
   private void sendWaiting(ByteBuf out) {
-    // One that has ended meanwhile has nothing unsent and goes.
+    // A call that has ended meanwhile has no unsent data, and is removed too.
     waiting.removeIf(exchange -> connection > 0 && sendNow(exchange, out));
   }
 }

@@ -6,15 +6,15 @@ import io.netty.util.ReferenceCountUtil;
 import io.quorate.cli.bench.load.CallSlot;
 import org.jspecify.annotations.Nullable;
 
-/** One call on its stream. For one event loop. */
+/** The state of one call on its HTTP/2 stream. Used on one event loop. */
 final class StreamCall {
   final CallSlot call;
   final int streamId;
 
-  /** How many bytes of its request the server takes. */
+  /** The stream's remaining flow-control window, in bytes. */
   long sendWindow;
 
-  /** What of the request had no room in a window yet. */
+  /** The part of the request that flow control still holds back. */
   @Nullable ByteBuf unsent;
 
   long messageBytes;

@@ -1,2 +1,2 @@
-/** Load by gRPC: many calls at a time on each HTTP/2 connection. */
+/** Load over gRPC: many concurrent calls on each HTTP/2 connection. */
 package io.quorate.cli.bench.grpc;

@@ -10,7 +10,7 @@ import io.quorate.cli.bench.wire.SocketLink;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** One request at a time, as HTTP/1.1 clients do. All on one event loop. */
+/** An HTTP/1.1 connection with one request in flight. Runs on one event loop. */
 final class Http1Link extends SocketLink {
   private final HttpTarget target;
   private ResponseSummarizer reader = new ResponseSummarizer();
@@ -55,7 +55,7 @@ final class Http1Link extends SocketLink {
     }
     current = null;
     if (reader.isClosing()) {
-      // First, so that nothing new is begun on it.
+      // Drop the connection first, so that the owner starts no new request on it.
       drop("connection_lost");
     }
     owner.ended(call, target.judge(call.operation(), answer));

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 /**
  * HTTP/1.1 to one server.
  *
- * @param targets makes one for each link
+ * @param targets creates a target for each link
  */
 public record Http1Protocol(Server server, Supplier<HttpTarget> targets) implements Protocol {
   @Override

@@ -1,8 +1,8 @@
 package io.quorate.cli.bench.http1;
 
 /**
- * What is known of a response when it is complete.
+ * A summary of a complete response.
  *
- * @param errorText the first bytes of the body, of responses of status 300 and above only
+ * @param errorText the start of the body for a status of 300 or above; otherwise empty
  */
 public record HttpSummary(int status, long bodyBytes, String errorText) {}

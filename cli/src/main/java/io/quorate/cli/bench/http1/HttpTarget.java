@@ -9,6 +9,6 @@ public interface HttpTarget {
   /** Writes a whole request. */
   void encode(LoadOperation operation, ByteBuf out);
 
-  /** Null when it did what was asked, else a stable code of what went wrong. */
+  /** Classifies a response: null for success, else a stable error code. */
   @Nullable String judge(LoadOperation operation, HttpSummary answer);
 }

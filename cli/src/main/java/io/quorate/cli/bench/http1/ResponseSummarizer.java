@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Sums up the parts of responses; bodies are counted and not stored. For one thread. */
+/** Summarizes responses from their parts; bodies are counted, not stored. Not thread-safe. */
 final class ResponseSummarizer {
   private static final int MAX_ERROR_TEXT_BYTES = 512;
 
@@ -43,7 +43,7 @@ final class ResponseSummarizer {
     return isLast ? new HttpSummary(status, bodyBytes, errorText) : null;
   }
 
-  /** Whether the server ends the connection after this response. */
+  /** Whether the server closes the connection after this response. */
   boolean isClosing() {
     return closing;
   }

@@ -1,2 +1,2 @@
-/** Load by HTTP/1.1, one request at a time on each connection. */
+/** Load over HTTP/1.1, one request at a time on each connection. */
 package io.quorate.cli.bench.http1;

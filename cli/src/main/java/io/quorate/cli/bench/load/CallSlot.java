@@ -8,7 +8,7 @@ public final class CallSlot {
   private final LoadOperation operation = new LoadOperation();
   final Link link;
 
-  /** When the operation was to start, from which its latency counts. */
+  /** The operation's scheduled start, from which its latency is measured. */
   long intendedNanos;
 
   private long sentNanos;
@@ -38,7 +38,7 @@ public final class CallSlot {
     return underWay && sentNanos - nanos < 0;
   }
 
-  /** Where the server that refused it said it should go. */
+  /** The address to which the server redirected the operation; null for none. */
   public @Nullable String redirect() {
     return redirect;
   }

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** The threads of a load, and the CPU time that they use. */
+/** The load generator's event loop threads, and their CPU time. */
 public final class EventLoops implements AutoCloseable {
   private final ThreadMXBean jvm = ManagementFactory.getThreadMXBean();
   private final MultiThreadIoEventLoopGroup group;
@@ -41,7 +41,7 @@ public final class EventLoops implements AutoCloseable {
     return CompletableFuture.supplyAsync(task, loop);
   }
 
-  /** Of all threads, so far. */
+  /** The total CPU time of all threads so far. */
   public long cpuNanos() {
     return threadIds.stream().mapToLong(jvm::getThreadCpuTime).sum();
   }

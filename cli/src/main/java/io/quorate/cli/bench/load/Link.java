@@ -8,38 +8,38 @@ import org.jspecify.annotations.Nullable;
  * reconnects by itself. Runs on one event loop.
  */
 public interface Link {
-  /** How many operations can be under way at a time. */
+  /** The maximum number of operations in flight. */
   int capacity();
 
   boolean isOpen();
 
-  /** Begins what {@code call} holds; a flush follows. Its end is told to the owner, later. */
+  /** Buffers the request of {@code call} until a flush. The owner gets its outcome later. */
   void send(CallSlot call);
 
-  /** Puts on the wire what was begun. */
+  /** Writes the buffered requests to the connection. */
   void flush();
 
-  /** Waits no longer for an answer; the owner is told that it ended with that error. */
+  /** Stops waiting for the response, and reports the error to the owner. */
   void abandon(CallSlot call, String error);
 
   void close();
 
-  /** Who begins operations and wants to know how they end. */
+  /** Starts operations on a link, and receives their outcomes. */
   interface Owner {
-    /** It is open. What was under way before, if it was open before, has ended. */
+    /** The link is open. After a reconnect, all earlier operations have ended. */
     void ready(Link link);
 
-    /** It could not be opened; it will try again. */
+    /** The link could not connect; it will retry. */
     void unreachable(Link link, IOException why);
 
     /**
      * An operation has ended.
      *
-     * @param error null for a success, else a stable code
+     * @param error null for a success, else a stable error code
      */
     void ended(CallSlot call, @Nullable String error);
 
-    /** No more answers can be read for now: what was begun meanwhile can leave together. */
+    /** All available responses were read: the requests buffered meanwhile can be flushed. */
     void idle();
   }
 }

@@ -14,35 +14,35 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Runs a load: opens all links, starts all loops at one time, and adds up what they count, a second
- * at a time. The caller's thread waits.
+ * Runs a load test: opens all links, starts all loops together, and aggregates their statistics
+ * every second. The calling thread blocks.
  */
 public record LoadGenerator(LoadPlan plan, Protocol protocol, Listener listener) {
   private static final long CONNECT_SECONDS = 15;
   private static final long SECOND_NANOS = 1_000_000_000;
 
-  /** Is told how a run goes, on the thread that runs it. */
+  /** Receives the progress of a run, on the thread that called it. */
   public interface Listener {
     /**
-     * About a second has passed.
+     * Called about once a second.
      *
-     * @param second what ended in it
-     * @param isWarmUp whether that counts for nothing
-     * @param elapsedNanos since the start, warm-up included
+     * @param second the operations that ended in that second
+     * @param isWarmUp whether that second is part of the warm-up
+     * @param elapsedNanos the time since the start, including the warm-up
      */
     void second(LoadResult second, boolean isWarmUp, long elapsedNanos);
   }
 
-  /** A run that nobody watches. */
+  /** Runs a load test without a listener. */
   public static LoadResult run(LoadPlan plan, Protocol protocol)
       throws IOException, InterruptedException {
     return new LoadGenerator(plan, protocol, (second, isWarmUp, elapsed) -> {}).run();
   }
 
   /**
-   * Returns when the window is over and nothing is under way.
+   * Blocks until the measurement window has ended and no operation is in flight.
    *
-   * @throws IOException when the server can't be reached at the start; later, that is counted
+   * @throws IOException if the server is unreachable at the start; later failures count as errors
    */
   public LoadResult run() throws IOException, InterruptedException {
     try (EventLoops threads = new EventLoops(plan.threads())) {
@@ -52,7 +52,7 @@ public record LoadGenerator(LoadPlan plan, Protocol protocol, Listener listener)
         connect(threads, loops, links);
         return measure(threads, loops);
       } finally {
-        // Their event loops end with them.
+        // Close the links before their event loops shut down.
         links.forEach(Link::close);
       }
     }
@@ -101,7 +101,7 @@ public record LoadGenerator(LoadPlan plan, Protocol protocol, Listener listener)
     do {
       boolean isWarmUp = secondAt - from < 0;
       boolean endsWarmUp = isWarmUp && from - secondAt < SECOND_NANOS;
-      // The end must have come before what was counted is added up.
+      // Check for the end before draining, so that the last drain misses nothing.
       isOver = isDone(finished, endsWarmUp ? from : secondAt + SECOND_NANOS);
       LoadResult.Builder measured = new LoadResult.Builder();
       LoadResult.Builder warm = new LoadResult.Builder();
@@ -131,13 +131,13 @@ public record LoadGenerator(LoadPlan plan, Protocol protocol, Listener listener)
     return CompletableFuture.allOf(loops.stream().map(event).toArray(CompletableFuture<?>[]::new));
   }
 
-  /** Waits for the end, or until that time. */
+  /** Waits until the run ends or the given time; returns whether the run has ended. */
   private static boolean isDone(CompletableFuture<Void> finished, long untilNanos)
       throws InterruptedException {
     try {
       finished.get(Math.max(1, untilNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
-      // The usual end of a second.
+      // The normal case: the second has elapsed.
     } catch (ExecutionException e) {
       throw new CompletionException(e.getCause());
     }

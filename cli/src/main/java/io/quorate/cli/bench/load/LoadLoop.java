@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * Runs on one event loop, except for {@link #connected} and {@link #finished}.
  */
 final class LoadLoop implements Link.Owner {
-  /** How often it looks for operations without an answer. */
+  /** The interval between checks for timed-out operations. */
   private static final long SWEEP_NANOS = 100_000_000;
 
-  /** Timers finer than this would cost more than they are good for. */
+  /** The minimum timer delay; finer timers are not worth their cost. */
   private static final long MIN_DELAY_NANOS = 50_000;
 
   private final LoopClock timer;
@@ -39,7 +39,7 @@ final class LoadLoop implements Link.Owner {
   /** Completes with the time at which the last operation ended. */
   final CompletableFuture<Long> finished = new CompletableFuture<>();
 
-  /** The places for operations on each link. */
+  /** The call slots of each link. */
   private final Map<Link, List<CallSlot>> calls = new HashMap<>();
 
   private final ArrayDeque<CallSlot> free = new ArrayDeque<>();
@@ -68,7 +68,7 @@ final class LoadLoop implements Link.Owner {
             link,
             opened ->
                 Stream.generate(() -> new CallSlot(opened)).limit(opened.capacity()).toList());
-    // Those that were idle when it was lost are still there.
+    // Slots that were free when the link was lost are still in the queue.
     free.removeAll(places);
     free.addAll(places);
     if (calls.size() == links) {
@@ -93,7 +93,7 @@ final class LoadLoop implements Link.Owner {
     }
     LoadStatistics tally = running.measures(call.intendedNanos) ? measured : warmUp;
     tally.ended(call.operation().kind(), now - call.intendedNanos, error);
-    // A lost link brings all its calls when it is open again.
+    // The slots of a lost link are freed when it reconnects.
     if (call.link.isOpen()) {
       if (free.isEmpty() && running.due(now)) {
         begin(call, running, now);
@@ -109,7 +109,7 @@ final class LoadLoop implements Link.Owner {
     begin();
   }
 
-  /** Begins what is due and has room; whatever was begun leaves. */
+  /** Starts the due operations for which a slot is free, then flushes the links. */
   private void begin() {
     Schedule running = schedule;
     if (running != null) {

@@ -6,14 +6,13 @@ import java.time.Duration;
 /**
  * The concurrency, rate and duration of a load test.
  *
- * @param links connections, or what stands for one
+ * @param links the number of links: connections, or sets of them
  * @param threads event loops that share the links
- * @param perSecond operations to start each second, whatever becomes of them; 0: as many as there
- *     is room for
- * @param warmUp before anything counts
- * @param duration of what counts, unless {@code operations} says how many
- * @param operations to start after warming up; 0: as many as there is time for
- * @param timeout after which an operation without an answer has failed
+ * @param perSecond operations to start each second (open loop); 0 for a closed loop
+ * @param warmUp the time before the measurement starts
+ * @param duration the length of the measurement, unless {@code operations} is set
+ * @param operations the number to start after the warm-up; 0 to run for the duration
+ * @param timeout how long an operation waits for its response before it fails
  */
 public record LoadPlan(
     Workload workload,

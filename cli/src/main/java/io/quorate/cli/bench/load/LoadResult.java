@@ -8,12 +8,12 @@ import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 
 /**
- * How the operations of a window ended.
+ * The results of the operations in a measurement window.
  *
  * @param nanos the window's length
- * @param latencies in nanoseconds, of successes, and of what could not start (at least that long)
+ * @param latencies in nanoseconds, of successes and, as a lower bound, of unstarted operations
  * @param errors operations that failed, by code
- * @param unstarted operations of an open loop that had no room before the end
+ * @param unstarted open-loop operations that found no free slot before the end
  * @param generatorCpuNanos CPU time of the load loops
  */
 public record LoadResult(
@@ -23,12 +23,12 @@ public record LoadResult(
     Map<OperationKind, Long> unstarted,
     long generatorCpuNanos) {
 
-  /** Operations that succeeded. */
+  /** The number of successful operations. */
   public long operations() {
     return latencies.keySet().stream().mapToLong(this::operations).sum();
   }
 
-  /** Those of one kind. */
+  /** The number of successful operations of one kind. */
   public long operations(OperationKind kind) {
     Histogram timed = latencies.get(kind);
     return timed == null ? 0 : timed.getTotalCount() - unstarted.getOrDefault(kind, 0L);
@@ -46,7 +46,7 @@ public record LoadResult(
     return nanos == 0 ? 0 : operations() * 1e9 / nanos;
   }
 
-  /** Of all kinds together. */
+  /** The latency histogram of all kinds together. */
   public Histogram latency() {
     Histogram all = new Histogram(LoadStatistics.MAX_LATENCY_NANOS, LoadStatistics.DIGITS);
     latencies.values().forEach(all::add);
@@ -57,18 +57,18 @@ public record LoadResult(
     return latency().getValueAtPercentile(percentile) / 1e6;
   }
 
-  /** The part of its threads' time that the generator computed. */
+  /** The CPU utilization of the generator's threads, from 0 to 1. */
   public double generatorBusy(int threads) {
     return nanos == 0 ? 0 : (double) generatorCpuNanos / nanos / threads;
   }
 
-  /** What one operation cost the generator. */
+  /** The generator's CPU time per operation, in microseconds. */
   public double generatorMicros() {
     long all = operations() + failed();
     return all == 0 ? 0 : generatorCpuNanos / 1e3 / all;
   }
 
-  /** Sums up what loops counted; for one thread. */
+  /** Aggregates the statistics of load loops. Not thread-safe. */
   static final class Builder {
     private final Map<OperationKind, Histogram> latencies = new EnumMap<>(OperationKind.class);
     private final SortedMap<String, Long> errors = new TreeMap<>();

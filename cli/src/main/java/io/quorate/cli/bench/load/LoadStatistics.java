@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Latency histograms and error counts of one load loop. The loop writes; another thread drains. */
 final class LoadStatistics {
-  /** Longer ones count as this. */
+  /** Longer latencies are clamped to this. */
   static final long MAX_LATENCY_NANOS = 600_000_000_000L;
 
   static final int DIGITS = 3;
@@ -37,15 +37,15 @@ final class LoadStatistics {
   }
 
   /**
-   * Some that had waited about so long when the end came. They count with that time among the
-   * latencies, or the worst of a stall would show nowhere; it would have been longer.
+   * Records operations that were still in the backlog at the end. Their waiting time, a lower
+   * bound, counts as their latency; otherwise the worst of a stall would be hidden.
    */
   void notStarted(OperationKind kind, long waitedNanos, long count) {
     of(kind).recordValueWithCount(bounded(waitedNanos), count);
     notStarted.computeIfAbsent(kind, unused -> new LongAdder()).add(count);
   }
 
-  /** Adds what came since the last time. For one thread. */
+  /** Moves the statistics since the last drain into the result. Called by one thread only. */
   void drainTo(LoadResult.Builder result) {
     latencies.forEach(
         (kind, recorder) -> {

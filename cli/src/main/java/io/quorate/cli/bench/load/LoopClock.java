@@ -4,6 +4,6 @@ package io.quorate.cli.bench.load;
 interface LoopClock {
   long nanoTime();
 
-  /** Runs it on the event loop. */
+  /** Runs the task on the event loop after the delay. */
   void schedule(long delayNanos, Runnable task);
 }

@@ -7,6 +7,6 @@ import io.netty.channel.EventLoop;
  * encoding into the HTTP/1.1 or the gRPC implementation.
  */
 public interface Protocol {
-  /** Begins to open one link; called on the event loop, and all that follows is on it too. */
+  /** Starts opening a link. This call and all callbacks run on the event loop. */
   Link open(EventLoop loop, Link.Owner owner);
 }

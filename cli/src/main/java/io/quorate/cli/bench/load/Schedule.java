@@ -4,15 +4,15 @@ import io.quorate.cli.bench.workload.LoadOperation;
 import io.quorate.cli.bench.workload.OperationStream;
 
 /**
- * When the operations of one loop are to start; pure, time comes in.
+ * The start times of one loop's operations. It reads no clock: callers pass the time.
  *
- * <p>A closed loop starts one whenever there is room. An open loop has a time for each, fixed in
- * advance: an operation that could not start in time is late, and its latency counts from when it
- * was to start. So a server that stalls is seen to stall, however few operations were under way
- * then. What waits is a difference of two numbers and takes no memory.
+ * <p>A closed loop starts an operation whenever a slot is free. An open loop fixes each start time
+ * in advance, and measures latency from it even if the operation starts late. So a server stall
+ * shows in full, however few operations were in flight (no coordinated omission). The backlog is
+ * computed, not stored, and takes no memory.
  */
 final class Schedule {
-  /** Operations of an open loop may begin so long after the end: a timer is not exact. */
+  /** Open-loop operations may start this long after the end, since timers are inexact. */
   private static final long LATE_NANOS = 20_000_000;
 
   private static final long NOT_STARTED_STEPS = 1_000;
@@ -20,22 +20,22 @@ final class Schedule {
   private final long startNanos;
   private final Window window;
 
-  /** 0: a closed loop. */
+  /** The time between two starts; 0 for a closed loop. */
   private final double intervalNanos;
 
   private final double firstNanos;
 
-  /** Operations to take in the window. */
+  /** The maximum number of operations to start in the window. */
   private final long limit;
 
   private long taken;
   private long takenInWindow;
 
   /**
-   * One loop's share.
+   * Creates one loop's share of the schedule.
    *
-   * @param perSecond of all loops; 0: a closed loop
-   * @param operations of all loops that begin in the window; 0: as many as there is time for
+   * @param perSecond the total rate of all loops; 0 for a closed loop
+   * @param operations the total that all loops start in the window; 0 for no limit
    */
   Schedule(
       long startNanos, Window window, double perSecond, long operations, int share, int shares) {
@@ -67,12 +67,12 @@ final class Schedule {
     return !over(now) && (!isOpen() || nextIntended() - now <= 0);
   }
 
-  /** Whether an operation that was to start then counts; those before warm up. */
+  /** Whether an operation with that scheduled start is measured; earlier ones are warm-up. */
   boolean measures(long intended) {
     return window.contains(intended);
   }
 
-  /** Takes the next operation, which is due: when it was to start. */
+  /** Takes the next operation, which must be due; returns its scheduled start. */
   long take(long now) {
     long intended = isOpen() ? nextIntended() : now;
     taken++;
@@ -82,12 +82,14 @@ final class Schedule {
     return intended;
   }
 
-  /** When the next one of an open loop is to start. */
+  /** The scheduled start of an open loop's next operation. */
   long nextIntended() {
     return startNanos + Math.round(firstNanos + taken * intervalNanos);
   }
 
-  /** Operations of an open loop that were to start before that time, or the end, and have not. */
+  /**
+   * The backlog: open-loop operations that were due by now, or by the end, and have not started.
+   */
   long waiting(long now) {
     if (!isOpen()) {
       return 0;
@@ -99,8 +101,8 @@ final class Schedule {
   }
 
   /**
-   * Gives up what waits. Each counts with the time that it had waited until then, in steps when
-   * there are very many.
+   * Records the backlog as not started, each operation with its waiting time. A large backlog is
+   * recorded in groups.
    */
   void giveUp(long now, OperationStream operations, LoadStatistics tally) {
     long waiting = waiting(now);

@@ -1,11 +1,11 @@
 package io.quorate.cli.bench.load;
 
 /**
- * The time that counts, in nanoseconds of the clock that operations are timed by: operations that
- * were to start in it are measured, those before it warm up.
+ * The measurement window, in nanoseconds of the clock that times operations. Operations scheduled
+ * in it are measured; earlier ones are warm-up.
  *
- * @param toNanos exclusive; meaningless when it has no end
- * @param endless it lasts until enough operations have begun
+ * @param toNanos exclusive; ignored if the window is endless
+ * @param endless whether the window lasts until a given number of operations have started
  */
 record Window(long fromNanos, long toNanos, boolean endless) {
   boolean contains(long nanos) {

@@ -1,2 +1,2 @@
-/** The loop that starts operations when they are due, and the record of how they ended. */
+/** The load loop, which starts operations on schedule, and the statistics of their outcomes. */
 package io.quorate.cli.bench.load;

@@ -11,20 +11,20 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a run came to. Programs get it by {@code -o json} and {@code -o yaml} as it stands here,
- * with names in {@code snake_case}; fields may be added, and none changes its meaning.
+ * The report of a load test. {@code -o json} and {@code -o yaml} print this record with names in
+ * {@code snake_case}. Fields may be added, but none changes its meaning.
  *
- * @param load what was asked for
- * @param durationSeconds the length of what was measured, warm-up not included
- * @param operations that succeeded in it
- * @param failed operations, which are in {@code errors} by code
- * @param notStarted operations of a fixed rate that had no room before the end; how long they had
- *     waited counts in {@code latencyMs}
- * @param latencyMs of successes, from when an operation was to start; null when there were none
- * @param byOperation the same for each kind
- * @param generatorCpuUs CPU time that the generator spent on each operation, in microseconds
- * @param generatorBusy the part of its threads' time that they computed; near 1, it is the limit
- * @param stored what the load phase wrote; null when there was none
+ * @param load the options of the test
+ * @param durationSeconds the length of the measurement, without the warm-up
+ * @param operations the number of successful operations
+ * @param failed the number of failed operations, which {@code errors} counts by code
+ * @param notStarted fixed-rate operations that found no free slot before the end; their waiting
+ *     time counts in {@code latencyMs}
+ * @param latencyMs the latency of successes, from their scheduled start; null if there were none
+ * @param byOperation throughput and latency for each kind of operation
+ * @param generatorCpuUs the generator's CPU time per operation, in microseconds
+ * @param generatorBusy the CPU utilization of its threads; near 1, the generator is the bottleneck
+ * @param stored the result of the load phase; null if there was none
  */
 public record BenchReport(
     Asked load,
@@ -41,9 +41,9 @@ public record BenchReport(
     @Nullable Stored stored) {
 
   /**
-   * The load.
+   * The options of the test.
    *
-   * @param ratePerSecond null: as fast as answers come
+   * @param ratePerSecond null for a closed loop
    */
   public record Asked(
       String workload,
@@ -59,11 +59,11 @@ public record BenchReport(
       String distribution,
       long seed) {}
 
-  /** One kind of operations: put, get, scan or insert. */
+  /** The results of one kind of operation: put, get, scan or insert. */
   public record ByOperation(
       String operation, long operations, double operationsPerSecond, Latency latencyMs) {}
 
-  /** The load phase. */
+  /** The number of keys that the load phase wrote, and its duration. */
   public record Stored(long keys, double seconds) {}
 
   public BenchReport {

@@ -18,7 +18,7 @@ public record Latency(double mean, double p50, double p90, double p99, double p9
     return millis((double) nanos.getValueAtPercentile(percentile));
   }
 
-  /** Microseconds are as far as three digits of a histogram go. */
+  /** Rounds to microseconds, since a histogram has only three significant digits. */
   private static double millis(double nanos) {
     return Math.round(nanos / 1e3) / 1e3;
   }

@@ -3,7 +3,7 @@ package io.quorate.cli.bench.report;
 import java.util.Locale;
 import java.util.Map;
 
-/** A report for people. */
+/** Formats a report as human-readable text. */
 public final class ReportText {
   private static final double BUSY = 0.9;
   private static final String HEADER = "%-8s%10s %10s %10s %10s %10s %10s%n";

@@ -1,2 +1,2 @@
-/** What a run came to, for people and for programs. */
+/** The report of a load test, in human-readable and machine-readable form. */
 package io.quorate.cli.bench.report;

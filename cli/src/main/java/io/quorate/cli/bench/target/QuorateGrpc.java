@@ -28,7 +28,7 @@ public final class QuorateGrpc implements GrpcTarget {
   private final KeySpace keys;
   private final long leastScanBytes;
 
-  /** For one link. */
+  /** Creates the target of one link. */
   public QuorateGrpc(Workload workload, ValuePool values, Supplier<String> authorization) {
     this.authorization = authorization;
     this.values = values;

@@ -25,9 +25,9 @@ public final class QuorateHttp implements HttpTarget {
   private final long leastScanBytes;
 
   /**
-   * For one link.
+   * Creates the target of one link.
    *
-   * @param authorization the header's value, asked for with each request
+   * @param authorization supplies the header's value for each request
    */
   public QuorateHttp(
       Workload workload, ValuePool values, String authority, Supplier<String> authorization) {

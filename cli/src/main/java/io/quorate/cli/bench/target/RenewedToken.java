@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The access token of a long run. Renewing one waits for the gateway, which load loops must not do,
- * so a thread of its own asks for it every few seconds. Safe for many threads.
+ * Keeps the access token of a long run fresh. A refresh blocks on the gateway, which load loops
+ * must not do, so a background thread fetches the token every few seconds. Thread-safe.
  */
 public final class RenewedToken implements Supplier<String>, AutoCloseable {
   private static final Duration EVERY = Duration.ofSeconds(5);
@@ -28,10 +28,10 @@ public final class RenewedToken implements Supplier<String>, AutoCloseable {
   private String lastComplaint = "";
 
   /**
-   * Asks for the first token at once.
+   * Fetches the first token immediately.
    *
-   * @param token a good one; may take its time and fail
-   * @param complaints is told when none is to be had, which ends nothing: refusals will be counted
+   * @param token supplies a valid token; may block or fail
+   * @param complaints receives refresh failures; the run continues, and counts rejected requests
    */
   public RenewedToken(Supplier<String> token, Consumer<String> complaints) {
     this(token, complaints, EVERY);

@@ -4,8 +4,8 @@ import java.util.HexFormat;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Ids for writes, as long as those that clients send: which of many links it was, at random, and
- * its number. For one link.
+ * Idempotency keys for the writes of one link, about as long as those of real clients: a random
+ * link id followed by a counter.
  */
 final class RequestIds {
   private final String link = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());

@@ -1,2 +1,2 @@
-/** Quorate's own interfaces as targets of a load. */
+/** Quorate's HTTP and gRPC APIs as targets of the load generator. */
 package io.quorate.cli.bench.target;

@@ -8,10 +8,10 @@ import java.net.URI;
 import javax.net.ssl.SSLException;
 
 /**
- * Where a server is and whether TLS leads there.
+ * A server's address, and whether it uses TLS.
  *
- * @param authority as requests name it
- * @param http2 what TLS agrees on; without TLS both sides just know
+ * @param authority the host and port as they appear in requests
+ * @param http2 whether to use HTTP/2: by ALPN with TLS, by prior knowledge without
  */
 public record Server(String host, int port, boolean tls, String authority, boolean http2) {
 
@@ -33,7 +33,7 @@ public record Server(String host, int port, boolean tls, String authority, boole
     return tls ? "https" : "http";
   }
 
-  /** With the certificates that the JVM trusts, as all other commands. */
+  /** A TLS context that uses the JVM's trust store. */
   SslContext sslContext() {
     SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
     if (http2) {

@@ -49,19 +49,19 @@ public abstract class SocketLink implements Link {
     this.tls = server.tls() ? server.sslContext() : null;
   }
 
-  /** The connection is there, and nothing was sent on it yet; {@link #opened} follows. */
+  /** Called on a new connection, before anything is sent; {@link #opened} must follow. */
   protected abstract void connected();
 
-  /** Adds what reads the bytes that come. */
+  /** Adds the decoder of inbound bytes to the pipeline. */
   protected abstract void addCodec(ChannelPipeline pipeline);
 
-  /** Takes what the codec passes on, if it does. */
+  /** Handles a message from the decoder, if the decoder emits any. */
   protected void received(Object message) throws IOException {}
 
-  /** The connection is gone: ends all operations with that error, and forgets all state. */
+  /** Called when the connection is lost: fails all operations with the error, and resets state. */
   protected abstract void lost(String error);
 
-  /** Begins to connect. */
+  /** Starts connecting. */
   public final void connect() {
     Bootstrap bootstrap =
         new Bootstrap()
@@ -108,14 +108,14 @@ public abstract class SocketLink implements Link {
     }
   }
 
-  /** The protocol is ready for operations. */
+  /** Marks the link as ready for operations. */
   protected final void opened() {
     open = true;
     pauseMs = FIRST_PAUSE_MS;
     owner.ready(this);
   }
 
-  /** Nothing new may begin; what is under way goes on. */
+  /** Drains the link: no new operation starts, and those in flight continue. */
   protected final void leave() {
     open = false;
   }
@@ -125,7 +125,7 @@ public abstract class SocketLink implements Link {
     return open;
   }
 
-  /** What leaves with the next flush. */
+  /** The outbound buffer, which the next flush writes. */
   protected final ByteBuf out() {
     if (out == null) {
       out = loopChannel().alloc().directBuffer(BUFFER_BYTES);
@@ -150,12 +150,12 @@ public abstract class SocketLink implements Link {
     }
   }
 
-  /** Whether an event is of this connection; those of earlier ones are nobody's. */
+  /** Whether an event belongs to the current connection; events of earlier ones are ignored. */
   protected final boolean isCurrent(ChannelHandlerContext context) {
     return context.channel() == channel;
   }
 
-  /** Ends the connection as if it were lost, and opens it again. */
+  /** Closes the connection as if it were lost, and reconnects. */
   protected final void drop(String error) {
     Channel current = channel;
     if (current == null) {
@@ -236,7 +236,7 @@ public abstract class SocketLink implements Link {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      // An I/O error; channelInactive follows, and operations under way end with it.
+      // An I/O error; channelInactive follows and fails the operations in flight.
       var unused = context.close();
     }
   }

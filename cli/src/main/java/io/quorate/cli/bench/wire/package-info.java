@@ -1,2 +1,2 @@
-/** Sockets under load: one connection that comes back when it was lost. */
+/** The load generator's TCP and TLS connections, which reconnect automatically. */
 package io.quorate.cli.bench.wire;

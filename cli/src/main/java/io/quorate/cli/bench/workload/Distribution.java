@@ -4,15 +4,15 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.function.ToLongFunction;
 
-/** The distributions that can be asked for. */
+/** The key distributions of a workload. */
 public enum Distribution {
   /** Every key is as likely as any other. */
   UNIFORM,
 
-  /** Few keys get most of the operations, as YCSB has it. */
+  /** Few keys get most of the operations, as in YCSB. */
   ZIPFIAN;
 
-  /** Draws the number of a key, from 0. */
+  /** Returns a function that draws a key number, starting at 0. */
   ToLongFunction<SplittableRandom> over(long keys) {
     return this == UNIFORM ? random -> random.nextLong(keys) : new ScrambledZipfian(keys);
   }

@@ -3,22 +3,22 @@ package io.quorate.cli.bench.workload;
 import java.nio.charset.StandardCharsets;
 
 /**
- * How a key's number becomes its bytes: {@code bench/key00000042}; and when keys are to be scanned,
- * {@code bench/{00000000}/key00000042}, where a bucket of as many keys as a scan reads has a number
- * of its own. That is a hash tag ({@link io.quorate.proto.key.Shards}): a bucket lies in one shard,
- * and its prefix gives its keys and no others.
+ * Maps a key's number to its bytes, such as {@code bench/key00000042}. For scans, keys are grouped
+ * into numbered buckets of one scan's size: {@code bench/{00000000}/key00000042}. The bucket's
+ * number is a hash tag ({@link io.quorate.proto.key.Shards}), so a bucket is in one shard, and its
+ * prefix matches exactly its keys.
  *
- * @param bucketKeys keys of one bucket; 0: no buckets
+ * @param bucketKeys the number of keys in a bucket; 0 for no buckets
  */
 public record KeySpace(String prefix, int bucketKeys) {
-  /** Numbers beyond have more digits. */
+  /** Key numbers have eight digits. */
   public static final long MAX_KEYS = 100_000_000;
 
   public byte[] key(long number) {
     return (bucketText(number) + "key" + digits(number)).getBytes(StandardCharsets.UTF_8);
   }
 
-  /** What the keys of that key's bucket begin with, and nothing else does. */
+  /** The prefix that matches exactly the keys of this key's bucket. */
   public byte[] bucket(long number) {
     return bucketText(number).getBytes(StandardCharsets.UTF_8);
   }
@@ -27,7 +27,7 @@ public record KeySpace(String prefix, int bucketKeys) {
     return bucketKeys == 0 ? prefix : prefix + "{" + digits(number / bucketKeys) + "}/";
   }
 
-  /** Eight of them; no formatter, since load loops want many keys. */
+  /** Pads to eight digits, without a formatter, since this is on the hot path. */
   private static String digits(long number) {
     return Long.toString(MAX_KEYS + number).substring(1);
   }

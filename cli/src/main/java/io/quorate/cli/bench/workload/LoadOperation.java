@@ -1,6 +1,6 @@
 package io.quorate.cli.bench.workload;
 
-/** One operation; filled in again and again by an {@link OperationStream}. */
+/** A mutable operation, which an {@link OperationStream} fills in for each reuse. */
 public final class LoadOperation {
   OperationKind kind = OperationKind.GET;
   long key;
@@ -10,12 +10,12 @@ public final class LoadOperation {
     return kind;
   }
 
-  /** The key's number; of a scan, of some key in the bucket to read. */
+  /** The key's number; for a scan, that of any key in the bucket to read. */
   public long key() {
     return key;
   }
 
-  /** Which of many values a write writes, for {@link ValuePool#write}. */
+  /** The offset of a write's value in the pool, for {@link ValuePool#write}. */
   public int valueAt() {
     return valueAt;
   }

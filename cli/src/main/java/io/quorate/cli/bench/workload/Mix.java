@@ -15,7 +15,7 @@ public record Mix(int puts, int gets, int scans, int inserts) {
     }
   }
 
-  /** Gets and puts. */
+  /** A mix with that percentage of gets; the rest are puts. */
   public static Mix reads(int percent) {
     return new Mix(100 - percent, percent, 0, 0);
   }

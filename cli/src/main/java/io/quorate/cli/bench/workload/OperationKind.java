@@ -2,21 +2,21 @@ package io.quorate.cli.bench.workload;
 
 import java.util.Locale;
 
-/** What an operation does. */
+/** The kind of an operation. */
 public enum OperationKind {
-  /** Writes a key that is there already. */
+  /** Overwrites an existing key. */
   PUT,
   GET,
   /** Reads the keys of one bucket, which lies in one shard. */
   SCAN,
-  /** Writes a key that is not there yet. */
+  /** Writes a new key. */
   INSERT;
 
   public boolean writes() {
     return this == PUT || this == INSERT;
   }
 
-  /** As reports name it. */
+  /** The name in reports. */
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -4,9 +4,8 @@ import java.util.SplittableRandom;
 import java.util.function.ToLongFunction;
 
 /**
- * The operations of one load loop, one after the other: the same ones for the same seed. Loops
- * share the keys to insert by taking each a number of its own modulo the number of loops. For one
- * thread.
+ * Generates the operations of one load loop, deterministically from the seed. Loops partition the
+ * keys to insert by key number modulo the number of loops. Not thread-safe.
  */
 public final class OperationStream {
   private final Mix mix;

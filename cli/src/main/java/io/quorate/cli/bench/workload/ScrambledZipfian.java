@@ -30,7 +30,7 @@ record ScrambledZipfian(long keys) implements ToLongFunction<SplittableRandom> {
     return keyOf(rank(random.nextDouble()), keys);
   }
 
-  /** From 0, the most popular. */
+  /** Maps a uniform sample to a rank; 0 is the most popular. */
   static long rank(double uniform) {
     double scaled = uniform * ZETA;
     if (scaled < 1) {

@@ -6,9 +6,8 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 
 /**
- * Values of one size that differ from each other: pieces of a pool of random letters and digits,
- * which no compression on the way makes smaller than life, and which JSON need not escape.
- * Immutable.
+ * Distinct values of one size: slices of a pool of random letters and digits. They do not compress
+ * unrealistically well, and need no escaping in JSON. Immutable.
  */
 public final class ValuePool {
   private static final int PIECES = 64 << 10;
@@ -32,7 +31,7 @@ public final class ValuePool {
     return size;
   }
 
-  /** Which value to write. */
+  /** Picks the offset of a random value. */
   int pick(SplittableRandom random) {
     return random.nextInt(PIECES);
   }
@@ -41,7 +40,7 @@ public final class ValuePool {
     out.writeBytes(pool, valueAt, size);
   }
 
-  /** A value for a key, the same each time. */
+  /** Returns a deterministic value for a key. */
   public byte[] of(long key) {
     int at = (int) (key * 31 % PIECES);
     return Arrays.copyOfRange(pool, at, at + size);

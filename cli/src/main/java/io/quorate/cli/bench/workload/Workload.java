@@ -3,9 +3,9 @@ package io.quorate.cli.bench.workload;
 /**
  * The operations, keys and values of a load test, independent of the protocol.
  *
- * @param keys stored before the load begins
+ * @param keys the number of keys that are stored before the test
  * @param firstInsert the number of the first key that an insert writes
- * @param withRequestIds whether each write has an id, under which a server does it once
+ * @param withRequestIds whether each write has an idempotency key
  */
 public record Workload(
     Mix mix,
@@ -28,7 +28,7 @@ public record Workload(
     this(mix, distribution, keys, keySpace, valueBytes, seed, keys, false);
   }
 
-  /** Writes each of the keys once, in order, when it is run for as many operations. */
+  /** Returns a workload that writes each key once, in order, if run for that many operations. */
   public Workload filling() {
     return new Workload(
         Mix.INSERTS, Distribution.UNIFORM, keys, keySpace, valueBytes, seed, 0, withRequestIds);

@@ -1,2 +1,2 @@
-/** What a load asks for: which operations, on which keys, with which values. Pure. */
+/** Workloads: the operations, keys and values of a load test. No I/O. */
 package io.quorate.cli.bench.workload;
