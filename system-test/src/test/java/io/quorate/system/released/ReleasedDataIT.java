@@ -39,7 +39,9 @@ final class ReleasedDataIT {
   @ParameterizedTest
   @CsvSource({"f94122fc, stopped", "f94122fc, killed"})
   void opensWhole(String release, String state) throws Exception {
-    var options = new DevCluster.Options(2, Map.of()).forBusyMachine();
+    // The migration needs a native library, which can't be unpacked there, as in a noexec /tmp.
+    var environment = Map.of("QUORATE_NODE_OPTS", "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=/proc");
+    var options = new DevCluster.Options(2, environment).forBusyMachine();
     try (DevCluster cluster =
         DevCluster.start(
             "released-" + state, options, data -> unpack(release, state + ".tar.gz", data))) {

@@ -1,5 +1,6 @@
 package io.quorate.storage.raft.log;
 
+import org.rocksdb.NativeLibraryLoader;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.storage.file.DurableFiles;
@@ -58,6 +59,8 @@ record RocksDbImport(RocksDB db, NodeLog log) {
       Path copy = segments.resolveSibling("segments.new");
       DurableFiles.deleteTree(copy);
       LOG.info("the log in {} is converted to the present format", old);
+      // Named explicitly: newer JDKs ignore a change of this property after their start.
+      NativeLibraryLoader.getInstance().loadLibrary(System.getProperty("java.io.tmpdir"));
       RocksDB.loadLibrary();
       try (Options options =
               new Options()
