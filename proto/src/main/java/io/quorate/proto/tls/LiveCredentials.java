@@ -79,7 +79,9 @@ public final class LiveCredentials {
   // Guarded by this.
   private PemContents inUse;
   private PemContents seen;
-  private boolean isJudged = true;
+
+  /** When to try to load {@link #seen}; {@code Instant.MAX} once it was rejected. */
+  private Instant loadAt = Instant.MAX;
 
   private LiveCredentials(
       Vertx vertx, TlsFiles files, PemContents contents, Credentials credentials) {
@@ -104,7 +106,7 @@ public final class LiveCredentials {
         LOOK_MS,
         timer ->
             vertx
-                .executeBlocking(live::look, false)
+                .executeBlocking(() -> live.look(Instant.now()), false)
                 .onFailure(e -> log.error("looking at {} failed", files, e)));
     return live;
   }
@@ -159,32 +161,32 @@ public final class LiveCredentials {
   }
 
   /** Checks the files once; true if new credentials were installed. */
-  synchronized boolean look() {
-    PemContents now = PemContents.read(files);
-    if (now.equals(inUse)) {
-      seen = now;
+  synchronized boolean look(Instant now) {
+    PemContents contents = PemContents.read(files);
+    if (contents.equals(inUse)) {
+      seen = contents;
       state = new State(state.issuedAt(), state.expiresAt(), null);
       return false;
     }
-    if (!now.equals(seen)) {
-      seen = now;
-      isJudged = false;
+    if (!contents.equals(seen)) {
+      seen = contents;
+      loadAt = Instant.MIN;
       return false;
     }
-    if (isJudged) {
-      return false;
-    }
-    isJudged = true;
-    return replace(now);
+    return !now.isBefore(loadAt) && replace(contents, now);
   }
 
-  private boolean replace(PemContents next) {
+  private boolean replace(PemContents next, Instant now) {
     Credentials credentials;
     try {
-      credentials = Credentials.of(vertx, files, next, Instant.now());
+      credentials = Credentials.of(vertx, files, next, now);
     } catch (TlsFileException e) {
-      log.error("the old certificate stays in use until {}: {}", state.expiresAt(), e.getMessage());
-      state = new State(state.issuedAt(), state.expiresAt(), e.getMessage());
+      reject(String.valueOf(e.getMessage()), Instant.MAX);
+      return false;
+    }
+    Instant validFrom = stateOf(credentials).issuedAt();
+    if (now.isBefore(validFrom)) {
+      reject(files.certificate() + " is not valid before " + validFrom + " and is loaded then", validFrom);
       return false;
     }
     keys.replace(credentials.keys());
@@ -198,6 +200,12 @@ public final class LiveCredentials {
                 .onFailure(e -> log.error("a server's TLS sessions did not end", e)));
     log.info("a new certificate is in use until {}", state.expiresAt());
     return true;
+  }
+
+  private void reject(String reason, Instant retryAt) {
+    log.error("the old certificate stays in use until {}: {}", state.expiresAt(), reason);
+    state = new State(state.issuedAt(), state.expiresAt(), reason);
+    loadAt = retryAt;
   }
 
   private static State stateOf(Credentials credentials) {

@@ -1,5 +1,6 @@
 package io.quorate.proto.tls;
 
+import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -96,8 +97,8 @@ class LiveCredentialsTest {
     assertThat(get(client, port)).startsWith("HTTP_2");
 
     install("two-n1", "two-ca");
-    assertThat(credentials.look()).as("the files may still be changing").isFalse();
-    assertThat(credentials.look()).isTrue();
+    assertThat(credentials.look(Instant.now())).as("the files may still be changing").isFalse();
+    assertThat(credentials.look(Instant.now())).isTrue();
 
     HttpClientAgent others = client(credentialsOf("two-n1", "two-ca"), new HttpClientOptions());
     assertThat(get(others, port)).isEqualTo("HTTP_2 TLSv1.3 " + Optional.of(n1()));
@@ -134,6 +135,21 @@ class LiveCredentialsTest {
   }
 
   @Test
+  void aCertificateThatIsNotValidYetIsLoadedWhenItIs() throws Exception {
+    LiveCredentials credentials = open();
+    Instant validFrom = credentialsOf("two-n1", "two-ca").state().issuedAt();
+    Instant earlier = validFrom.minusSeconds(1);
+    install("two-n1", "two-ca");
+
+    assertThat(credentials.look(earlier)).isFalse();
+    assertThat(credentials.look(earlier)).isFalse();
+    assertThat(credentials.state().refusal()).contains("is not valid before " + validFrom);
+
+    assertThat(credentials.look(validFrom)).isTrue();
+    assertThat(credentials.state().refusal()).isNull();
+  }
+
+  @Test
   void nothingOfAKeyIsTold() throws Exception {
     PemContents contents = PemContents.read(files());
     assertThat(contents.toString()).doesNotContain("BEGIN");
@@ -147,8 +163,8 @@ class LiveCredentialsTest {
   }
 
   private static void lookTwice(LiveCredentials credentials) {
-    boolean unused = credentials.look();
-    assertThat(credentials.look()).isFalse();
+    boolean unused = credentials.look(Instant.now());
+    assertThat(credentials.look(Instant.now())).isFalse();
   }
 
   private LiveCredentials open() {
