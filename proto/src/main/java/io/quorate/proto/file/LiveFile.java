@@ -47,12 +47,14 @@ public final class LiveFile<T> implements Supplier<T> {
     try {
       FileTime changedAt = Files.getLastModifiedTime(file);
       if (!changedAt.equals(readAt)) {
+        // A failed read is retried: correcting a file's permissions does not change this time.
+        byte[] bytes = Files.readAllBytes(file);
         readAt = changedAt;
-        content = parser.apply(Files.readAllBytes(file));
-        log.info("{} has changed and is in use", file);
+        content = parser.apply(bytes);
+        log.info("file reloaded file={}", file);
       }
     } catch (IOException | RuntimeException e) {
-      log.warn("what {} said before stays in use: {}", file, e.getMessage());
+      log.warn("reload failed, keeping the previous content file={} error={}", file, e.toString());
     }
     return content;
   }
