@@ -64,6 +64,13 @@ public final class NodeStates {
     return epochs;
   }
 
+  /** Per reporting node, the number of groups that it leads. */
+  public synchronized Map<String, Integer> leaderCounts() {
+    Map<String, Integer> counts = new HashMap<>();
+    nodes.forEach((nodeId, state) -> counts.put(nodeId, state.getGroupsCount()));
+    return counts;
+  }
+
   /** The epoch of the last membership change that a group's leader reported as done; else 0. */
   public synchronized long changedEpoch(String groupId) {
     return led(groupId).map(led -> led.group().getChangedEpoch()).orElse(0L);

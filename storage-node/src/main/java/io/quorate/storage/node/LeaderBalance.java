@@ -32,12 +32,17 @@ final class LeaderBalance {
   /**
    * Picks the transfer that improves the balance most; ties go to the preferred leader.
    *
+   * @param reported how many groups each node leads in the whole cluster; up to two seconds old
    * @param rests whether the node is being drained of leaders, regardless of the balance
    */
-  static Optional<Transfer> next(String selfId, Collection<Led> groups, boolean rests) {
+  static Optional<Transfer> next(String selfId, Collection<Led> groups, Map<String, Integer> reported, boolean rests) {
     Map<String, Integer> led = new HashMap<>();
     groups.forEach(group -> led.merge(group.leaderId(), 1, Integer::sum));
     int most = rests ? Integer.MAX_VALUE : led.getOrDefault(selfId, 0) - WORTHWHILE_DIFFERENCE;
+    if (!rests) {
+      // Others also lead groups without a replica here. A drain is faster than their reports.
+      reported.forEach((nodeId, count) -> led.merge(nodeId, count, Math::max));
+    }
     return groups.stream()
         .filter(group -> group.leaderId().equals(selfId))
         .flatMap(group -> group.targets().stream().map(target -> new Transfer(group, target)))

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * leader, so that a new cluster does not start with all leaders on one node. Later, when a node has
  * come back after a failure, {@link LeaderBalance} rebalances slowly: one group at a time, and only
  * minutes after an election or an operator's transfer. On the reconciler thread, except for {@link
- * #firstLeaderReady}.
+ * #firstLeaderReady} and {@link #setLeaderCounts}.
  */
 final class LeaderSpreader {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderSpreader.class);
@@ -45,6 +45,7 @@ final class LeaderSpreader {
   private final Map<String, Long> pending = new ConcurrentHashMap<>();
   // Group to the System.nanoTime since when this node leads it.
   private final Map<String, Long> ledSince = new HashMap<>();
+  private volatile Map<String, Integer> leaderCounts = Map.of();
   private long lastTurn;
   private Set<String> resting = Set.of();
   private Set<String> joining = Set.of();
@@ -57,6 +58,11 @@ final class LeaderSpreader {
   /** Called when this node is the group's first leader, and the group owns its shards. */
   void firstLeaderReady(String groupId) {
     pending.put(groupId, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(GIVE_UP_AFTER_MS));
+  }
+
+  /** Takes the number of groups that each node leads, as the leader of {@code meta} knows it. */
+  void setLeaderCounts(Map<String, Integer> counts) {
+    leaderCounts = counts;
   }
 
   void tick(Replicas replicas, CatalogView view) {
@@ -126,7 +132,7 @@ final class LeaderSpreader {
     for (Replica replica : replicas.all()) {
       replica.serving().ifPresent(group -> groups.add(led(group.replica(), view, rests)));
     }
-    LeaderBalance.next(nodeId, groups, rests)
+    LeaderBalance.next(nodeId, groups, leaderCounts, rests)
         .ifPresent(
             next ->
                 replicas

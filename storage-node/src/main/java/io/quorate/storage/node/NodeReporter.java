@@ -31,7 +31,8 @@ record NodeReporter(
     CatalogFeed feed,
     MembershipSteps members,
     BackupSteps backups,
-    Archiver archiver)
+    Archiver archiver,
+    LeaderSpreader spreader)
     implements UsageReporter.Node {
 
   /** The lag up to which a follower counts as caught up, and can take over without a pause. */
@@ -61,6 +62,7 @@ record NodeReporter(
   @Override
   public void answered(UsageTotals totals) {
     members.nodesAreAt(totals.getCatalogEpochsMap());
+    spreader.setLeaderCounts(totals.getLeaderCountsMap());
   }
 
   private LedGroup state(Group group, CatalogView view) {

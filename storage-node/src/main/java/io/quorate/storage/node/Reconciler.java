@@ -77,6 +77,10 @@ final class Reconciler {
     this.assigner = new ShardAssigner(spreader);
   }
 
+  LeaderSpreader spreader() {
+    return spreader;
+  }
+
   void start() {
     var unused = thread.scheduleWithFixedDelay(ticks, 0, TICK_MS, TimeUnit.MILLISECONDS);
   }

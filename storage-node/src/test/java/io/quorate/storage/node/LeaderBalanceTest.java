@@ -1,5 +1,7 @@
 package io.quorate.storage.node;
 
+import java.util.Map;
+import java.util.HashMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.CatalogView;
@@ -25,20 +27,20 @@ class LeaderBalanceTest {
   @Test
   void aNodeThatCameBackGetsItsGroupsFirst() {
     List<Led> groups = List.of(led("g1", "n2", "n2"), led("g2", "n2", "n1"), led("g3", "n2", "n2"));
-    assertThat(LeaderBalance.next("n2", groups, false)).contains(new Transfer(groups.get(1), "n1"));
+    assertThat(LeaderBalance.next("n2", groups, Map.of(), false)).contains(new Transfer(groups.get(1), "n1"));
   }
 
   @Test
   void whatIsNearlyEvenStays() {
     List<Led> groups = List.of(led("g1", "n2", "n1"), led("g2", "n2", "n1"), led("g3", "n1", "n1"));
-    assertThat(LeaderBalance.next("n2", groups.subList(1, 3), false)).isEmpty();
-    assertThat(LeaderBalance.next("n1", groups, false)).isEmpty();
+    assertThat(LeaderBalance.next("n2", groups.subList(1, 3), Map.of(), false)).isEmpty();
+    assertThat(LeaderBalance.next("n1", groups, Map.of(), false)).isEmpty();
   }
 
   @Test
   void aGroupThatMayNotMoveStays() {
     Led settling = new Led("g1", "n2", Set.of(), "n1");
-    assertThat(LeaderBalance.next("n2", List.of(settling, settling, settling), false)).isEmpty();
+    assertThat(LeaderBalance.next("n2", List.of(settling, settling, settling), Map.of(), false)).isEmpty();
   }
 
   @Test
@@ -66,7 +68,7 @@ class LeaderBalanceTest {
   @Test
   void aNodeInMaintenanceHandsEverythingOver() {
     List<Led> groups = List.of(led("g1", "n1", "n1"), led("g2", "n2", "n2"), led("g3", "n2", "n2"));
-    assertThat(LeaderBalance.next("n1", groups, true)).contains(new Transfer(groups.get(0), "n3"));
+    assertThat(LeaderBalance.next("n1", groups, Map.of(), true)).contains(new Transfer(groups.get(0), "n3"));
   }
 
   @Test
@@ -85,7 +87,7 @@ class LeaderBalanceTest {
                 .filter(node -> LeaderBalance.isTurn(node, NODES, now))
                 .findFirst()
                 .orElseThrow();
-        Optional<Transfer> next = LeaderBalance.next(turn, groups, false);
+        Optional<Transfer> next = LeaderBalance.next(turn, groups, Map.of(), false);
         if (next.isPresent()) {
           transfers++;
           groups.replaceAll(
@@ -102,6 +104,45 @@ class LeaderBalanceTest {
       assertThat(Collections.max(counts.values()) - Collections.min(counts.values()))
           .as("seed %d", seed)
           .isLessThanOrEqualTo(1);
+    }
+  }
+
+  @Test
+  void transfersEndAlthoughEachNodeHostsOnlySomeGroups() {
+    List<String> nodes = List.of("n1", "n2", "n3", "n4", "n5");
+    for (long seed = 1; seed <= 50; seed++) {
+      Random random = new Random(seed);
+      Map<String, List<String>> voters = new TreeMap<>();
+      Map<String, String> leaders = new TreeMap<>();
+      for (int i = 0; i < 20; i++) {
+        List<String> shuffled = new ArrayList<>(nodes);
+        Collections.shuffle(shuffled, random);
+        voters.put("g" + i, shuffled.subList(0, 3));
+        leaders.put("g" + i, shuffled.get(0));
+      }
+
+      int lastTransfer = 0;
+      for (int turn = 0; turn < 200; turn++) {
+        String self = nodes.get(turn % nodes.size());
+        Map<String, Integer> reported = new HashMap<>();
+        leaders.values().forEach(leader -> reported.merge(leader, 1, Integer::sum));
+        List<Led> hosted = new ArrayList<>();
+        voters.forEach(
+            (group, members) -> {
+              Set<String> others = new HashSet<>(members);
+              if (others.remove(self)) {
+                hosted.add(new Led(group, leaders.get(group), others, members.get(0)));
+              }
+            });
+        Optional<Transfer> next = LeaderBalance.next(self, hosted, reported, false);
+        if (next.isPresent()) {
+          leaders.put(next.get().group().groupId(), next.get().target());
+          lastTransfer = turn;
+        }
+      }
+
+      assertThat(lastTransfer).as("seed %d", seed).isLessThan(100);
+      assertThat(leaders.values()).as("seed %d", seed).containsAll(nodes);
     }
   }
 
