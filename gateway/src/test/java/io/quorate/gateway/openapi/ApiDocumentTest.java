@@ -105,6 +105,18 @@ final class ApiDocumentTest {
     assertThat(new Schemas(DOCUMENT).errors(txn, empty)).isNotEmpty();
   }
 
+  /** Rules that no schema can express. */
+  @Test
+  void descriptionsSayWhatIsIgnoredAndWhichUpdateHasABody() {
+    JsonObject update = DOCUMENT.getJsonObject("paths").getJsonObject("/v1/kv/{key}");
+    JsonObject body = update.getJsonObject("post").getJsonObject("requestBody");
+    assertThat(Operation.follow(DOCUMENT, body).getString("description"))
+        .contains("op=append", "op=increment");
+    assertThat(at("#/components/requestBodies/Value").getString("description"))
+        .contains("Content-Type is not stored");
+    assertThat(at("#/info").getString("description")).contains("may be null");
+  }
+
   @Test
   void operationsAreNamedOnce() {
     Set<String> names = new HashSet<>();

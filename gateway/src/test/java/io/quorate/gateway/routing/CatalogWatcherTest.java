@@ -39,8 +39,7 @@ final class CatalogWatcherTest {
                 vertx.setTimer(DELAY_MS, ignored -> request.response().write(cluster.view()));
             request.errorHandler(cancelled -> vertx.cancelTimer(timer));
           });
-      HttpServer server = listen(vertx, slow);
-      CatalogWatcher watcher = watcher(vertx, server);
+      CatalogWatcher watcher = watcher(vertx, slow, "127.0.0.1");
       watcher.start();
       Eventually.until(watcher::loaded);
       assertThat(streams.get()).isGreaterThan(1);
@@ -70,8 +69,7 @@ final class CatalogWatcherTest {
               request.response().write(cluster.view().toBuilder().clearNodes().build());
             }
           });
-      HttpServer server = listen(vertx, failing);
-      CatalogWatcher watcher = watcher(vertx, server);
+      CatalogWatcher watcher = watcher(vertx, failing, "127.0.0.1");
       watcher.start();
       Eventually.until(() -> streams.get() == FAILURES);
       watcher.suspectStale();
@@ -83,20 +81,30 @@ final class CatalogWatcherTest {
     }
   }
 
-  private static HttpServer listen(Vertx vertx, GrpcServer server) throws Exception {
-    return vertx
-        .createHttpServer()
-        .requestHandler(server)
-        .listen(0, "127.0.0.1")
-        .toCompletionStage()
-        .toCompletableFuture()
-        .get(20, TimeUnit.SECONDS);
+  @Test
+  void loadsTheCatalogByIpv6() throws Exception {
+    Vertx vertx = Vertx.vertx();
+    try (FakeCluster cluster = FakeCluster.start(vertx, 1, 1, 8)) {
+      GrpcServer node = GrpcServer.server(vertx);
+      node.callHandler(
+          Methods.CATALOG_WATCH.server(), request -> request.response().write(cluster.view()));
+      CatalogWatcher watcher = watcher(vertx, node, "::1");
+
+      watcher.start();
+
+      Eventually.until(watcher::loaded);
+    } finally {
+      vertx.close().toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
+    }
   }
 
-  private static CatalogWatcher watcher(Vertx vertx, HttpServer server) {
+  /** Starts the node, and returns a watcher that knows its address. */
+  private static CatalogWatcher watcher(Vertx vertx, GrpcServer node, String host) throws Exception {
+    HttpServer server = vertx.createHttpServer().requestHandler(node).listen(0, host)
+        .toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
     return new CatalogWatcher(
         vertx,
         new UpstreamOptions("key", Optional.empty(), 10_000, 10_000),
-        List.of(new HostPort("127.0.0.1", server.actualPort())));
+        List.of(new HostPort(host, server.actualPort())));
   }
 }

@@ -42,6 +42,7 @@ final class DataStreamsTest {
   private final CompletableFuture<GrpcServerRequest<Buffer, Buffer>> opened =
       new CompletableFuture<>();
   private Script script = (stream, kind, call, payload) -> reply(stream, call, "re " + payload);
+  private volatile String host = "127.0.0.1";
   private int port;
   private DataStreams streams;
 
@@ -55,7 +56,7 @@ final class DataStreamsTest {
     GrpcServer grpc = GrpcServer.server(vertx);
     grpc.callHandler(Methods.DATA_EXCHANGE.server(), this::exchange);
     HttpServer server = vertx.createHttpServer().requestHandler(grpc);
-    port = get(server.listen(0)).actualPort();
+    port = get(server.listen(0, "::")).actualPort();
     streams = onLoop(this::newStreams);
   }
 
@@ -83,7 +84,7 @@ final class DataStreamsTest {
     return new DataStreams(
         vertx,
         new UpstreamOptions("key", Optional.empty(), 1_000, 300),
-        id -> id.equals("n1") ? new HostPort("127.0.0.1", port) : null,
+        id -> id.equals("n1") ? new HostPort(host, port) : null,
         unary);
   }
 
@@ -116,6 +117,13 @@ final class DataStreamsTest {
   @Test
   void theFirstCallGoesAloneAndLaterOnesOverTheStream() throws Exception {
     assertThat(write("first")).isEqualTo("alone first");
+    openStream();
+    assertThat(write("second")).isEqualTo("re second");
+  }
+
+  @Test
+  void aStreamIsOpenedByIpv6() throws Exception {
+    host = "::1";
     openStream();
     assertThat(write("second")).isEqualTo("re second");
   }

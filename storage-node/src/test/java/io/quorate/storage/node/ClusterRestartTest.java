@@ -1,5 +1,13 @@
 package io.quorate.storage.node;
 
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.util.List;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.storage.rpc.StoredCatalog;
+import io.quorate.storage.command.Command.Transact;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -105,6 +113,55 @@ class ClusterRestartTest {
   }
 
   @Test
+  void aNodeThatHasNotReplayedItsLogIsNotReady() throws IOException {
+    try (TestCluster cluster = new TestCluster(directory, "dev", 3, 1)) {
+      cluster.startAll();
+      cluster.awaitReady();
+      cluster.stopAll();
+      delete(cluster.directoryOf("n1").resolve("groups/meta/state"));
+
+      // Without a quorum it does not learn which entries are committed, so the replay stands still.
+      cluster.start("n1");
+
+      URI readiness = URI.create("http://127.0.0.1:" + cluster.metricsPortOf("n1") + "/readyz?verbose");
+      HttpRequest request = HttpRequest.newBuilder(readiness).build();
+      HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+      String checks =
+          TestCluster.eventually(
+              20_000,
+              "an open log",
+              () -> {
+                String body = http.send(request, BodyHandlers.ofString()).body();
+                assertThat(body).containsPattern("applied \\d+ of [1-9]");
+                return body;
+              });
+      assertThat(checks).contains("[-] replay: applied ");
+    }
+  }
+
+  @Test
+  void catalogKeysInOtherDigitsAreMigratedAfterAStart() {
+    try (TestCluster cluster = new TestCluster(directory, "dev", 1, 1)) {
+      cluster.startAll();
+      cluster.awaitReady();
+      byte[] arabicNine = CatalogKeys.bytes(CatalogKeys.AUDIT_LINES + "\u0669/x");
+      Transact old = new Transact(List.of(), List.of(new Mutation(arabicNine, false, new byte[1])));
+      cluster.group("n1", "meta").orElseThrow().propose(old).toCompletableFuture().join();
+      cluster.stopAll();
+
+      cluster.startAll();
+      cluster.awaitReady();
+
+      Group meta = cluster.group("n1", "meta").orElseThrow();
+      String migrated = CatalogKeys.AUDIT_LINES + "9/x";
+      TestCluster.eventually(
+          20_000,
+          "the key in ASCII digits",
+          () -> meta.readOwnLocally(keys -> new StoredCatalog(keys).get(migrated)).orElseThrow());
+    }
+  }
+
+  @Test
   void aNodesNewAddressIsFollowed() {
     try (TestCluster cluster = new TestCluster(directory, "dev", 3, 1)) {
       cluster.startAll();
@@ -186,6 +243,8 @@ class ClusterRestartTest {
                   .extracting(Finding::getCode)
                   .containsExactly("replica_diverged"));
       assertThat(cluster.group("n2", "g1")).isEmpty();
+      assertThat(cluster.replica("n2", "g1").getFindings(0).getRemedy())
+          .endsWith("quorate cluster repair n2 g1");
     }
   }
 

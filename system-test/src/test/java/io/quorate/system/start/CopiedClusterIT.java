@@ -33,7 +33,10 @@ final class CopiedClusterIT {
             original.startAgain();
           };
       try (DevCluster copy = DevCluster.start("copy", ONE_NODE, copying)) {
-        assertThat(readiness(copy)).containsPattern("applied ([1-9]\\d*) of \\1 log entries");
+        // The node was killed, so it has replayed its log.
+        assertThat(onMetricsPort(copy, "/nodes/0", "/readyz?verbose"))
+            .containsPattern("applied ([1-9]\\d*) of \\1 log entries");
+        assertThat(Json.parse(onMetricsPort(copy, "/gateway", "/health")).has("state")).isTrue();
         assertThat(copy.address("n1")).isNotEqualTo(original.address("n1"));
         put(copy, "copy");
         put(original, "original");
@@ -44,12 +47,12 @@ final class CopiedClusterIT {
     }
   }
 
-  /** Of the node, which has replayed its log since it was killed. */
-  private static String readiness(DevCluster cluster) throws IOException {
+  /** Sends a GET without a token; {@code process} is a JSON pointer into {@code cluster.json}. */
+  private static String onMetricsPort(DevCluster cluster, String process, String target) throws IOException {
     JsonNode running = Json.parse(Files.readString(cluster.data().resolve("cluster.json")));
-    URI metrics = URI.create("http://" + running.at("/nodes/0/metrics").asText());
+    URI metrics = URI.create("http://" + running.at(process + "/metrics").asText());
     try (HttpConnection connection = new HttpConnection(metrics, 60_000)) {
-      return connection.send("GET", "/readyz?verbose", new byte[0]).text();
+      return connection.send("GET", target, new byte[0]).text();
     }
   }
 

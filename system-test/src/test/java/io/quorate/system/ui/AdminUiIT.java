@@ -1,5 +1,6 @@
 package io.quorate.system.ui;
 
+import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.Locator;
@@ -140,6 +141,10 @@ final class AdminUiIT {
     try {
       screen.heading("Degraded").waitFor();
       screen.waitForText("n3 does not respond");
+      screen
+          .page
+          .getByText(Pattern.compile("Groups serving(\\d+) of \\1\\s*Groups without findings0 of"))
+          .waitFor();
       screen.shoot("8-degraded");
       assertThat(screen.axe()).isEmpty();
 

@@ -267,6 +267,41 @@ class ClusterTest {
     }
   }
 
+  /** Whichever close returns first lets its caller unmap the store. */
+  @Test
+  void aSecondCloseWaitsForTheApplyThreadToo() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1, ONE, FAST)) {
+      cluster.write(G, "e");
+      TestNode node = cluster.leader(G);
+      node.replicas.remove(G).close();
+      CompletableFuture<Void> applying = new CompletableFuture<>();
+      CompletableFuture<Void> resume = new CompletableFuture<>();
+      ToyMachine machine = new ToyMachine();
+      machine.beforeEntry(
+          entry -> {
+            applying.complete(null);
+            resume.join();
+          });
+      RaftReplica replica = node.open(G, machine);
+      Thread first = new Thread(replica::close);
+      Thread second = new Thread(replica::close);
+      try {
+        applying.get(30, TimeUnit.SECONDS);
+        first.start();
+        Await.until(() -> rejection(replica) == Rejection.SHUTTING_DOWN);
+
+        second.start();
+        Await.until(() -> second.getState() != Thread.State.RUNNABLE);
+
+        assertThat(second.isAlive()).isTrue();
+      } finally {
+        resume.complete(null);
+        first.join();
+        second.join();
+      }
+    }
+  }
+
   private static @Nullable Rejection rejection(RaftReplica replica) {
     AtomicReference<Rejection> rejection = new AtomicReference<>();
     replica.propose(

@@ -22,6 +22,19 @@ class ReplicaOptionsTest {
     assertThat(options.isSnapshotDue(8_000, 1L << 50)).isTrue();
   }
 
+  /** Followers that sync large entries reply late; JRaft's own lease is 0.9 election timeouts. */
+  @Test
+  void aLeaderOutlastsRepliesThatTakeLongerThanAnElectionTimeout() {
+    TransportNodeOptions node =
+        new TransportNodeOptions(
+            () -> {
+              throw new AssertionError("no client is needed");
+            });
+    node.setElectionTimeoutMs(1_000);
+
+    assertThat(node.getLeaderLeaseTimeoutMs()).isGreaterThan(2_000);
+  }
+
   @Test
   void theNewestSnapshotIsMeasured(@TempDir Path directory) throws IOException {
     Files.createDirectories(SnapshotDirectories.of(directory, 7));

@@ -125,6 +125,11 @@ class NodeLogTest {
       }
     }
 
+    synchronized void loseUnsyncedWrites() throws IOException {
+      pending.clear();
+      powerOff();
+    }
+
     synchronized void powerOff() throws IOException {
       off = true;
       for (Pending write : pending) {
@@ -263,6 +268,21 @@ class NodeLogTest {
       assertThat(openGroup(log, "g").get(1)).hasSize(100);
     }
     killed.close();
+  }
+
+  @Test
+  void aTruncationIsDurableWhenItReturns() throws Exception {
+    Disk disk = new Disk(1);
+    Entry entry = new Entry(new byte[1], false);
+    try (NodeLog log = open(disk)) {
+      GroupLog group = openGroup(log, "g");
+      assertThat(group.append(List.of(entry, entry))).isTrue();
+      assertThat(group.truncatePrefix(2)).isTrue();
+      disk.loseUnsyncedWrites();
+    }
+    try (NodeLog log = open(WalFile::open)) {
+      assertThat(openGroup(log, "g").firstIndex()).isEqualTo(2);
+    }
   }
 
   @Test

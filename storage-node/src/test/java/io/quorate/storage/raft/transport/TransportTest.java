@@ -115,7 +115,11 @@ class TransportTest {
 
   private static CompletableFuture<BytesValue> call(
       RaftTransport from, String to, BytesValue message, long timeoutMs) {
-    CompletableFuture<BytesValue> result = new CompletableFuture<>();
+    return call(from, to, message, false, timeoutMs, new CompletableFuture<>());
+  }
+
+  private static CompletableFuture<BytesValue> call(
+      RaftTransport from, String to, BytesValue message, boolean urgent, long timeoutMs, CompletableFuture<BytesValue> result) {
     ReplyHandler handler =
         new ReplyHandler() {
           @Override
@@ -129,7 +133,7 @@ class TransportTest {
           }
         };
     try {
-      from.call(to, 1, message, false, handler, timeoutMs);
+      from.call(to, 1, message, urgent, handler, timeoutMs);
     } catch (IOException e) {
       result.completeExceptionally(e);
     }
@@ -153,6 +157,25 @@ class TransportTest {
     for (CompletableFuture<BytesValue> call : calls) {
       assertThat(call.get(10, TimeUnit.SECONDS)).isEqualTo(PING);
     }
+  }
+
+  @Test
+  void anUrgentCallOvertakesLargeOnes() throws Exception {
+    RaftTransport a = node("a", "key");
+    node("b", "key");
+    connected(a, "b");
+    BytesValue large = BytesValue.of(ByteString.copyFrom(new byte[1 << 20]));
+    // A reply completes it on the stream's event loop, which sends nothing until both are queued.
+    CompletableFuture<BytesValue> onEventLoop = new CompletableFuture<>();
+    CompletableFuture<BytesValue> firstReply =
+        onEventLoop.thenCompose(
+            ignored ->
+                call(a, "b", large, 20_000)
+                    .applyToEither(call(a, "b", PING, true, 20_000, new CompletableFuture<>()), reply -> reply));
+
+    call(a, "b", PING, false, 20_000, onEventLoop).get(20, TimeUnit.SECONDS);
+
+    assertThat(firstReply.get(20, TimeUnit.SECONDS).getValue().size()).isEqualTo(PING.getValue().size());
   }
 
   @Test
