@@ -92,6 +92,7 @@ final class JRaftReplica implements RaftReplica {
     this.onClosed = onClosed;
     this.appliedAtStart = machine.appliedIndex();
     this.logEndAtStart = logStorage.getLastLogIndex();
+    this.bytesAtSnapshot = log.bytesAppended() - log.bytesAfter(machine.snapshotIndex());
     this.readIndexRequest =
         ReadIndexRequest.newBuilder()
             .setGroupId(groupId)
@@ -371,6 +372,8 @@ final class JRaftReplica implements RaftReplica {
     if (closed.get()
         || machine.failure() != null
         || !dueSnapshot.isDone()
+        // After a start, entries count before they are applied.
+        || machine.lastIndex() <= machine.snapshotIndex()
         || since < options.snapshotAfterLogBytes()
         || !options.isSnapshotDue(since, newestSnapshotBytes())) {
       return;

@@ -73,6 +73,16 @@ public final class GroupLog {
     return bytesAppended.get();
   }
 
+  /** The size of the entries after an index, counted as in {@link #bytesAppended}. */
+  public long bytesAfter(long index) {
+    long bytes = 0;
+    for (long entry = lastIndex; entry > index && entry >= firstIndex; entry--) {
+      GroupIndex.Place place = group.place(entry);
+      bytes += place == null ? 0 : place.size() + ENTRY_BYTES;
+    }
+    return bytes;
+  }
+
   /** The total size of the retained entries. */
   public long bytes() {
     return group.bytes();

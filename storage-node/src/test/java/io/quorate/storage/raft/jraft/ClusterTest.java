@@ -418,6 +418,25 @@ class ClusterTest {
   }
 
   @Test
+  void entriesFromBeforeARestartCountTowardsTheNextSnapshot() {
+    ReplicaOptions often = FAST.withSnapshotAfterLogBytes(10_000);
+    try (TestCluster cluster = new TestCluster(directory, 1, ONE, often)) {
+      cluster.write(G, "a".repeat(6_000));
+      TestNode node = cluster.leader(G);
+      node.replicas.remove(G).close();
+      node.open(G);
+      JRaftReplica replica = (JRaftReplica) node.replicas.get(G);
+      replica.tick();
+      cluster.write(G, "b".repeat(6_000));
+      Await.until(
+          () -> {
+            replica.tick();
+            return replica.status().snapshotIndex() > 0;
+          });
+    }
+  }
+
+  @Test
   void aStateMachineThatThrowsStopsItsReplicaForGood() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, ONE, FAST)) {
       TestNode leader = cluster.leader(G);
