@@ -140,6 +140,9 @@ final class JRaftLogStorage implements LogStorage {
 
   @Override
   public boolean truncatePrefix(long firstIndexKept) {
+    if (firstIndexKept > log.lastIndex() + 1) {
+      configuration = null; // An installed snapshot skips entries, which may have changed it.
+    }
     return log.truncatePrefix(firstIndexKept);
   }
 
@@ -160,6 +163,7 @@ final class JRaftLogStorage implements LogStorage {
   @Override
   public boolean reset(long nextLogIndex) {
     recent.clear();
+    configuration = null;
     return log.reset(nextLogIndex);
   }
 }

@@ -212,6 +212,18 @@ class LogContractTest {
           .containsExactly(PeerIds.of("n1"), PeerIds.of("n2"));
     }
 
+    @Test
+    void anInstalledSnapshotSupersedesTheConfiguration() {
+      log.appendEntry(Entries.members(1, 1, "n1", "n2"));
+      log.truncatePrefix(2);
+      assertThat(log.configuration()).as("after the replica's own snapshot").isNotNull();
+      log.truncatePrefix(10);
+      assertThat(log.configuration()).as("after a snapshot beyond the log").isNull();
+      log.appendEntry(Entries.members(10, 2, "n1", "n3"));
+      log.reset(11);
+      assertThat(log.configuration()).as("after a snapshot that conflicts with the log").isNull();
+    }
+
     private JRaftVoteStorage votes() {
       return new JRaftVoteStorage(shared.openGroup("g"));
     }
