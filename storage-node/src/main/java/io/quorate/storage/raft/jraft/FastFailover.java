@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Starts an election at once when the leader's process is known to be gone.
  *
- * <p>An election timeout must exceed network and GC pauses, and a killed leader costs its group
+ * <p>An election timeout must exceed network and GC pauses, and a silent leader costs its group
  * about one and a half timeouts. But the kernel reports the end of a process at once, so there is
  * nothing to wait for. Raft lets any node start an election at any time; at worst it is
  * unnecessary. So followers act as if the leader had sent TimeoutNow, staggered to avoid a split

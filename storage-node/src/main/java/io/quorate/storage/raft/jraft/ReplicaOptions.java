@@ -3,8 +3,9 @@ package io.quorate.storage.raft.jraft;
 /**
  * Settings shared by all replicas of a node.
  *
- * @param electionTimeoutMs a follower that hears nothing for this long (and up to a third longer)
- *     starts an election; a killed leader costs about one timeout
+ * @param electionTimeoutMs a follower that has heard nothing for this long starts an election. It
+ *     checks once per timeout (and up to a third longer), so a silent leader costs about one and a
+ *     half timeouts; for a killed one, see {@link FastFailover}
  * @param snapshotAfterLogBytes a snapshot is taken when this much was appended since the last one,
  *     or up to eight times as much when the last one is larger than that
  */
