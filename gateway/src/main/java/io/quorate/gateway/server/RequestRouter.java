@@ -156,7 +156,12 @@ final class RequestRouter implements Handler<HttpServerRequest> {
     @Override
     public void handle(@Nullable Void ended) {
       long nowNanos = System.nanoTime();
-      int status = route == RouteClass.GRPC ? statusOfCall() : request.response().getStatusCode();
+      HttpServerResponse response = request.response();
+      if (!response.ended()) {
+        // Over HTTP/2, Vert.x would call this handler again if the route still ends the response.
+        response.endHandler(null);
+      }
+      int status = status(response);
       metrics.request(route, status, nowNanos - begunNanos);
       if (span != null) {
         Traces.end(span, status);
@@ -166,9 +171,16 @@ final class RequestRouter implements Handler<HttpServerRequest> {
       }
     }
 
+    /** Returns 0 if no status was sent. A stream that its client closes keeps its status. */
+    private int status(HttpServerResponse response) {
+      if (!response.headWritten()) {
+        return 0;
+      }
+      return route == RouteClass.GRPC ? statusOfCall(response) : response.getStatusCode();
+    }
+
     /** Maps the gRPC status to an HTTP status, since gRPC sends failures with 200 too. */
-    private int statusOfCall() {
-      HttpServerResponse response = request.response();
+    private int statusOfCall(HttpServerResponse response) {
       String trailer = response.trailers().get(GrpcRequests.STATUS);
       String status = trailer == null ? response.headers().get(GrpcRequests.STATUS) : trailer;
       if (status == null || status.equals("0")) {

@@ -3,6 +3,7 @@ package io.quorate.gateway.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.gateway.fake.EdgeFixture;
+import io.quorate.gateway.fake.Eventually;
 import io.quorate.gateway.fake.FakeCluster;
 import io.quorate.gateway.fake.FakeNode;
 import io.quorate.gateway.fake.FakeNode.Fault;
@@ -83,6 +84,35 @@ final class FaultsTest {
     long begun = System.nanoTime();
     KeyRoutesTest.assertProblem(put("x"), 504, "outcome_unknown");
     assertThat((System.nanoTime() - begun) / 1_000_000).isGreaterThanOrEqualTo(1_900);
+  }
+
+  @Test
+  void aDisconnectBeforeTheResponseIsCountedAsAborted() throws InterruptedException {
+    String rest = " HTTP/1.1\r\nHost: test\r\nAuthorization: " + EdgeFixture.OWNER + "\r\n";
+    try (RawHttp http = new RawHttp(edge.port())) {
+      String head = "PUT /v1/kv/a" + rest + "Content-Length: 1\r\nExpect: 100-continue\r\n\r\n";
+      http.write(head.getBytes(StandardCharsets.UTF_8));
+      assertThat(http.read(true).status()).isEqualTo(100);
+    }
+    // The other write is that of start().
+    Eventually.until(() -> requests("kv_write", "2xx") + requests("kv_write", "aborted") == 2);
+    assertThat(requests("kv_write", "aborted")).isEqualTo(1);
+
+    try (RawHttp http = new RawHttp(edge.port())) {
+      http.write(("GET /v1/watch?prefix=a" + rest + "\r\n").getBytes(StandardCharsets.UTF_8));
+      assertThat(http.read(true).status()).isEqualTo(200);
+    }
+    Eventually.until(() -> requests("watch", "2xx") + requests("watch", "aborted") == 1);
+    assertThat(requests("watch", "aborted")).as("a watch that its client closes").isZero();
+  }
+
+  private long requests(String route, String status) {
+    return Math.round(
+        edge.meters()
+            .get("quorate.gateway.requests")
+            .tags("route", route, "status", status)
+            .counter()
+            .count());
   }
 
   @Test
