@@ -12,7 +12,6 @@ import io.quorate.internal.v1.UseApiKeyRequest;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.auth.RoleNames;
 import io.quorate.proto.auth.TokenClaims;
-import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.core.Future;
@@ -66,7 +65,7 @@ record ApiKeySignIn(
 
   private Future<Session> session(ApiKey key, String tenant, RequestOrigin origin) {
     return catalog
-        .get(CatalogKeys.apiKey(key.tenantId(), key.id()), ApiKeyRecord.parser())
+        .apiKey(key.tenantId(), key.id())
         .map(
             found ->
                 found

@@ -8,6 +8,7 @@ import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.Actor;
+import io.quorate.internal.v1.ApiKeyRecord;
 import io.quorate.internal.v1.AuditEvent;
 import io.quorate.internal.v1.BackupList;
 import io.quorate.internal.v1.BackupRequest;
@@ -73,7 +74,7 @@ public final class CatalogClient {
   /**
    * Creates a client that calls the catalog's replicas.
    *
-   * @param patienceMs how long a user lookup, change or backup request is retried while the catalog
+   * @param patienceMs how long a sign-in, change or backup request is retried while the catalog
    *     elects a leader; at least the timeout of key requests
    */
   public CatalogClient(NodeClient nodes, CatalogSource catalogs, long patienceMs) {
@@ -95,6 +96,15 @@ public final class CatalogClient {
         .recover(Problems.on(ErrorCode.NOT_FOUND, Future.succeededFuture(Optional.empty())));
   }
 
+  /** Looks up an API key for a sign-in. Unlike {@link #get}, it waits for a leader election. */
+  public Future<Optional<ApiKeyRecord>> apiKey(int tenantId, String keyId) {
+    String name = CatalogKeys.apiKey(tenantId, keyId);
+    ListCatalogRequest request =
+        ListCatalogRequest.newBuilder().setPrefix(name).setLimit(1).build();
+    return ask(new Asked<>(Methods.CATALOG_LIST, request, READ_TIMEOUT_MS, true))
+        .map(page -> find(page, name, ApiKeyRecord.parser()));
+  }
+
   /** Lists records by name prefix; see {@link CatalogKeys}. */
   public Future<ListCatalogResponse> list(String prefix, String after, int limit) {
     return read(
@@ -110,13 +120,14 @@ public final class CatalogClient {
 
   /** One record by its whole name. */
   public <T> Future<Optional<T>> get(String name, Parser<T> parser) {
-    return list(name, "", 1)
-        .map(
-            page ->
-                page.getRowsList().stream()
-                    .filter(row -> row.getName().equals(name))
-                    .findFirst()
-                    .map(row -> parse(row, parser)));
+    return list(name, "", 1).map(page -> find(page, name, parser));
+  }
+
+  private static <T> Optional<T> find(ListCatalogResponse page, String name, Parser<T> parser) {
+    return page.getRowsList().stream()
+        .filter(row -> row.getName().equals(name))
+        .findFirst()
+        .map(row -> parse(row, parser));
   }
 
   /** Parses the record in a row of a listing. */

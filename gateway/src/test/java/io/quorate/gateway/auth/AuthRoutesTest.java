@@ -255,6 +255,15 @@ final class AuthRoutesTest {
   }
 
   @Test
+  void aSignInByApiKeyWaitsForTheElectionOfTheCatalogsLeader() {
+    ApiKey key = apiKey("reader");
+    List<String> all = List.of("n1", "n2", "n3");
+    directory.down.addAll(all);
+    directory.onRejection = () -> directory.down.removeAll(all);
+    assertThat(byApiKey(key.text()).statusCode()).isEqualTo(200);
+  }
+
+  @Test
   void aRefreshTokenGivesNewTokensWithThePresentRoles() {
     String refresh = json(post("/v1/auth/login", ADA)).getString("refresh_token");
     directory.add(
