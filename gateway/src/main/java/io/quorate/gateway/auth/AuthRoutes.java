@@ -15,6 +15,7 @@ import io.quorate.gateway.http.RequestReader;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.issuer.TokenExchange;
 import io.quorate.gateway.metrics.GatewayMetrics;
+import io.quorate.gateway.metrics.LoginOutcome;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.auth.Principal;
@@ -174,6 +175,7 @@ public final class AuthRoutes implements RouteModule {
 
   /** No refresh token: the client presents its API key or external token again. */
   private void answerOnce(RoutingContext context, Future<Session> signedIn) {
+    signedIn.onComplete(ended -> signIn.count(LoginOutcome.ACCEPTED, ended));
     send(context, signedIn.map(this::withAccessToken));
   }
 

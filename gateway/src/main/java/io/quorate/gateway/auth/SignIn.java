@@ -21,6 +21,7 @@ import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -223,7 +224,12 @@ record SignIn(
             failure ->
                 Future.failedFuture(
                     Problems.codeOf(failure) == ErrorCode.NOT_FOUND ? refusal() : failure))
-        .onComplete(ended -> metrics.login(ended.succeeded() ? success : outcome(ended.cause())));
+        .onComplete(ended -> count(success, ended));
+  }
+
+  /** Records the outcome of a sign-in of any kind in the metrics. */
+  void count(LoginOutcome success, AsyncResult<Session> ended) {
+    metrics.login(ended.succeeded() ? success : outcome(ended.cause()));
   }
 
   private static LoginOutcome outcome(Throwable failure) {

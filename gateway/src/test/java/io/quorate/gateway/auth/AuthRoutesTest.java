@@ -373,6 +373,8 @@ final class AuthRoutesTest {
     assertThat(directory.identity.changes())
         .as("its use is noted")
         .anyMatch(change -> change.getIdentity().hasUseApiKey());
+    assertThat(registry.get("quorate.gateway.logins").tag("outcome", "accepted").counter().count())
+        .isEqualTo(1);
   }
 
   @Test
@@ -394,6 +396,8 @@ final class AuthRoutesTest {
     answers.add(new JsonObject(byApiKey(key.text()).body()).getString("detail"));
 
     assertThat(answers).hasSize(1);
+    assertThat(registry.get("quorate.gateway.logins").tag("outcome", "refused").counter().count())
+        .isEqualTo(5);
   }
 
   @Test
