@@ -125,7 +125,7 @@ final class GroupBatcher<O, R> {
     return queue.size() == 0 && inFlight.isEmpty();
   }
 
-  /** Fails the queued and in-flight operations whose deadline has passed. */
+  /** Fails queued and in-flight operations past their deadline, and reports the queue depth. */
   void sweep(long nowNanos) {
     // Dequeue first, then fail: a completion handler may resubmit at once.
     queue.takeOverdue(nowNanos).forEach(this::expire);
@@ -138,6 +138,8 @@ final class GroupBatcher<O, R> {
         }
       }
     }
+    shared.metrics().queued(traits.queueKind(), queue.size() - reportedWaiting);
+    reportedWaiting = queue.size();
   }
 
   private void expire(PendingOperation<O, R> pending) {
@@ -181,8 +183,6 @@ final class GroupBatcher<O, R> {
         send(operations);
       }
     }
-    shared.metrics().queued(traits.queueKind(), queue.size() - reportedWaiting);
-    reportedWaiting = queue.size();
   }
 
   /** Whether to linger; if so, a timer triggers the send. */

@@ -80,6 +80,24 @@ final class DispatcherTest {
   }
 
   @Test
+  void theQueueDepthShowsRequestsBehindAStalledFrame() {
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    GatewayMetrics metrics = new GatewayMetrics(registry);
+    Dispatcher metered =
+        new Dispatcher(
+            routing, nodes, loop, BatchLimits.DEFAULTS, metrics, SlowLog.OFF, Traces.OFF);
+    var depth = registry.get("quorate.gateway.queue.depth").tag("queue", "write_batch").gauge();
+    put(metered, "a", 1);
+    loop.run();
+    put(metered, "b", 1);
+    put(metered, "c", 1);
+    loop.advance(100);
+    assertThat(depth.value()).isEqualTo(2);
+    loop.advance(2_000);
+    assertThat(depth.value()).as("after their deadline").isZero();
+  }
+
+  @Test
   void aScanUnderWayHoldsUpNoGets() {
     long deadline = loop.nanoTime() + SECOND_NANOS;
     var scan =
