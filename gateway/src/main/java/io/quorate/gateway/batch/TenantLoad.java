@@ -24,7 +24,7 @@ final class TenantLoad {
   /** Queued writes may total this multiple of the in-flight byte limit; more are rejected. */
   private static final int WAITING_PART = 8;
 
-  /** Longest wait for admission: below the default idle timeout of the silent client connection. */
+  /** Longest wait for admission. The idle timeout does not close the connection meanwhile. */
   static final long PATIENCE_NANOS = 60_000_000_000L;
 
   private static final class Load {
