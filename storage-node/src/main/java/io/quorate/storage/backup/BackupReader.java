@@ -306,7 +306,9 @@ public final class BackupReader {
   Optional<Place> place(byte[] storeKey, byte[] key) {
     Target target = targets.get(StoreKeys.tenantOf(storeKey));
     byte[] prefix = work.getPrefix().toByteArray();
-    if (target == null || !Arrays.equals(prefix, Arrays.copyOf(key, prefix.length))) {
+    if (target == null
+        || key.length < prefix.length
+        || !Arrays.equals(prefix, 0, prefix.length, key, 0, prefix.length)) {
       return Optional.empty();
     }
     int shard = Shards.shardOf(key, target.tenant().getShards());

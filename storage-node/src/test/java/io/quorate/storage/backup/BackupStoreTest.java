@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.google.protobuf.ByteString;
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.TenantRecord;
@@ -14,6 +16,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.proto.secret.MasterKeys;
+import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.config.BackupConfig;
 import io.quorate.storage.config.BackupConfig.S3Bucket;
 import io.quorate.storage.file.DurableFiles;
@@ -84,6 +87,31 @@ abstract class BackupStoreTest {
               .orElseThrow()
               .open(Optional.empty(), Optional.of(directory), Optional.empty());
       assertThat(backups.list()).containsExactly(backups.verify(ID));
+    }
+
+    @Test
+    void aKeyThatIsShorterThanThePrefixIsNotRestored() throws IOException {
+      super.write(ID, "2026-12-31T00:00:00Z");
+      byte[] prefix = {'a', 0};
+      BackupWork.Builder work =
+          BackupWork.newBuilder().setBackupId(ID).setPrefix(ByteString.copyFrom(prefix));
+      work.getTenantBuilder().setTenantId(3).setShards(2);
+      CatalogView.Builder catalog = CatalogView.newBuilder();
+      catalog.addRoutesBuilder().setTenantId(3).setLastShard(1).setGroupId("g2");
+      BackupReader reader =
+          new BackupReader(
+              store,
+              null,
+              work.build(),
+              BackgroundThrottle.unlimited(),
+              () -> false,
+              new LongAdder(),
+              0);
+      // Leaves the reader with the routes of the backup's last group, g2.
+      reader.requireFewChanges(catalog.build());
+      assertThat(reader.place(StoreKeys.of(3, 0, prefix), prefix)).isPresent();
+      byte[] shorter = {'a'};
+      assertThat(reader.place(StoreKeys.of(3, 0, shorter), shorter)).isEmpty();
     }
 
     @Test
