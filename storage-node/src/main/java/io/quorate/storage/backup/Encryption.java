@@ -61,8 +61,20 @@ record Encryption(MasterKeySource keys) {
     }
   }
 
-  /** Returns a channel of the file's plaintext, encrypted or not; closing it closes the file. */
+  /**
+   * Returns a channel of the file's plaintext, encrypted or not. The file is closed with that
+   * channel, or at once on a failure.
+   */
   SeekableByteChannel decrypt(SeekableByteChannel file, String name) throws IOException {
+    try {
+      return plaintext(file, name);
+    } catch (IOException | RuntimeException e) {
+      file.close();
+      throw e;
+    }
+  }
+
+  private SeekableByteChannel plaintext(SeekableByteChannel file, String name) throws IOException {
     ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
     while (head.hasRemaining() && file.read(head) >= 0) {
       // Read until the header is complete or the file ends.

@@ -185,6 +185,17 @@ abstract class BackupStoreTest {
       assertThat(failure(() -> content(key, "a.qsnap"))).isEqualTo(ErrorCode.BACKUP_KEY_UNKNOWN);
     }
 
+    @Test
+    void aFileThatCanNotBeDecryptedIsClosed() throws IOException {
+      write(store(directory, MasterKeySource.text(MasterKeys.newKey())), ID, "a.qsnap", "keys");
+      Encryption withoutKey = new Encryption(MasterKeySource.NONE);
+      try (var file = Files.newByteChannel(directory.resolve(ID).resolve("a.qsnap"))) {
+        assertThat(failure(() -> withoutKey.decrypt(file, ID + "/a.qsnap")))
+            .isEqualTo(ErrorCode.BACKUP_KEY_UNKNOWN);
+        assertThat(file.isOpen()).isFalse();
+      }
+    }
+
     private byte[] content(MasterKeySource key, String file) throws IOException {
       Encryption encryption = new Encryption(key);
       try (var in =
