@@ -15,7 +15,12 @@ final class BackupFile extends NewFile {
 
   BackupFile(NewFile file, Encryption encryption, String name) throws IOException {
     this.file = file;
-    this.content = encryption.encrypt(new Stored(), name);
+    try {
+      this.content = encryption.encrypt(new Stored(), name);
+    } catch (IOException | RuntimeException e) {
+      file.close();
+      throw e;
+    }
   }
 
   /** Receives the stored bytes. Closing it does nothing: {@link #commit} finishes the file. */

@@ -125,6 +125,16 @@ abstract class BackupStoreTest {
     }
 
     @Test
+    void anEncryptedFileWhoseHeaderCanNotBeWrittenIsRemoved() throws IOException {
+      Path home = Files.createDirectories(directory.resolve(ID));
+      Files.createSymbolicLink(home.resolve("a.qsnap.tmp"), Path.of("/dev/full"));
+      BackupStore sealed = store(directory, MasterKeySource.text(MasterKeys.newKey()));
+      assertThat(failure(() -> sealed.access(() -> sealed.create(ID, "a.qsnap"))))
+          .isEqualTo(ErrorCode.BACKUP_STORE_FULL);
+      assertThat(store.files().list(ID)).isEmpty();
+    }
+
+    @Test
     void aDirectoryThatTheNodeMayNotAccessSaysSo() {
       assertThat(store.files().codeOf(new AccessDeniedException("/backups")))
           .isEqualTo(ErrorCode.BACKUP_STORE_DENIED);
