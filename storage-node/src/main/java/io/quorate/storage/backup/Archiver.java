@@ -202,6 +202,12 @@ public final class Archiver {
     }
   }
 
+  /** Drops the state of a group that this node does not serve, and that gets no more ticks. */
+  public void remove(String groupId) {
+    streams.remove(groupId);
+    marks.remove(groupId);
+  }
+
   private void run(Group group, String clusterId, Stream stream) {
     try {
       // Only a leader knows which changes are committed.

@@ -130,7 +130,7 @@ final class Reconciler {
       }
       replicas
           .serving(group.getGroupId())
-          .ifPresent(
+          .ifPresentOrElse(
               serving -> {
                 members.tick(serving.replica(), group);
                 assigner.tick(serving, view);
@@ -138,7 +138,8 @@ final class Reconciler {
                 backups.tick(serving, view);
                 archiver.tick(serving, view.getCluster().getClusterId());
                 snapshots.tick(serving.replica(), System.currentTimeMillis());
-              });
+              },
+              () -> archiver.remove(group.getGroupId()));
     }
     if (accepted) {
       members.follows(view);

@@ -59,6 +59,9 @@ class ArchiverTest {
                     .contains(last);
               });
       archiver.stop();
+      archiver.remove("g1");
+      assertThat(archiver.gapAtMs("g1")).isZero();
+      assertThat(archiver.lagSeconds()).isZero();
     }
     assertThat(archive.timeline(lostMs).segments()).hasSize(1);
     assertThat(archive.timeline(lostMs).endMs()).isLessThan(Archive.LATEST);
