@@ -230,8 +230,12 @@ record RestoreActions(
       return at == null ? 0 : Long.MAX_VALUE;
     }
     try {
-      return Instant.parse(at).toEpochMilli();
-    } catch (DateTimeException e) {
+      long ms = Instant.parse(at).toEpochMilli();
+      if (ms <= 0) {
+        throw QuorateException.invalid("invalid at: it must be after the time of the backup");
+      }
+      return ms;
+    } catch (DateTimeException | ArithmeticException e) {
       throw ErrorCode.INVALID_ARGUMENT.error("invalid at: it must be like 2026-12-31T23:59:59Z", e);
     }
   }

@@ -536,6 +536,20 @@ final class AdminRoutesTest {
     assertThat(restoreCluster().statusCode()).isEqualTo(201);
   }
 
+  @Test
+  void aPointInTimeOutOfRangeIsRejected() {
+    addBackup("system", 0);
+    setKeys(0);
+    for (String at :
+        List.of("+1000000000-01-01T00:00:00Z", "1970-01-01T00:00:00Z", "1969-12-31T00:00:00Z")) {
+      String body = new JsonObject().put("at", at).encode();
+      HttpResponse<String> rejected = post("/admin/v1/backups/b:restore-cluster", "admin", body);
+      assertThat(rejected.statusCode()).as(at).isEqualTo(400);
+      assertThat(rejected.body()).contains("invalid at");
+    }
+    assertThat(nodes.changes).isEmpty();
+  }
+
   /** A new leader of the catalog has no totals yet of what tenants store. */
   @Test
   void aClusterIsNotRestoredOverKeys() {
