@@ -29,6 +29,10 @@ record DirectoryFiles(Path root) implements BackupFiles {
     try {
       return names(root.resolve(directory), entry -> !Files.isDirectory(entry));
     } catch (NoSuchFileException e) {
+      // An unmounted store must not seem empty: a new leader would restart its archive with a gap.
+      if (!Files.isDirectory(root)) {
+        throw e;
+      }
       return List.of();
     }
   }

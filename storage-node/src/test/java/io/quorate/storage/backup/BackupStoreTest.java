@@ -73,6 +73,10 @@ abstract class BackupStoreTest {
       assertThat(failure(none::list)).isEqualTo(ErrorCode.BACKUP_STORE_MISSING);
       BackupStore unmounted = store(directory.resolve("absent"), MasterKeySource.NONE);
       assertThat(failure(unmounted::list)).isEqualTo(ErrorCode.BACKUP_STORE_NOT_FOUND);
+      Archive archive = new Archive(unmounted, "c1c2c3c4", "g1");
+      assertThat(failure(() -> unmounted.access(archive::segments)))
+          .as("the archive does not seem empty")
+          .isEqualTo(ErrorCode.BACKUP_STORE_NOT_FOUND);
       assertThat(failure(() -> unmounted.access(() -> unmounted.create(ID, "a.qsnap"))))
           .isEqualTo(ErrorCode.BACKUP_STORE_NOT_FOUND);
     }
