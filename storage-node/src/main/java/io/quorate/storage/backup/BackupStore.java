@@ -277,6 +277,9 @@ public final class BackupStore implements StoredBackups {
       }
       return content;
     } catch (NoSuchFileException e) {
+      if (files().codeOf(e) == ErrorCode.BACKUP_STORE_NOT_FOUND) {
+        throw e;
+      }
       if (name.equals(SUMS) && content(backupId, MANIFEST).length > 0) {
         throw damaged(backupId, SUMS + " is missing");
       }

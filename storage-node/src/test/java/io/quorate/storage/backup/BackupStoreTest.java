@@ -73,6 +73,7 @@ abstract class BackupStoreTest {
       assertThat(failure(none::list)).isEqualTo(ErrorCode.BACKUP_STORE_MISSING);
       BackupStore unmounted = store(directory.resolve("absent"), MasterKeySource.NONE);
       assertThat(failure(unmounted::list)).isEqualTo(ErrorCode.BACKUP_STORE_NOT_FOUND);
+      assertThat(failure(() -> unmounted.read(ID))).isEqualTo(ErrorCode.BACKUP_STORE_NOT_FOUND);
       Archive archive = new Archive(unmounted, "c1c2c3c4", "g1");
       assertThat(failure(() -> unmounted.access(archive::segments)))
           .as("the archive does not seem empty")
