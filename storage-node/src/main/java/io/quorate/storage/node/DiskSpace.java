@@ -55,19 +55,23 @@ final class DiskSpace implements BooleanSupplier {
       LOG.warn("free disk space can't be read", e);
       return;
     }
-    long reserve = reserveBytes();
-    if (!full && freeBytes < reserve) {
+    if (!full && freeBytes < reserveBytes()) {
       full = true;
       LOG.error("{} bytes are free on disk: writes that add data are rejected", freeBytes);
-    } else if (full && freeBytes > reserve + reserve / 4) {
+    } else if (full && freeBytes > resumeBytes()) {
       full = false;
       LOG.info("{} bytes are free on disk: writes are accepted again", freeBytes);
     }
   }
 
   /** A twentieth of the disk, within bounds. */
-  long reserveBytes() {
+  private long reserveBytes() {
     return Math.max(LEAST_RESERVE, Math.min(LARGEST_RESERVE, totalBytes / 20));
+  }
+
+  /** The free space above which writes are accepted again. */
+  long resumeBytes() {
+    return reserveBytes() + reserveBytes() / 4;
   }
 
   /** Whether writes will soon be rejected. */

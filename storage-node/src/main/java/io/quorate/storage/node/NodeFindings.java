@@ -25,8 +25,8 @@ record NodeFindings(
           Findings.error(
               "disk_full",
               disk.freeBytes() + " bytes are free: writes that add data are rejected.",
-              "Free or add disk space; deletions go on. Writes are taken again at %s free bytes."
-                  .formatted(2 * disk.reserveBytes())));
+              "Free or add disk space; deletions go on. Writes resume above %s free bytes."
+                  .formatted(disk.resumeBytes())));
     }
     tls.ifPresent(credentials -> checkCertificate(credentials.state(), findings));
     replacedDirectory().ifPresent(findings::add);
