@@ -181,11 +181,20 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
   private boolean isNeeded(String nodeId) {
     return groups.stream()
         .filter(group -> group.failuresTolerated() == 0)
-        .map(group -> group.members().stream().filter(member -> !member.learner()).toList())
-        .anyMatch(
-            voters ->
-                voters.stream().anyMatch(voter -> voter.nodeId().equals(nodeId))
-                    && voters.stream().anyMatch(voter -> !GroupMembers.isUp(voter)));
+        .filter(group -> voters(group).anyMatch(voter -> voter.nodeId().equals(nodeId)))
+        .anyMatch(group -> voters(group).anyMatch(voter -> !isFollowing(voter, group)));
+  }
+
+  private static Stream<MemberInfo> voters(GroupInfo group) {
+    return group.members().stream().filter(member -> !member.learner());
+  }
+
+  private static boolean isFollowing(MemberInfo member, GroupInfo group) {
+    String subject = group.groupId() + "@" + member.nodeId();
+    return GroupMembers.isUp(member)
+        && group.findings().stream()
+            .filter(finding -> finding.code().equals(GroupAssessment.PEER_UNREACHABLE))
+            .noneMatch(finding -> finding.subject().equals(subject));
   }
 
   /**

@@ -382,6 +382,13 @@ final class ClusterViewTest {
     assertThat(toRestart(cluster.silence("n1"))).isNull();
   }
 
+  /** It replies to the gateway, but does not count for the quorum. */
+  @Test
+  void noNodeIsToBeRestartedWhileAnotherIsCutOffFromItsLeader() {
+    TestCluster cluster = new TestCluster(3).node("n3", node -> node.setStartedAtMs(7));
+    assertThat(toRestart(cluster.member("g1", "n2", 0, n1 -> n1.setAlive(false)))).isNull();
+  }
+
   private static @Nullable String toRestart(TestCluster cluster) {
     JobRecord job =
         JobRecord.newBuilder().setJobId(1).addRestarts("n3").setNodeStartedAtMs(7).build();
