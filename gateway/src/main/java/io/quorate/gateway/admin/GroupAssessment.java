@@ -280,7 +280,7 @@ final class GroupAssessment {
     return alone.size() == 1 ? alone.get(0) : "NODE";
   }
 
-  /** Warns if one zone has a majority of voters and a node in another zone could take a replica. */
+  /** Warns if a zone has at least half of the voters and a node in another could take a replica. */
   private void zones() {
     Map<String, String> zones = new TreeMap<>();
     observation.catalog().getNodesList().stream()
@@ -297,7 +297,7 @@ final class GroupAssessment {
         spare(node -> !node.getZone().isEmpty() && !byZone.containsKey(node.getZone()));
     byZone.forEach(
         (zone, nodes) -> {
-          if (nodes.size() > 1 && 2 * nodes.size() > voters.size() && spare.isPresent()) {
+          if (nodes.size() > 1 && 2 * nodes.size() >= voters.size() && spare.isPresent()) {
             findings.warning(
                 "zone_shared",
                 groupId,

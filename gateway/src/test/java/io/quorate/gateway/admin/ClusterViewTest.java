@@ -361,6 +361,16 @@ final class ClusterViewTest {
   }
 
   @Test
+  void halfOfTheVotersInOneZoneAreTooMany() {
+    TestCluster cluster =
+        new TestCluster(5, Map.of("n1", "a", "n2", "a", "n3", "b", "n4", "c", "n5", "d"));
+    cluster.replica("g1", "n2", leader -> leader.removeMembers(4));
+    assertThat(cluster.view().health().findings())
+        .extracting(finding -> finding.message())
+        .containsExactly("2 of 4 voters of g1 are in zone a: its loss stops the group");
+  }
+
+  @Test
   void aMembersLagIsInEntriesBytesAndTime() {
     TestCluster cluster = new TestCluster(3);
     cluster

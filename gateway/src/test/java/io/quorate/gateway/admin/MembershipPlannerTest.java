@@ -94,6 +94,8 @@ final class MembershipPlannerTest {
     assertThat(planner(zones).replace("n1", null).plan().voters()).startsWith("n5");
     assertThat(planner(zones).replace("n3", "n4").plan().warnings())
         .containsExactly("2 of 3 voters are in zone b: its loss stops the group");
+    assertThat(planner(zones).add("n4", false).plan().warnings())
+        .contains("2 of 4 voters are in zone b: its loss stops the group");
     MembershipPlanner planner = planner();
     planner.replicas().put("n4", 2);
     planner.replicas().put("n5", 1);
