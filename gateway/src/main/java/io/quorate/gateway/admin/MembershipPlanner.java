@@ -178,15 +178,14 @@ record MembershipPlanner(
     List<String> voters = filled(new ArrayList<>(List.of(survivor)), up, voters().size());
     WantedMembers alone =
         step(List.of(survivor), List.of()).toBuilder().setSurvivor(survivor).build();
-    List<String> losses =
-        List.of(
-            "the group continues from the replica on %s (%s keys, up to log index %s): newer writes are lost"
-                .formatted(survivor, state.keys(), state.logLastIndex()),
-            "do not start %s before this job has ended"
-                .formatted(
-                    without(members(), survivor).stream()
-                        .filter(node -> !isUp(node))
-                        .collect(Collectors.joining(", "))));
+    List<String> losses = new ArrayList<>();
+    losses.add(
+        "the group continues from the replica on %s (%s keys, up to log index %s): newer writes are lost"
+            .formatted(survivor, state.keys(), state.logLastIndex()));
+    List<String> lost = without(members(), survivor).stream().filter(node -> !isUp(node)).toList();
+    if (!lost.isEmpty()) {
+      losses.add("do not start %s before this job has ended".formatted(String.join(", ", lost)));
+    }
     return new Change(
         plan(voters, List.of(), voters.size() - 1, losses),
         voters.size() == 1 ? List.of(alone) : List.of(alone, step(voters, List.of())));

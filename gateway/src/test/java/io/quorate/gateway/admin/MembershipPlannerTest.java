@@ -146,6 +146,15 @@ final class MembershipPlannerTest {
   }
 
   @Test
+  void aRecoveryFromFailedReplicasNamesNoLostNodes() {
+    TestCluster damaged = five(Map.of());
+    damaged.replica("g1", "n2", replica -> replica.setRole("failed"));
+    damaged.replica("g1", "n3", replica -> replica.setRole("failed"));
+    assertThat(planner(damaged).recover().plan().warnings())
+        .noneMatch(warning -> warning.startsWith("do not start"));
+  }
+
+  @Test
   void aGroupIsNotRecoveredWhileItsReplicasStart() {
     TestCluster starting = five(Map.of()).silence("n3");
     starting.replica("g1", "n2", replica -> replica.setRole("starting"));
