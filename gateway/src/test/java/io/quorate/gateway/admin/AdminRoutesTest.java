@@ -664,6 +664,13 @@ final class AdminRoutesTest {
   }
 
   @Test
+  void aJoinTokenNeedsATtlAboveZero() {
+    assertThat(post("/admin/v1/join-tokens", "admin", "{\"ttl\":\"0s\"}").statusCode())
+        .isEqualTo(400);
+    assertThat(nodes.changes).isEmpty();
+  }
+
+  @Test
   void aDryRunChangesNothing() {
     assertThat(send("DELETE", "/admin/v1/nodes/n3?dry_run=true").statusCode()).isEqualTo(204);
     assertThat(post("/admin/v1/rolling-restarts?dry_run=true", "admin", "{}").body())

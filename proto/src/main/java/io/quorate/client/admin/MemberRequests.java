@@ -229,7 +229,7 @@ public interface MemberRequests {
       summary = "Create a join token for new nodes",
       status = 201)
   record CreateJoinToken(
-      @Schema(value = "Default: 1h", format = Schema.TIME_SPAN) @Nullable String ttl)
+      @Schema(value = "Default: 1h", minimum = 1, format = Schema.TIME_SPAN) @Nullable String ttl)
       implements AdminRequest<JoinTokenInfo> {}
 
   @RequiredPermission(Permission.CLUSTER_OPERATE)
