@@ -20,6 +20,8 @@ class ClusterCommandsTest {
       """
       {"group_id":"g1","state":"healthy","leader":"n1","term":2,"committed_index":9,"applied_index":9,
        "revision":7,"compact_revision":3,"keys":5,"size_bytes":4096,"log_bytes":1,"members":[]}""";
+  private static final String GROUP_ON_N2 =
+      GROUP.replace("[]", "[{\"node_id\":\"n2\",\"role\":\"follower\",\"state\":\"up\"}]");
 
   @TempDir Path home;
   private FakeGateway gateway;
@@ -245,7 +247,8 @@ class ClusterCommandsTest {
 
   @Test
   void aTransferCanBeTriedFirst() {
-    gateway.staff("GET /admin/v1/groups/g1", GROUP);
+    gateway.staff("GET /admin/v1/groups/g1", GROUP_ON_N2);
+    assertThat(cli.run("cluster", "transfer", "g1", "--to", "n9", "--dry-run").code()).isEqualTo(6);
     gateway.staff(
         "POST /admin/v1/groups/g1/leader:transfer", "{\"group_id\":\"g1\",\"leader\":\"n2\"}");
     assertThat(cli.run("cluster", "transfer", "g1", "--to", "n2", "--dry-run").err())

@@ -1,5 +1,6 @@
 package io.quorate.cli.cluster;
 
+import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.client.Admin;
@@ -42,6 +43,14 @@ final class TransferCommand extends ResultCommand {
     Admin admin = admin();
     if (dryRun) {
       GroupInfo present = admin.group(group);
+      if (target != null
+          && present.members().stream()
+              .filter(member -> !member.learner() && member.state().equals("up"))
+              .noneMatch(member -> member.nodeId().equals(target))) {
+        throw new CliException(
+            ExitCode.CONFLICT,
+            "%s can't lead %s: it is not a voter that is up".formatted(target, group));
+      }
       shell.say(
           "%s is led by %s; it would be led by %s"
               .formatted(
