@@ -128,6 +128,14 @@ class ClusterCommandsTest {
     }
   }
 
+  /** A node that lost its data directory reports no replicas, but is still a member. */
+  @Test
+  void aMemberWithoutDataCanNotBeRemoved() {
+    gateway.staff("GET /admin/v1/nodes/n2", "{\"node_id\":\"n2\",\"state\":\"up\",\"replicas\":0}");
+    gateway.staff("GET /admin/v1/groups", "{\"items\":[" + GROUP_ON_N2 + "]}");
+    assertThat(cli.run("cluster", "remove-node", "n2", "--dry-run").code()).isEqualTo(6);
+  }
+
   @Test
   void aGroupsLeaderAndOneOfItsMembers() {
     gateway.staff("GET /admin/v1/groups", "{\"items\":[" + GROUP + "]}");

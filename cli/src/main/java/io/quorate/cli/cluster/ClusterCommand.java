@@ -226,13 +226,20 @@ public final class ClusterCommand extends CommandGroup {
     if (!dryRun) {
       confirmation.ask(shell, removal(node), node);
       var unused = admin.call(new RemoveNode(node));
-    } else if (admin.node(node).replicas() > 0) {
+    } else if (admin.node(node).replicas() > 0 || isMember(node, admin.groups())) {
       throw new CliException(
           ExitCode.CONFLICT,
           "%s has replicas: run quorate cluster drain %s first".formatted(node, node));
     } else {
       shell.say(node + " has no replicas, and can be removed");
     }
+  }
+
+  /** A node that lost its data directory reports no replicas, but is still a member. */
+  private static boolean isMember(String node, List<GroupInfo> groups) {
+    return groups.stream()
+        .flatMap(group -> group.members().stream())
+        .anyMatch(member -> member.nodeId().equals(node));
   }
 
   /** Returns the confirmation warning for the removal of a node. */
