@@ -671,6 +671,13 @@ final class AdminRoutesTest {
   }
 
   @Test
+  void aSigningKeyNeedsAPublicationTimeAboveZero() {
+    String body = "{\"publish_for\":\"0s\"}";
+    assertThat(post("/admin/v1/signing-keys:rotate", "admin", body).statusCode()).isEqualTo(400);
+    assertThat(nodes.changes).isEmpty();
+  }
+
+  @Test
   void aDryRunChangesNothing() {
     assertThat(send("DELETE", "/admin/v1/nodes/n3?dry_run=true").statusCode()).isEqualTo(204);
     assertThat(post("/admin/v1/rolling-restarts?dry_run=true", "admin", "{}").body())

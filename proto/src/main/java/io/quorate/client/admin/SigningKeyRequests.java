@@ -22,6 +22,7 @@ public interface SigningKeyRequests {
   record RotateSigningKey(
       @Schema(
               value = "How long it is published before it signs, from 1s to 7d; absent: 10m",
+              minimum = 1,
               format = Schema.TIME_SPAN)
           @Nullable String publishFor,
       @Schema(
