@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +64,7 @@ final class DevCluster {
    * The result of a start.
    *
    * @param started the services that were started; empty if all were already running
+   * @param supervised whether another process supervises the cluster
    */
   record Started(Topology topology, List<String> started, boolean supervised) {}
 
@@ -134,13 +136,18 @@ final class DevCluster {
       RunningCluster before = running();
       Topology topology = prepare(wishes, before);
       List<String> missing = topology.serviceIds().stream().filter(s -> !before.alive(s)).toList();
+      // A start that adds nodes launches twice, and then finds its own supervisor record.
+      boolean supervised = before.supervised() && !Objects.equals(before.supervisor(), supervisor);
       if (missing.isEmpty()) {
-        return new Started(topology, missing, before.supervised());
+        return new Started(topology, missing, supervised);
       }
       checkPorts(topology, missing);
       progress.accept("starting " + String.join(", ", missing));
-      RunningCluster cluster = before.supervised() ? before : before.supervisedBy(supervisor);
-      own = supervisor == null || before.supervised() ? missing : topology.serviceIds();
+      RunningCluster cluster = supervised ? before : before.supervisedBy(supervisor);
+      own =
+          supervisor == null || supervised
+              ? Stream.concat(children.keySet().stream(), missing.stream()).toList()
+              : topology.serviceIds();
       for (String service : missing) {
         if (cancelled) {
           throw new CliException(ExitCode.INTERRUPTED, "interrupted");
@@ -151,7 +158,7 @@ final class DevCluster {
         // Record each process immediately, so that a later failure leaves none untracked.
         cluster.write(layout.clusterFile(), topology);
       }
-      return new Started(topology, missing, before.supervised());
+      return new Started(topology, missing, supervised);
     } finally {
       launching = false;
     }

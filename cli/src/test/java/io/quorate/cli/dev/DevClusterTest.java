@@ -16,6 +16,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster whose processes are shell scripts that end at once or sleep. */
 class DevClusterTest {
@@ -80,6 +82,25 @@ class DevClusterTest {
         .hasMessageContaining("--timeout");
     // It was started by somebody else, who may know better.
     assertThat(cluster().running().processes().values()).allMatch(ProcessRecord::alive);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aStartThatAddsNodesOwnsAllProcessesThatItStarted(boolean detach) throws Exception {
+    assertThatThrownBy(() -> start(starter("exit 1"), new DevCluster.Wishes(1, 1, 0, false)))
+        .isInstanceOf(CliException.class);
+    DevCluster cluster = cluster();
+    DevCluster.Wishes more = new DevCluster.Wishes(2, 1, 0, false);
+    ProcessRecord self = detach ? null : ProcessRecord.of(ProcessHandle.current());
+    try (Readyz readyz = new Readyz(directory, 0)) {
+      DevCluster.Started started = cluster.start(more, starter("exec sleep 100"), self, PATIENCE);
+      assertThat(readyz.isReady()).isTrue();
+      assertThat(started.supervised()).as("supervised by another process").isFalse();
+    }
+    RunningCluster running = cluster.running();
+    assertThat(running.processes()).containsOnlyKeys("n1", "n2", "gateway");
+    cluster.stopOnSignal();
+    assertThat(running.anyAlive()).isFalse();
   }
 
   @Test

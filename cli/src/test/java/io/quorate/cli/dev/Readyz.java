@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Health ports of a cluster whose processes do nothing: bound once the processes were started, and
- * ready after a replay of the log that advances all the time.
+ * ready after a replay of the log that advances all the time. They also issue join tokens.
  */
 final class Readyz implements AutoCloseable {
   private static final int ENTRIES = 1_000;
@@ -63,8 +63,25 @@ final class Readyz implements AutoCloseable {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
     server.createContext("/readyz", this::handle);
+    server.createContext(
+        "/v1/auth/login",
+        exchange ->
+            json(
+                exchange, "{\"access_token\":\"t\",\"token_type\":\"Bearer\",\"expires_in\":900}"));
+    server.createContext(
+        "/admin/v1/join-tokens",
+        exchange -> json(exchange, "{\"token\":\"t\",\"expires_at\":\"2100-01-01T00:00:00Z\"}"));
     server.start();
     servers.add(server);
+  }
+
+  private static void json(HttpExchange exchange, String text) throws IOException {
+    exchange.getRequestBody().readAllBytes();
+    byte[] body = text.getBytes(StandardCharsets.UTF_8);
+    exchange.getResponseHeaders().add("Content-Type", "application/json");
+    exchange.sendResponseHeaders(200, body.length);
+    exchange.getResponseBody().write(body);
+    exchange.close();
   }
 
   private void handle(HttpExchange exchange) throws IOException {
