@@ -99,7 +99,7 @@ final class DevCluster {
     } finally {
       if (!serves && !children.isEmpty()) {
         try (DirectoryLock lock = DirectoryLock.acquire(layout.lockFile(), LOCK_PATIENCE)) {
-          stop(List.copyOf(children.keySet()));
+          terminate(List.copyOf(children.keySet()));
         }
       }
     }
@@ -209,10 +209,10 @@ final class DevCluster {
       if (launching) {
         // At most one more process is being started; give it time to be recorded.
         TimeUnit.MILLISECONDS.sleep(CANCEL_MS);
-        stop(own);
+        terminate(own);
       } else {
         try (DirectoryLock lock = DirectoryLock.acquire(layout.lockFile(), LOCK_PATIENCE)) {
-          stop(own);
+          terminate(own);
         }
       }
       progress.accept("stopped");
@@ -225,12 +225,23 @@ final class DevCluster {
 
   /** Stops the given services; they can be restarted. */
   void stop(List<String> services) throws IOException, InterruptedException {
-    RunningCluster cluster = running();
-    for (String service : services) {
-      if (!cluster.processes().containsKey(service)) {
-        throw new CliException(ExitCode.NOT_FOUND, "there is no process " + service);
-      }
+    if (!Files.isDirectory(layout.directory())) {
+      throw new CliException(ExitCode.NOT_FOUND, "there is no cluster in " + layout.directory());
     }
+    try (DirectoryLock lock = DirectoryLock.acquire(layout.lockFile(), LOCK_PATIENCE)) {
+      RunningCluster cluster = running();
+      for (String service : services) {
+        if (!cluster.processes().containsKey(service)) {
+          throw new CliException(ExitCode.NOT_FOUND, "there is no process " + service);
+        }
+      }
+      terminate(services);
+    }
+  }
+
+  /** Stops those of the services that were started. This process must hold the lock. */
+  private void terminate(List<String> services) throws IOException, InterruptedException {
+    RunningCluster cluster = running();
     Map<String, ProcessRecord> stopped = new LinkedHashMap<>(cluster.processes());
     stopped.keySet().retainAll(services);
     ProcessStopper.stop(new RunningCluster(stopped, null), STOP_PATIENCE);

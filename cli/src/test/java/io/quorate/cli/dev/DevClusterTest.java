@@ -104,6 +104,25 @@ class DevClusterTest {
   }
 
   @Test
+  void stoppingOneProcessWaitsForTheDirectoryLock() throws Exception {
+    Path file = new DevLayout(directory).lockFile();
+    try (DirectoryLock held = DirectoryLock.acquire(file, Duration.ZERO)) {
+      assertThat(held).isNotNull();
+      assertThatThrownBy(
+              () -> {
+                // The interrupt ends the wait for the lock.
+                Thread.currentThread().interrupt();
+                try {
+                  cluster().stop(List.of("n2"));
+                } finally {
+                  boolean unused = Thread.interrupted();
+                }
+              })
+          .isInstanceOf(InterruptedException.class);
+    }
+  }
+
+  @Test
   void secretsAreMadeOnceAndForTheOwnerOnly() throws IOException {
     ProcessStarter starter = starter("exit 1");
     assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(1, 1, 0, false)))
