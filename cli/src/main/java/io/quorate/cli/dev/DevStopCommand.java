@@ -7,9 +7,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
 
 /** {@code quorate dev stop}: stops a dev cluster, detached or not. */
 @Command(
@@ -28,12 +30,15 @@ public final class DevStopCommand extends ShellCommand implements Callable<Integ
   /** Longer than the supervisor itself waits for its processes. */
   private static final Duration SUPERVISOR_PATIENCE = Duration.ofSeconds(30);
 
+  @SuppressWarnings("NullAway.Init")
+  @ParentCommand
+  DevCommand parent;
+
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      defaultValue = "data",
-      description = "The cluster's directory (default: ./${DEFAULT-VALUE}).")
-  Path data;
+      description = "The cluster's directory (default: ./data).")
+  @Nullable Path data;
 
   @Parameters(
       paramLabel = "PROCESS",
@@ -43,7 +48,8 @@ public final class DevStopCommand extends ShellCommand implements Callable<Integ
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    DevCluster cluster = new DevCluster(new DevLayout(data), shell::say);
+    DevLayout layout = new DevLayout(data == null ? parent.data : data);
+    DevCluster cluster = new DevCluster(layout, shell::say);
     if (!processes.isEmpty()) {
       cluster.stop(processes);
       return ExitCode.OK;

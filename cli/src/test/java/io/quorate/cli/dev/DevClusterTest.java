@@ -3,6 +3,7 @@ package io.quorate.cli.dev;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cli.Cli;
 import io.quorate.cli.CliException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -120,6 +121,17 @@ class DevClusterTest {
               })
           .isInstanceOf(InterruptedException.class);
     }
+  }
+
+  @Test
+  void theDataOptionCanPrecedeTheStopCommand() throws Exception {
+    try (Readyz readyz = new Readyz(directory, 0)) {
+      start(starter("exec sleep 100"), new DevCluster.Wishes(1, 1, 0, false));
+      assertThat(readyz.isReady()).isTrue();
+    }
+    Cli.Result stop = new Cli(directory).run("dev", "--data", directory.toString(), "stop", "n1");
+    assertThat(stop.code()).as(stop.err()).isZero();
+    assertThat(cluster().running().alive("n1")).isFalse();
   }
 
   @Test
