@@ -83,6 +83,19 @@ class KvCommandsTest {
   }
 
   @Test
+  void aDryRunOfADeleteChecksTheCondition() {
+    gateway.store().put("k", "v");
+    Cli.Result stale = cli.run("kv", "delete", "k", "--if-revision", "9", "--dry-run");
+    assertThat(stale.code()).isEqualTo(6);
+    assertThat(stale.err()).contains("revision 1");
+    assertThat(cli.run("kv", "delete", "z", "--if-revision", "1", "--dry-run").code()).isEqualTo(6);
+    assertThat(cli.run("kv", "delete", "z", "--dry-run").code()).isEqualTo(3);
+    assertThat(cli.run("kv", "delete", "k", "--if-revision", "1", "--dry-run").out())
+        .isEqualTo("would delete 1 key\n");
+    assertThat(gateway.store().size()).isEqualTo(1);
+  }
+
+  @Test
   void anUnknownOutcomeIsExitCode124() {
     for (int i = 0; i < 9; i++) {
       gateway.refuseNext(ErrorCode.OUTCOME_UNKNOWN);

@@ -5,8 +5,10 @@ import io.quorate.cli.Confirmation;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultCommand;
+import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
 import io.quorate.client.ScanRequest;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -80,11 +82,21 @@ final class DeleteCommand extends ResultCommand {
     byte[] bytes = keys.bytes(key);
     Condition condition =
         revision == null ? Condition.ALWAYS : new Condition.Revisions(new long[] {revision});
-    boolean there = dryRun ? kv.get(bytes).isPresent() : kv.delete(bytes, condition);
+    boolean there = dryRun ? wouldDelete(kv, bytes, condition) : kv.delete(bytes, condition);
     if (!there) {
       throw new CliException(ExitCode.NOT_FOUND, "no key " + key);
     }
     return 1;
+  }
+
+  private static boolean wouldDelete(Kv kv, byte[] key, Condition condition) {
+    long present = kv.get(key).map(KeyValue::modRevision).orElse(0L);
+    if (!Condition.holds(condition, present)) {
+      throw ErrorCode.PRECONDITION_FAILED.error(
+          "the condition does not hold: the key is "
+              + (present == 0 ? "absent" : "at revision " + present));
+    }
+    return present != 0;
   }
 
   private long deletePrefix(Kv kv, String prefix) {
