@@ -122,6 +122,16 @@ class ContextCommandsTest {
   }
 
   @Test
+  void aLogoutEndsTheContextOfTheEnvironment() {
+    login("default");
+    login("system");
+    cli.with("QUORATE_CONTEXT", contextName("default"));
+    assertThat(cli.run("logout").err()).contains("signed out of " + contextName("default"));
+    assertThat(cli.run("whoami").code()).isEqualTo(4);
+    assertThat(cli.run("whoami", "--context", contextName("system")).code()).isZero();
+  }
+
+  @Test
   void theConfigDirectoryCanBeElsewhere() {
     cli.with("XDG_CONFIG_HOME", home.resolve("elsewhere").toString());
     login("default");

@@ -20,7 +20,7 @@ public final class LogoutCommand extends ShellCommand implements Runnable {
   @Option(
       names = "--context",
       paramLabel = "NAME",
-      description = "The context (default: the current one).")
+      description = "The context (default: $QUORATE_CONTEXT, or the current one).")
   @Nullable String name;
 
   @Override
@@ -45,7 +45,8 @@ public final class LogoutCommand extends ShellCommand implements Runnable {
   }
 
   private Context chosen(Contexts contexts) {
-    String wanted = name == null ? contexts.current() : name;
+    String wanted =
+        name == null ? shell.variable("QUORATE_CONTEXT").orElse(contexts.current()) : name;
     if (wanted == null) {
       throw new CliException(ExitCode.NOT_FOUND, "there is no current context");
     }
