@@ -132,6 +132,14 @@ class ContextCommandsTest {
   }
 
   @Test
+  void aChangeOfContextWarnsIfTheEnvironmentOverridesIt() {
+    cli.with("QUORATE_CONTEXT", contextName("default"));
+    assertThat(login("default").err()).doesNotContain("QUORATE_CONTEXT");
+    assertThat(login("system").err()).contains("QUORATE_CONTEXT");
+    assertThat(cli.run("context", "use", contextName("system")).err()).contains("QUORATE_CONTEXT");
+  }
+
+  @Test
   void theConfigDirectoryCanBeElsewhere() {
     cli.with("XDG_CONFIG_HOME", home.resolve("elsewhere").toString());
     login("default");

@@ -79,6 +79,14 @@ public final class ConnectionOptions {
     return url.replaceFirst("(?<!/)/ui([/?#].*)?$", "");
   }
 
+  /** Warns if the environment makes commands use another context than the new current one. */
+  static void warnIfOverridden(Shell shell, String current) {
+    String name = shell.variable("QUORATE_CONTEXT").orElse(current);
+    if (!name.equals(current)) {
+      shell.say("warning: commands use context " + name + " until QUORATE_CONTEXT is unset");
+    }
+  }
+
   /** Connects as staff. */
   public Admin admin(Shell shell) {
     return open(shell, Audience.STAFF).client().admin();

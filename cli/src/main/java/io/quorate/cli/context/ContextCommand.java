@@ -53,6 +53,7 @@ public final class ContextCommand extends CommandGroup {
     Contexts unused =
         file().update(contexts -> contexts.using(contexts.require(name, ExitCode.NOT_FOUND)));
     shell.say("using " + name);
+    ConnectionOptions.warnIfOverridden(shell, name);
   }
 
   private ContextFile file() {

@@ -139,6 +139,7 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
     if (before != null && !before.equals(contextName)) {
       shell.say("This is the current context now. To change back: quorate context use " + before);
     }
+    ConnectionOptions.warnIfOverridden(shell, contextName);
     return ExitCode.OK;
   }
 
