@@ -74,6 +74,13 @@ public record Shell(
     err.println(message);
   }
 
+  /** Warns if an option has no effect. It is not an error, since scripts may pass it. */
+  public void warnIfIgnored(boolean isIgnored, String option, String reason) {
+    if (isIgnored) {
+      say("warning: " + option + " is ignored: " + reason);
+    }
+  }
+
   /** Returns the console for prompts; null unless the session is interactive. */
   public @Nullable Console console() {
     return inIsTerminal() ? System.console() : null;

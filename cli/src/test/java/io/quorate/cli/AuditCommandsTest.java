@@ -72,6 +72,7 @@ class AuditCommandsTest {
     assertThat(broken.err()).contains("line 3 was changed");
     assertThat(verify(log.subList(0, 4), "--expect", "5:" + end).err()).contains("ends at line 4");
     assertThat(verify(log, "--expect", "5").code()).isEqualTo(2);
+    assertThat(verify(log, "--tenant", "acme").err()).contains("--tenant is ignored");
   }
 
   @Test

@@ -387,6 +387,16 @@ class ClusterCommandsTest {
   }
 
   @Test
+  void aWarningThresholdWithoutAQuotaIsReported() {
+    String tenant = "{\"name\":\"acme\",\"tenant_id\":3,\"shards\":16,\"quota\":null}";
+    gateway.staff("GET /admin/v1/tenants/acme", tenant);
+    gateway.staff("PATCH /admin/v1/tenants/acme", tenant);
+    Cli.Result result = cli.run("quota", "set", "acme", "--warn-percent", "70");
+    assertThat(result.code()).isZero();
+    assertThat(result.err()).contains("--warn-percent is ignored");
+  }
+
+  @Test
   void aTenantIsMadeAndWhatItMayStore() throws IOException {
     String tenant =
         "{\"name\":\"acme\",\"tenant_id\":3,\"state\":\"%s\",\"shards\":16,\"quota\":%s}";

@@ -91,6 +91,17 @@ class IdentityCommandsTest {
   }
 
   @Test
+  void aPasswordThatIsNotSetIsReported() throws IOException {
+    Path file = Files.writeString(home.resolve("secret"), FakeGateway.PASSWORD);
+    Cli.Result created =
+        cli.run("user", "create", "n", "--role=reader", "--service-account", "--password-file=" + file);
+    assertThat(created.err()).contains("--password-file is ignored");
+    Cli.Result login =
+        cli.run("login", gateway.url(), "--api-key-file=" + file, "--new-password-file=" + file);
+    assertThat(login.err()).contains("--new-password-file is ignored");
+  }
+
+  @Test
   void aLogoutTellsTheServer() throws IOException {
     Path password = Files.writeString(home.resolve("pw"), FakeGateway.PASSWORD);
     Cli ada = new Cli(home);

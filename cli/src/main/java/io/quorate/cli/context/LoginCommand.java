@@ -103,6 +103,10 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
 
   @Override
   public Integer call() throws IOException {
+    shell.warnIfIgnored(
+        apiKeyFile != null && (changesPassword || newPasswordFile != null),
+        changesPassword ? "--new-password" : "--new-password-file",
+        "a sign-in by API key does not change the password");
     String server =
         ConnectionOptions.address(
             Objects.requireNonNullElse(

@@ -58,6 +58,8 @@ public final class UserCommand extends CommandGroup {
               description = "Create an account for a program, without a password.")
           boolean isService)
       throws IOException {
+    shell.warnIfIgnored(
+        isService && passwordFile != null, "--password-file", "a service account has no password");
     Identities users = tenant.identities(options);
     UserInfo made =
         isService

@@ -55,9 +55,11 @@ public final class QuotaCommand extends CommandGroup {
         quota.maxBytes != null || quota.maxKeys != null || warnPercent != null,
         "nothing to set: give --max-bytes, --max-keys or --warn-percent");
     Admin admin = options.admin();
-    StorageQuota present = admin.tenant(tenant).quota();
+    StorageQuota next = quota.over(admin.tenant(tenant).quota(), warnPercent);
+    shell.warnIfIgnored(
+        next == null && warnPercent != null, "--warn-percent", "the tenant has no storage quota");
     options.print(
-        admin.setQuota(tenant, quota.over(present, warnPercent)),
+        admin.setQuota(tenant, next),
         info -> info.name() + " may store: " + Quantities.text(info.quota()));
   }
 }
