@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 
 /**
  * {@code --recover-meta}: asks an operator to confirm that this node's replica of {@code meta}
@@ -29,7 +30,8 @@ record RecoveryPrompt(InputStream in, PrintStream out) {
             "this node has no replica of meta: recover it on a node that has one");
       }
       try (SharedLog log = SharedLog.open(directory.path().resolve("log"))) {
-        LogEnd end = LogEnd.of(log, CatalogKeys.GROUP);
+        Path home = new Archives(directory.path(), config.node().id()).home(CatalogKeys.GROUP);
+        LogEnd end = LogEnd.of(log, CatalogKeys.GROUP, home);
         out.print(
             """
             Group meta, the cluster's catalog, will go on with the replica of %s alone.

@@ -207,7 +207,7 @@ final class JRaftReplica implements RaftReplica {
   /** The log may be empty after a snapshot was installed from a leader. */
   private long logLastTerm() {
     LogEntry last = logStorage.getEntry(logStorage.getLastLogIndex());
-    return last == null ? machine.leaderTerm() : last.getId().getTerm();
+    return last == null ? machine.snapshotTerm() : last.getId().getTerm();
   }
 
   /** JRaft reports no indexes for a failed or stopped replica; use the last known one then. */

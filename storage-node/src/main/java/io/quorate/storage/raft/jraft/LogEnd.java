@@ -1,7 +1,10 @@
 package io.quorate.storage.raft.jraft;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import io.quorate.storage.raft.log.SharedLog;
+import java.io.IOException;
+import java.nio.file.Path;
 
 /**
  * The last log term and index of a replica that is not open. Of two replicas, the one with the
@@ -9,10 +12,21 @@ import io.quorate.storage.raft.log.SharedLog;
  */
 public record LogEnd(long term, long index) {
 
-  public static LogEnd of(SharedLog log, String groupId) {
+  /**
+   * Reads the last entry, or the newest snapshot if that is ahead, as after its installation.
+   *
+   * @param directory the replica's directory
+   */
+  public static LogEnd of(SharedLog log, String groupId, Path directory) throws IOException {
     JRaftProcess.prepare();
     JRaftLogStorage storage = new JRaftLogStorage(log.openGroup(groupId));
     LogEntry last = storage.getEntry(storage.getLastLogIndex());
+    Path snapshots = new SnapshotBase(groupId, directory).snapshots();
+    long newest = SnapshotDirectories.newestIndex(snapshots);
+    SnapshotMeta sealed = SnapshotSeal.read(SnapshotDirectories.of(snapshots, newest));
+    if (sealed != null && sealed.getLastIncludedIndex() > storage.getLastLogIndex()) {
+      return new LogEnd(sealed.getLastIncludedTerm(), sealed.getLastIncludedIndex());
+    }
     return last == null
         ? new LogEnd(0, 0)
         : new LogEnd(last.getId().getTerm(), last.getId().getIndex());

@@ -57,6 +57,7 @@ final class ReplicaStateMachine extends StateMachineAdapter {
   private volatile boolean leading;
   private volatile @Nullable Throwable failure;
   private volatile long snapshotIndex;
+  private volatile long snapshotTerm;
   // Counts data entries only.
   private volatile long lastIndex;
   private volatile @Nullable Configuration snapshotConfiguration;
@@ -123,6 +124,10 @@ final class ReplicaStateMachine extends StateMachineAdapter {
 
   long snapshotIndex() {
     return snapshotIndex;
+  }
+
+  long snapshotTerm() {
+    return snapshotTerm;
   }
 
   /** Called with the id of each new leader. Must not block. */
@@ -226,6 +231,7 @@ final class ReplicaStateMachine extends StateMachineAdapter {
   public void onSnapshotSave(SnapshotWriter writer, Closure done) {
     Path directory = Path.of(writer.getPath());
     long index = writer.getCurrentMeta().getLastIncludedIndex();
+    long term = writer.getCurrentMeta().getLastIncludedTerm();
     AtomicBoolean ended = new AtomicBoolean();
     try {
       machine.saveSnapshot(
@@ -237,6 +243,7 @@ final class ReplicaStateMachine extends StateMachineAdapter {
                 Status status = finish(writer, directory);
                 if (status.isOk()) {
                   snapshotIndex = Math.max(snapshotIndex, index);
+                  snapshotTerm = Math.max(snapshotTerm, term);
                 }
                 done.run(status);
               }
@@ -300,6 +307,7 @@ final class ReplicaStateMachine extends StateMachineAdapter {
       return false;
     }
     snapshotIndex = meta.getLastIncludedIndex();
+    snapshotTerm = meta.getLastIncludedTerm();
     lastIndex = Math.max(lastIndex, snapshotIndex);
     snapshotConfiguration = configuration(meta);
     return true;

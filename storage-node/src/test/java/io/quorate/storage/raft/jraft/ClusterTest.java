@@ -210,6 +210,15 @@ class ClusterTest {
       assertThat(again.machines.get(G).snapshotsLoaded()).isPositive();
       assertThat(again.machines.get(G).entries())
           .isEqualTo(cluster.leader(G).machines.get(G).entries());
+      // Without a leader, it reports the snapshot as the end of its log.
+      Await.until(() -> again.replicas.get(G).status().logFirstIndex() > 30);
+      again.vanish();
+      again.replicas.remove(G).close();
+      LogEnd end = LogEnd.of(again.engine.log(), G, directory.resolve(id).resolve(G));
+      again.open(G);
+      RaftReplica.Status alone = again.replicas.get(G).status();
+      assertThat(alone.logLastTerm()).isPositive();
+      assertThat(end).isEqualTo(new LogEnd(alone.logLastTerm(), alone.logLastIndex()));
       // What it installed survives its restart, on an empty log.
       cluster.stop(id);
       cluster.write(G, "z");
