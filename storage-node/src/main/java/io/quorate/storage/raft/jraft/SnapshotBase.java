@@ -47,18 +47,25 @@ final class SnapshotBase {
     return snapshots;
   }
 
-  /** Moves a damaged newest snapshot aside, and restores the previous one if it is needed. */
+  /**
+   * Moves a damaged newest snapshot aside, and restores the previous one if it is needed. After a
+   * crash between the two steps, the next call does the second.
+   */
   void prepare(long firstLogIndex, StateMachine machine) {
     try {
       long newest = SnapshotDirectories.newestIndex(snapshots);
-      if (newest == 0 || isWhole(SnapshotDirectories.of(snapshots, newest), newest, machine)) {
+      Path aside = snapshots.resolveSibling("snapshot-damaged");
+      if (newest > 0) {
+        if (isWhole(SnapshotDirectories.of(snapshots, newest), newest, machine)) {
+          return;
+        }
+        DurableFiles.deleteTree(aside);
+        Files.move(SnapshotDirectories.of(snapshots, newest), aside);
+        LOG.error(
+            "group {}: the snapshot at {} is damaged; it is kept as {}", groupId, newest, aside);
+      } else if (!Files.exists(aside)) {
         return;
       }
-      Path aside = snapshots.resolveSibling("snapshot-damaged");
-      DurableFiles.deleteTree(aside);
-      Files.move(SnapshotDirectories.of(snapshots, newest), aside);
-      LOG.error(
-          "group {}: the snapshot at {} is damaged; it is kept as {}", groupId, newest, aside);
       long kept = SnapshotDirectories.newestIndex(previous);
       if (hasOlder(firstLogIndex, machine)) {
         LOG.warn("group {}: rebuilding from the snapshot before and the log", groupId);

@@ -159,6 +159,22 @@ class SnapshotBaseTest {
   }
 
   @Test
+  void aFallbackResumesAfterAKill() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1, List.of(G), FAST)) {
+      write(cluster, 3);
+      TestNode node = cluster.leader(G);
+      List<String> expected = node.machines.get(G).entries();
+      node.replicas.remove(G).close();
+      Path aside = directory.resolve(node.id).resolve(G).resolve("snapshot-damaged");
+      Files.move(newest(node, "snapshot"), aside);
+      node.open(G);
+      Await.until(() -> node.replicas.get(G).isLeader());
+      TestCluster.read(node.replicas.get(G)).get(5, TimeUnit.SECONDS);
+      assertThat(node.machines.get(G).entries()).isEqualTo(expected);
+    }
+  }
+
+  @Test
   void aWholeLogNeedsNoSnapshot() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1, List.of(G), FAST)) {
       write(cluster, 1);
