@@ -313,14 +313,7 @@ final class JRaftReplica implements RaftReplica {
   public CompletionStage<Void> snapshot() {
     SnapshotRequest request = new SnapshotRequest(groupId);
     // JRaft takes locks and makes a directory: not on the caller's thread.
-    scheduler.execute(
-        () -> {
-          try {
-            snapshot(request);
-          } catch (IllegalStateException stopped) {
-            request.run(new com.alipay.sofa.jraft.Status(RaftError.ESHUTDOWN, "%s", stopped));
-          }
-        });
+    scheduler.execute(() -> snapshot(request));
     return request.result();
   }
 
@@ -330,13 +323,17 @@ final class JRaftReplica implements RaftReplica {
    */
   private void snapshot(SnapshotRequest request) {
     long newest = machine.snapshotIndex();
-    if (node.getLastAppliedLogIndex() != newest) {
-      node.snapshot(request);
-    } else if (machine.appliedIndex() > newest && !closed.get()) {
-      // JRaft advances its applied index shortly after a batch's proposals are completed.
-      var unused = scheduler.schedule(() -> snapshot(request), 1, TimeUnit.MILLISECONDS);
-    } else {
-      request.run(com.alipay.sofa.jraft.Status.OK());
+    try {
+      if (node.getLastAppliedLogIndex() != newest) {
+        node.snapshot(request);
+      } else if (machine.appliedIndex() > newest) {
+        // JRaft advances its applied index shortly after a batch's proposals are completed.
+        var unused = scheduler.schedule(() -> snapshot(request), 1, TimeUnit.MILLISECONDS);
+      } else {
+        request.run(com.alipay.sofa.jraft.Status.OK());
+      }
+    } catch (IllegalStateException | RejectedExecutionException stopped) {
+      request.run(new com.alipay.sofa.jraft.Status(RaftError.ESHUTDOWN, "%s", stopped));
     }
   }
 

@@ -27,7 +27,7 @@ final class SnapshotRequest implements Closure {
     ErrorCode code =
         switch (status.getRaftError()) {
           case EBUSY -> ErrorCode.CONFLICT;
-          case EPERM, EHOSTDOWN, ENODESHUTDOWN -> ErrorCode.UNAVAILABLE;
+          case EPERM, EHOSTDOWN, ENODESHUTDOWN, ESHUTDOWN -> ErrorCode.UNAVAILABLE;
           default -> ErrorCode.INTERNAL;
         };
     result.completeExceptionally(

@@ -252,21 +252,29 @@ class ClusterTest {
       ToyMachine machine = new ToyMachine();
       CompletableFuture<RaftReplica> opened = new CompletableFuture<>();
       CompletableFuture<Void> closed = new CompletableFuture<>();
+      AtomicReference<CompletableFuture<Void>> snapshot = new AtomicReference<>();
       machine.beforeEntry(
           entry -> {
             if (entry.equals("e10")) {
+              // Retried until the stop: JRaft counts no entry as applied yet.
+              snapshot.set(opened.join().snapshot().toCompletableFuture());
               closed.completeAsync(
                   () -> {
                     opened.join().close();
                     return null;
                   });
               Await.until(() -> rejection(opened.join()) == Rejection.SHUTTING_DOWN);
+              Await.until(() -> snapshot.get().isDone());
             }
           });
       opened.complete(node.open(G, machine));
       closed.get(30, TimeUnit.SECONDS);
       assertThat(machine.entries()).isEqualTo(written.subList(0, 11));
       assertThat(machine.failure()).isNull();
+      assertThatThrownBy(() -> snapshot.get().get(5, TimeUnit.SECONDS))
+          .cause()
+          .isInstanceOfSatisfying(
+              QuorateException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNAVAILABLE));
 
       machine.beforeEntry(entry -> {});
       node.replicas.put(G, node.open(G, machine));
