@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -53,8 +54,19 @@ final class Attempts<T> extends AsyncChain<T> {
     if (credentials == null) {
       send(null);
     } else {
-      follow(credentials.current(), this::send);
+      sendWith(credentials.current());
     }
+  }
+
+  private void sendWith(CompletableFuture<Tokens> tokens) {
+    follow(isUnknown ? tokens.exceptionallyCompose(Attempts::stillUnknown) : tokens, this::send);
+  }
+
+  /** A failed token refresh says nothing about an earlier attempt. */
+  private static CompletableFuture<Tokens> stillUnknown(Throwable error) {
+    Throwable cause = unwrapped(error);
+    String detail = String.valueOf(cause.getMessage());
+    return CompletableFuture.failedFuture(FailedAttempt.unknown(detail, cause));
   }
 
   private void send(@Nullable Tokens tokens) {
@@ -73,17 +85,21 @@ final class Attempts<T> extends AsyncChain<T> {
   private void retryOrFail(FailedAttempt last, @Nullable Tokens tokens) {
     // A later attempt's rejection does not undo what an earlier attempt may have applied.
     isUnknown |= last.applied();
-    FailedAttempt failure = isUnknown ? last.afterUnknown() : last;
-    boolean refused = failure.error().code() == ErrorCode.UNAUTHENTICATED;
+    QuorateException error = last.error();
+    boolean refused = error.code() == ErrorCode.UNAUTHENTICATED;
     if (refused && !renewed && credentials != null && tokens != null && tokens.renewable()) {
       renewed = true;
-      follow(credentials.renew(tokens), this::send);
+      sendWith(credentials.renew(tokens));
       return;
     }
-    Duration delay = Duration.ofMillis(retries.delayMs(attempt, failure.retryAfterMs()));
+    Duration delay = Duration.ofMillis(retries.delayMs(attempt, last.retryAfterMs()));
     boolean inTime = deadlineNanos - System.nanoTime() > delay.toNanos();
-    if (attempt >= retries.maxAttempts() || !failure.mayRepeat(effect) || !inTime) {
-      completeExceptionally(failure.error());
+    if (attempt >= retries.maxAttempts() || !last.mayRepeat(effect) || !inTime) {
+      // For a token request, which has no credentials, a denial is the result.
+      boolean isInconclusive =
+          credentials == null ? error.code().retryable() : error.code().precedesDeduplication();
+      completeExceptionally(
+          isUnknown && isInconclusive ? FailedAttempt.unknown(error.detail(), error) : error);
       return;
     }
     attempt++;

@@ -86,7 +86,9 @@ public final class Auth {
         transport.await(call, ResponseDecoder.NOTHING);
       }
     } catch (QuorateException e) {
-      if (e.code() != ErrorCode.UNAUTHENTICATED) {
+      // After a lost response, the retry's rejection is the cause of an unknown outcome.
+      QuorateException last = e.getCause() instanceof QuorateException cause ? cause : e;
+      if (last.code() != ErrorCode.UNAUTHENTICATED) {
         throw e;
       }
     } finally {

@@ -89,20 +89,13 @@ record FailedAttempt(QuorateException error, boolean applied, long retryAfterMs)
     if (effect == HttpCall.Effect.NONE) {
       return new FailedAttempt(ofRead.error(detail, cause), false, 0);
     }
-    return unknown(detail, cause, 0);
+    return new FailedAttempt(unknown(detail, cause), true, 0);
   }
 
-  private static FailedAttempt unknown(
-      String detail, @Nullable Throwable cause, long retryAfterMs) {
-    return new FailedAttempt(
-        ErrorCode.OUTCOME_UNKNOWN.error(detail + "; the write may have been applied or not", cause),
-        true,
-        retryAfterMs);
-  }
-
-  /** This failure, for a write that an earlier attempt may have applied. */
-  FailedAttempt afterUnknown() {
-    return error.code().retryable() ? unknown(error.detail(), error, retryAfterMs) : this;
+  /** The error of a write that may have been applied. */
+  static QuorateException unknown(String detail, @Nullable Throwable cause) {
+    String message = detail + "; the write may have been applied or not";
+    return ErrorCode.OUTCOME_UNKNOWN.error(message, cause);
   }
 
   boolean mayRepeat(HttpCall.Effect effect) {

@@ -78,6 +78,24 @@ class RetryTest {
   }
 
   @Test
+  void aRetryThatIsRejectedBeforeDeduplicationLeavesTheOutcomeUnknown() {
+    List<ErrorCode> codes =
+        List.of(
+            ErrorCode.UNAUTHENTICATED,
+            ErrorCode.PERMISSION_DENIED,
+            ErrorCode.TENANT_SUSPENDED,
+            ErrorCode.KEY_QUOTA_EXCEEDED);
+    for (ErrorCode code : codes) {
+      server.thenDrop().thenProblem(code.httpStatus(), code.code());
+      assertThat(failure(() -> kv().put("k", VALUE)).code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+    }
+    assertThat(server.requests()).hasSize(2 * codes.size());
+
+    server.thenDrop().thenProblem(412, "precondition_failed");
+    assertThat(failure(() -> kv().put("k", VALUE)).code()).isEqualTo(ErrorCode.PRECONDITION_FAILED);
+  }
+
+  @Test
   void aProxysAnswerSaysNothingAboutAWrite() {
     for (int i = 0; i < 9; i++) {
       server.then(502, "<html>Bad gateway</html>");

@@ -97,6 +97,21 @@ class SignInTest {
   }
 
   @Test
+  void aFailedRefreshLeavesTheOutcomeOfALostWriteUnknown() {
+    server.thenDrop().thenProblem(401, "unauthenticated").thenProblem(401, "unauthenticated");
+    assertThat(RetryTest.failure(() -> renewable().kv().put("k", new byte[0])))
+        .matches(error -> error.code() == ErrorCode.OUTCOME_UNKNOWN)
+        .hasMessageContaining("sign in again");
+  }
+
+  @Test
+  void aLogoutWhoseResponseWasLostSucceeds() {
+    server.thenDrop().thenProblem(401, "unauthenticated").thenProblem(401, "unauthenticated");
+    renewable().auth().logout();
+    assertThat(server.requests()).hasSize(3);
+  }
+
+  @Test
   void anApiKeyIsShownAgainForTheNextToken() {
     String token = FRESH.replaceAll(",\"refresh_token.*", "}");
     server.then(200, token.replace("900", "1")).then(200, token).then(200, "v");

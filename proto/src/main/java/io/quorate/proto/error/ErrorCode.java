@@ -192,6 +192,17 @@ public enum ErrorCode {
     return retryable;
   }
 
+  /**
+   * Whether a write can be rejected with this code before it is deduplicated. Such an error of a
+   * retry says nothing about the outcome of an earlier attempt.
+   */
+  public boolean precedesDeduplication() {
+    return switch (this) {
+      case STORAGE_QUOTA_EXCEEDED, KEY_QUOTA_EXCEEDED, TOO_MANY_LEASES -> true;
+      default -> retryable || httpStatus == 401 || httpStatus == 403;
+    };
+  }
+
   public String title() {
     return title;
   }
