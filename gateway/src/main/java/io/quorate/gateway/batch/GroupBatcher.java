@@ -310,7 +310,7 @@ final class GroupBatcher<O, R> {
       } else if (refusal == ErrorCode.OVERLOADED && !traits.writes()) {
         // The result did not fit into the reply. The first result of a reply always fits.
         leftOut.add(pending);
-      } else if (refusal != null && refusal.retryable() && pending.maybeApplied) {
+      } else if (refusal != null && refusal.precedesDeduplication() && pending.maybeApplied) {
         // This attempt was not applied, but an earlier one may have been.
         pending.fail(refusal, refusal.title());
       } else {

@@ -197,6 +197,15 @@ final class DispatcherTest {
     nodes.last().answer(new Reply.Results<>(List.of(new Outcome.Refused(ErrorCode.OVERLOADED))));
     assertThat(code(refused)).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
 
+    for (ErrorCode early : List.of(ErrorCode.TENANT_SUSPENDED, ErrorCode.KEY_QUOTA_EXCEEDED)) {
+      Future<Outcome> denied = putOnce(early.code());
+      loop.run();
+      nodes.last().lost(ErrorCode.OUTCOME_UNKNOWN);
+      loop.advance(200);
+      nodes.last().answer(new Reply.Results<>(List.of(new Outcome.Refused(early))));
+      assertThat(code(denied)).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
+    }
+
     Future<Outcome> late = putOnce("c");
     loop.run();
     nodes.last().lost(ErrorCode.OUTCOME_UNKNOWN);
