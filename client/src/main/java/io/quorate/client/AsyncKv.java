@@ -202,9 +202,11 @@ public final class AsyncKv {
     int size = batch.size();
     HttpCall call = new HttpCall("POST", "/v1/batch", effect).json(batch.body().publisher());
     HttpCall sent = effect == HttpCall.Effect.ONCE ? call.once() : call;
+    ResponseDecoder<List<BatchResult>> results =
+        ResponseDecoder.ofBody(body -> KvResponses.batch(body, size));
     return transport.send(
         sent,
-        ResponseDecoder.ofBody(body -> KvResponses.batch(body, size)),
+        results.ifAfterUnknown(batch.afterUnknown()),
         () -> NodeOperations.batch(batch.messages(), sent.requestId()));
   }
 

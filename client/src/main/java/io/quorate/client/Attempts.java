@@ -4,6 +4,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Attempts<T> extends AsyncChain<T> {
   private final AttemptSender<T> way;
+  private final UnaryOperator<T> afterUnknown;
   private final HttpCall.Effect effect;
   private final @Nullable TokenSupplier credentials;
   private final RetryPolicy retries;
@@ -30,15 +32,18 @@ final class Attempts<T> extends AsyncChain<T> {
   /**
    * Prepares a call; {@link #start} sends it.
    *
+   * @param afterUnknown corrects the result of a retry that follows an unknown outcome
    * @param credentials null for an unauthenticated call
    */
   Attempts(
       AttemptSender<T> way,
+      UnaryOperator<T> afterUnknown,
       HttpCall.Effect effect,
       @Nullable TokenSupplier credentials,
       RetryPolicy retries,
       Duration timeout) {
     this.way = way;
+    this.afterUnknown = afterUnknown;
     this.effect = effect;
     this.credentials = credentials;
     this.retries = retries;
@@ -75,7 +80,7 @@ final class Attempts<T> extends AsyncChain<T> {
         way.attempt(tokens, remaining),
         tried -> {
           if (tried instanceof AttemptResult.Answered<T> answered) {
-            complete(answered.answer());
+            complete(isUnknown ? afterUnknown.apply(answered.answer()) : answered.answer());
           } else if (tried instanceof AttemptResult.Failed<T> failed) {
             retryOrFail(failed.failure(), tokens);
           }

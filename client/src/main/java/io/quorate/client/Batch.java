@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import com.google.protobuf.ByteString;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Limits;
 import io.quorate.v1.BatchOperation;
@@ -11,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,6 +120,24 @@ public final class Batch {
       messages.add(operation.message());
     }
     return messages;
+  }
+
+  /** Corrects the results of a retry: an earlier attempt may have applied a rejected write. */
+  UnaryOperator<List<BatchResult>> afterUnknown() {
+    List<Encoded> sent = List.copyOf(operations);
+    return results -> {
+      List<BatchResult> corrected = new ArrayList<>(results);
+      for (int i = 0; i < results.size(); i++) {
+        BatchOperation message = sent.get(i).message();
+        boolean isWrite = message == null || !message.hasGet();
+        ErrorCode code = results.get(i).error();
+        if (isWrite && code != null && code.precedesDeduplication()) {
+          String detail = FailedAttempt.unknown(code.code(), null).detail();
+          corrected.set(i, NodeMessages.refused(ErrorCode.OUTCOME_UNKNOWN, detail, 0));
+        }
+      }
+      return List.copyOf(corrected);
+    };
   }
 
   ByteSink body() {

@@ -2,6 +2,7 @@ package io.quorate.client;
 
 import java.net.http.HttpResponse;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,16 +10,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param read decodes a successful (2xx) response
  * @param absent the result for {@code not_found}; null if that is an error
+ * @param afterUnknown corrects the result of a retry that follows an unknown outcome
  */
-record ResponseDecoder<T>(Function<HttpResponse<byte[]>, T> read, @Nullable T absent) {
+record ResponseDecoder<T>(
+    Function<HttpResponse<byte[]>, T> read, @Nullable T absent, UnaryOperator<T> afterUnknown) {
   /** For calls without a result. */
   @SuppressWarnings("NullAway") // Void has no other value.
-  static final ResponseDecoder<Void> NOTHING = new ResponseDecoder<>(response -> null, null);
+  static final ResponseDecoder<Void> NOTHING = of(response -> null);
 
   static final ResponseDecoder<byte[]> BODY = ofBody(body -> body);
 
   static <T> ResponseDecoder<T> of(Function<HttpResponse<byte[]>, T> read) {
-    return new ResponseDecoder<>(read, null);
+    return new ResponseDecoder<>(read, null, UnaryOperator.identity());
   }
 
   static <T> ResponseDecoder<T> ofBody(Function<byte[], T> read) {
@@ -26,6 +29,10 @@ record ResponseDecoder<T>(Function<HttpResponse<byte[]>, T> read, @Nullable T ab
   }
 
   ResponseDecoder<T> orIfAbsent(T answer) {
-    return new ResponseDecoder<>(read, answer);
+    return new ResponseDecoder<>(read, answer, afterUnknown);
+  }
+
+  ResponseDecoder<T> ifAfterUnknown(UnaryOperator<T> correction) {
+    return new ResponseDecoder<>(read, absent, correction);
   }
 }

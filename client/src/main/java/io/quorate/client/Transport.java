@@ -19,6 +19,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,13 +56,14 @@ record Transport(
 
   /** Sends a token request, which carries no access token. */
   <T> CompletableFuture<T> sendAnonymous(HttpCall call, ResponseDecoder<T> answer) {
-    return new Attempts<>(throughGateway(call, answer), call.effect(), null, retries, timeout)
+    AttemptSender<T> way = throughGateway(call, answer);
+    return new Attempts<>(way, answer.afterUnknown(), call.effect(), null, retries, timeout)
         .start();
   }
 
   /** Sends a call through the gateway; completes with its result or a QuorateException. */
   <T> CompletableFuture<T> send(HttpCall call, ResponseDecoder<T> answer) {
-    return start(call, throughGateway(call, answer));
+    return start(call, answer.afterUnknown(), throughGateway(call, answer));
   }
 
   /**
@@ -77,6 +79,7 @@ record Transport(
     DirectCall<?, ?, T> forNode = direct == null ? null : onNode.get();
     return start(
         call,
+        answer.afterUnknown(),
         direct == null || forNode == null ? gateway : direct.way(forNode, call.effect(), gateway));
   }
 
@@ -95,11 +98,14 @@ record Transport(
               : new Failed<>(FailedAttempt.of(response, response.body().refusal(), call.effect()));
         };
     return start(
-        call, (tokens, remaining) -> exchange(call, StreamBody.HANDLER, tokens, remaining, read));
+        call,
+        UnaryOperator.identity(),
+        (tokens, remaining) -> exchange(call, StreamBody.HANDLER, tokens, remaining, read));
   }
 
-  private <T> CompletableFuture<T> start(HttpCall call, AttemptSender<T> way) {
-    return new Attempts<>(way, call.effect(), credentials, retries, timeout).start();
+  private <T> CompletableFuture<T> start(
+      HttpCall call, UnaryOperator<T> afterUnknown, AttemptSender<T> way) {
+    return new Attempts<>(way, afterUnknown, call.effect(), credentials, retries, timeout).start();
   }
 
   private static <T> Function<HttpResponse<byte[]>, AttemptResult<T>> read(

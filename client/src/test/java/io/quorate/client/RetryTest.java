@@ -116,6 +116,20 @@ class RetryTest {
   }
 
   @Test
+  void aWriteOfARetriedBatchKeepsItsUnknownOutcome() {
+    String unavailable = "{\"status\":503,\"code\":\"unavailable\"}";
+    String failed = "{\"status\":412,\"code\":\"precondition_failed\"}";
+    String response = "{\"results\":[" + String.join(",", unavailable, unavailable, failed) + "]}";
+    server.thenDrop().then(200, response).then(200, response);
+    Batch batch = new Batch().put(VALUE, VALUE).get(VALUE).delete(VALUE);
+    assertThat(kv().batch(batch))
+        .extracting("error")
+        .containsExactly(
+            ErrorCode.OUTCOME_UNKNOWN, ErrorCode.UNAVAILABLE, ErrorCode.PRECONDITION_FAILED);
+    assertThat(kv().batch(batch).get(0).error()).isEqualTo(ErrorCode.UNAVAILABLE);
+  }
+
+  @Test
   void nobodyListeningIsUnavailableEvenForAWrite() throws IOException {
     int port;
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
