@@ -124,6 +124,10 @@ public final class Auth {
         throw ErrorCode.UNAUTHENTICATED.error(
             "the session has expired or was revoked; sign in again", e.getCause());
       }
+      if (e.code() == ErrorCode.OUTCOME_UNKNOWN) {
+        // The call that needs the token was not sent.
+        throw ErrorCode.UNAVAILABLE.error("the token refresh got no response", e.getCause());
+      }
       throw e;
     }
   }

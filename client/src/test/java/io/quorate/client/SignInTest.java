@@ -105,6 +105,19 @@ class SignInTest {
   }
 
   @Test
+  void aWriteThatWasNotSentDoesNotInheritTheOutcomeOfARefresh() {
+    server.thenDrop();
+    QuorateClient client =
+        server
+            .client()
+            .tokens(TokenStore.of(new Tokens("old", "refresh", Instant.now())))
+            .retries(new RetryPolicy(1, Duration.ofMillis(1), Duration.ofMillis(1)))
+            .build();
+    assertThat(RetryTest.failure(() -> client.kv().put("k", new byte[0])).code())
+        .isEqualTo(ErrorCode.UNAVAILABLE);
+  }
+
+  @Test
   void aLogoutWhoseResponseWasLostSucceeds() {
     server.thenDrop().thenProblem(401, "unauthenticated").thenProblem(401, "unauthenticated");
     renewable().auth().logout();
