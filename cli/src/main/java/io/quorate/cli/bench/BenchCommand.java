@@ -20,6 +20,8 @@ import io.quorate.cli.bench.target.RenewedToken;
 import io.quorate.cli.bench.wire.Server;
 import io.quorate.cli.bench.workload.ValuePool;
 import io.quorate.cli.bench.workload.Workload;
+import io.quorate.cli.context.ConnectionOptions.Audience;
+import io.quorate.cli.context.ConnectionOptions.Connection;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.output.StatusLine;
 import io.quorate.client.QuorateClient;
@@ -129,14 +131,15 @@ public final class BenchCommand extends ResultCommand {
     status = new StatusLine(shell);
     Workload work = workload.workload(name);
     LoadPlan plan = load.plan(work, connection.timeout());
-    QuorateClient client = client();
+    Connection gateway = connection.open(shell, Audience.DATA);
+    QuorateClient client = gateway.client();
     // Reports a wrong address or login before anything is written.
     var unused = client.auth().whoami();
     List<String> targets = direct ? storageNodes() : List.of();
     BenchReport.@Nullable Stored stored = noLoad ? null : store(work, client);
     LoadResult result;
     try (RenewedToken credentials = new RenewedToken(client.auth()::accessToken, this::complain)) {
-      Protocol opened = open(work, client.server(), targets, credentials);
+      Protocol opened = open(work, gateway, targets, credentials);
       result = new LoadGenerator(plan, opened, this::second).run();
     } finally {
       status.clear();
@@ -195,17 +198,19 @@ public final class BenchCommand extends ResultCommand {
   }
 
   private Protocol open(
-      Workload work, URI url, List<String> targets, Supplier<String> authorization) {
+      Workload work, Connection gateway, List<String> targets, Supplier<String> authorization) {
+    URI url = gateway.client().server();
     ValuePool values = work.values();
     Supplier<GrpcTarget> grpc = () -> new QuorateGrpc(work, values, authorization);
     if (direct) {
       return new DirectProtocol(targets, load.streams, work.keySpace(), grpc);
     }
     if (protocol == ProtocolName.GRPC) {
-      return new GrpcProtocol(Server.http2(url), load.streams, grpc);
+      return new GrpcProtocol(Server.http2(url).trusting(gateway.ca()), load.streams, grpc);
     }
     return new Http1Protocol(
-        Server.http1(url), () -> new QuorateHttp(work, values, url.getAuthority(), authorization));
+        Server.http1(url).trusting(gateway.ca()),
+        () -> new QuorateHttp(work, values, url.getAuthority(), authorization));
   }
 
   private void second(LoadResult second, boolean isWarmUp, long elapsedNanos) {

@@ -35,8 +35,9 @@ public final class ConnectionOptions {
    * An open connection.
    *
    * @param label the tenant and the gateway, such as {@code default@http://127.0.0.1:8080}
+   * @param ca the file of trusted CAs; null for the JDK's trust store
    */
-  public record Connection(QuorateClient client, String label) {}
+  public record Connection(QuorateClient client, String label, @Nullable String ca) {}
 
   @Option(
       names = "--context",
@@ -107,7 +108,7 @@ public final class ConnectionOptions {
       QuorateClient client =
           build(
               address.get(), caFile.orElse(null), TokenStore.of(Tokens.of(token.get())), timeout());
-      return new Connection(client, tenant + "@" + address.get());
+      return new Connection(client, tenant + "@" + address.get(), caFile.orElse(null));
     }
     ContextFile file = new ContextFile(shell.configDirectory());
     Context chosen = choose(shell, file.read(), audience);
@@ -121,9 +122,9 @@ public final class ConnectionOptions {
             .map(given -> TokenStore.of(Tokens.of(given)))
             .orElseGet(() -> new ContextTokens(file, chosen, shell::say));
     String server = address.orElse(chosen.url());
+    String trusted = caFile.orElse(chosen.ca());
     return new Connection(
-        build(server, caFile.orElse(chosen.ca()), tokens, timeout()),
-        chosen.tenant() + "@" + server);
+        build(server, trusted, tokens, timeout()), chosen.tenant() + "@" + server, trusted);
   }
 
   /** Reads a variable, unless --context is given: the variable may be for another cluster. */

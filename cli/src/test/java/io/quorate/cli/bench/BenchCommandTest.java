@@ -4,10 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import io.quorate.cli.Cli;
+import io.quorate.cli.certs.CertificateAuthority;
+import io.quorate.cli.certs.CertificateKind;
 import io.quorate.cli.fake.FakeGateway;
 import io.quorate.proto.error.ErrorCode;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -139,6 +148,28 @@ class BenchCommandTest {
     assertThat(result.code()).isEqualTo(4);
     assertThat(result.err()).contains("unauthenticated").contains("quorate login");
     assertThat(gateway.batchSizes()).isEmpty();
+  }
+
+  /** Starts a server whose certificate is signed by the CA in certs/ca.pem. */
+  private FakeGateway withTls() throws IOException {
+    CertificateAuthority ca = new CertificateAuthority(home.resolve("certs"));
+    ca.create();
+    Path certificate =
+        ca.issue(CertificateKind.GATEWAY, "g", List.of(), List.of("127.0.0.1"), Duration.ofDays(1));
+    SslContext tls =
+        SslContextBuilder.forServer(certificate.toFile(), ca.privateKey("g").toFile())
+            .sslProvider(SslProvider.JDK)
+            .build();
+    return FakeGateway.withTls(((JdkSslContext) tls).context());
+  }
+
+  @Test
+  void loadConnectionsTrustTheGivenCa() throws IOException {
+    try (FakeGateway secure = withTls()) {
+      cli = Cli.signedIn(home, secure).with("QUORATE_CA", home.resolve("certs/ca.pem").toString());
+      Cli.Result result = bench("put --no-load --operations 10");
+      assertThat(result.code()).as(result.err()).isZero();
+    }
   }
 
   @Test

@@ -24,16 +24,23 @@ public final class CaFile {
    */
   public static SSLContext sslContext(Path file) {
     try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, new TrustManager[] {trustManager(file)}, null);
+      return context;
+    } catch (GeneralSecurityException impossible) {
+      throw new IllegalStateException("every JDK has TLS", impossible);
+    }
+  }
+
+  /** Creates the trust manager of {@link #sslContext}. */
+  public static TrustManager trustManager(Path file) {
+    try {
       Supplier<X509ExtendedTrustManager> authorities =
           LiveFile.open(
               file, pem -> Credentials.trust(file.toString(), Buffer.buffer(TextFile.toUtf8(pem))));
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, new TrustManager[] {new LiveTrustManager(authorities)}, null);
-      return context;
+      return new LiveTrustManager(authorities);
     } catch (UncheckedIOException e) {
       throw new TlsFileException(file + " can't be read", e);
-    } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException("every JDK has TLS", impossible);
     }
   }
 }

@@ -4,16 +4,27 @@ import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.quorate.proto.tls.CaFile;
 import java.net.URI;
+import java.nio.file.Path;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A server's address, and whether it uses TLS.
  *
  * @param authority the host and port as they appear in requests
  * @param http2 whether to use HTTP/2: by ALPN with TLS, by prior knowledge without
+ * @param trust verifies the server's certificate; null for the JVM's trust store
  */
-public record Server(String host, int port, boolean tls, String authority, boolean http2) {
+public record Server(
+    String host,
+    int port,
+    boolean tls,
+    String authority,
+    boolean http2,
+    @Nullable TrustManager trust) {
 
   public static Server http1(URI url) {
     return of(url, false);
@@ -26,16 +37,25 @@ public record Server(String host, int port, boolean tls, String authority, boole
   private static Server of(URI url, boolean http2) {
     boolean tls = "https".equals(url.getScheme());
     int port = url.getPort() >= 0 ? url.getPort() : tls ? 443 : 80;
-    return new Server(url.getHost(), port, tls, url.getAuthority(), http2);
+    return new Server(url.getHost(), port, tls, url.getAuthority(), http2, null);
+  }
+
+  /** Trusts only the CAs of a PEM file; null keeps the JVM's trust store. */
+  public Server trusting(@Nullable String caFile) {
+    return caFile == null
+        ? this
+        : new Server(host, port, tls, authority, http2, CaFile.trustManager(Path.of(caFile)));
   }
 
   public String scheme() {
     return tls ? "https" : "http";
   }
 
-  /** A TLS context that uses the JVM's trust store. */
   SslContext sslContext() {
     SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
+    if (trust != null) {
+      builder.trustManager(trust);
+    }
     if (http2) {
       builder.applicationProtocolConfig(
           new ApplicationProtocolConfig(
