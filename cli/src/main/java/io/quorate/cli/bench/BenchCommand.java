@@ -92,7 +92,7 @@ public final class BenchCommand extends ResultCommand {
 
   @Option(
       names = "--direct",
-      description = "Send requests by gRPC to the leader of each key, not to the gateway.")
+      description = "Send requests by gRPC, without TLS, to each key's leader, not to the gateway.")
   boolean direct;
 
   @Option(
@@ -122,8 +122,9 @@ public final class BenchCommand extends ResultCommand {
     try {
       return run();
     } catch (IOException e) {
-      String message = String.valueOf(e.getMessage());
-      throw new CliException(ExitCode.UNAVAILABLE, message, e);
+      String hint =
+          direct ? "; the node must be up and have TLS off: --direct does not support TLS" : "";
+      throw new CliException(ExitCode.UNAVAILABLE, e.getMessage() + hint, e);
     }
   }
 

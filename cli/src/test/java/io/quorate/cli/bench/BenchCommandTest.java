@@ -173,6 +173,16 @@ class BenchCommandTest {
   }
 
   @Test
+  void directSaysThatItDoesNotSupportTls() throws IOException {
+    try (FakeGateway node = withTls()) {
+      String address = node.url().replace("https://", "");
+      Cli.Result result = bench("put --no-load --direct --node " + address);
+      assertThat(result.code()).isEqualTo(5);
+      assertThat(result.err()).contains(address, "--direct does not support TLS");
+    }
+  }
+
+  @Test
   void noClusterIsSaidAtOnce() {
     gateway.close();
     Cli.Result result = bench("put");

@@ -180,6 +180,10 @@ final class GrpcLink extends SocketLink {
   @Override
   protected void lost(String error) {
     reader.close();
+    if (encoder == null) {
+      String message = server + " closed the connection before the HTTP/2 handshake";
+      owner.unreachable(this, new IOException(message));
+    }
     List<StreamCall> all = new ArrayList<>(exchanges.values());
     exchanges.clear();
     all.forEach(exchange -> finish(exchange, error));
