@@ -12,8 +12,10 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -61,14 +63,19 @@ public final class ConvertCommand extends ShellCommand implements Callable<Integ
   private void json(OutputStream out) throws IOException {
     try (JsonParser json = ApiJson.MAPPER.createParser(file.toFile())) {
       boolean isConsul = json.nextToken() == JsonToken.START_ARRAY;
+      Set<String> fields = new HashSet<>();
       while (!isConsul && json.nextToken() != null) {
         if (json.currentToken() == JsonToken.FIELD_NAME) {
+          fields.add(json.currentName());
           if (json.currentName().equals("kvs")) {
             break;
           }
           json.nextToken();
           json.skipChildren();
         }
+      }
+      if (fields.equals(Set.of("header"))) {
+        return; // For an empty range, etcd omits kvs and count.
       }
       if (!isConsul && json.nextToken() != JsonToken.START_ARRAY) {
         throw unknown(null);

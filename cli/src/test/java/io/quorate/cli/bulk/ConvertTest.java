@@ -90,6 +90,19 @@ class ConvertTest {
   }
 
   @Test
+  void anEmptyRangeOfEtcdHasNoRecords() throws IOException {
+    Path file = home.resolve("empty.json");
+    Files.writeString(file, "{\"header\":{\"revision\":1,\"raft_term\":2}}\n");
+    Cli.Result result = convert(file);
+    assertThat(result.code()).as(result.err()).isZero();
+    assertThat(result.out()).isEmpty();
+
+    // With --count-only, the range is not empty.
+    Files.writeString(file, "{\"header\":{\"revision\":9},\"count\":3}\n");
+    assertThat(convert(file).code()).isEqualTo(1);
+  }
+
+  @Test
   void keysOfConsul() throws IOException {
     Path file = home.resolve("consul.json");
     String json =
