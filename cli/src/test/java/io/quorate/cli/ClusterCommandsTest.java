@@ -326,6 +326,11 @@ class ClusterCommandsTest {
                 + " up first; takes about 1 s\n");
     assertThat(cli.run("restore", "plan", "b", "--in-place", "acme", "--json").out())
         .contains("\"tenant\" : \"acme\"", "\"replaced_keys\" : 7");
+
+    gateway.staff("GET /admin/v1/backups/b", backup.replace("acme", "system"));
+    assertThat(cli.run("restore", "plan", "b", "--in-place", "acme").out())
+        .startsWith("the keys of acme among the 5 keys (9 B) of a cluster backup, as of now,")
+        .endsWith("; takes up to about 1 s\n");
   }
 
   @Test

@@ -77,9 +77,10 @@ public final class RestoreCommand extends CommandGroup {
           @Nullable String target) {
     Admin admin = options.admin();
     RestorePlan plan = admin.call(new PlanRestore(backup, into, source, target));
-    ObjectNode result = (ObjectNode) JsonOutput.tree(admin.call(new GetBackup(backup)));
+    BackupInfo found = admin.call(new GetBackup(backup));
+    ObjectNode result = (ObjectNode) JsonOutput.tree(found);
     result.setAll((ObjectNode) JsonOutput.tree(plan));
-    options.print(result, unused -> text(plan));
+    options.print(result, unused -> text(plan, found));
   }
 
   /** Adds a tenant column: when an owner restores, the new tenant's name is generated. */
@@ -87,15 +88,17 @@ public final class RestoreCommand extends CommandGroup {
     return JobCommand.table().text("TENANT", JobInfo::tenant);
   }
 
-  private static String text(RestorePlan plan) {
-    String keys =
-        "%s keys (%s)%s, as of %s"
-            .formatted(
-                plan.keys(),
-                Units.bytes(plan.sizeBytes()),
-                plan.source() == null ? "" : " of " + plan.source(),
-                plan.createdAt());
-    String time = "; takes about %s s".formatted(plan.estimatedSeconds());
+  private static String text(RestorePlan plan, BackupInfo backup) {
+    String source = plan.source();
+    // A cluster backup has no counts per tenant.
+    boolean isPart = source != null && backup.group() == null && backup.tenant().equals("system");
+    String all = "%s keys (%s)".formatted(plan.keys(), Units.bytes(plan.sizeBytes()));
+    String restored =
+        isPart
+            ? "the keys of %s among the %s of a cluster backup".formatted(source, all)
+            : all + (source == null ? "" : " of " + source);
+    String keys = restored + ", as of " + plan.createdAt();
+    String time = "; takes %sabout %s s".formatted(isPart ? "up to " : "", plan.estimatedSeconds());
     return switch (plan.kind()) {
       case "in_place" ->
           "%s, in place of the %s present keys of %s, which are backed up first%s"

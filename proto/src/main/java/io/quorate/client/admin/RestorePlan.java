@@ -14,6 +14,6 @@ public record RestorePlan(
             format = "date-time")
         String createdAt,
     @Schema("Keys in the whole backup; restoring one tenant or a prefix writes fewer") long keys,
-    long sizeBytes,
+    @Schema("Size of the whole backup") long sizeBytes,
     @Schema("Current keys, which are replaced or deleted where they differ") long replacedKeys,
-    @Schema("A rough estimate for a busy cluster") long estimatedSeconds) {}
+    @Schema("A rough estimate for the whole backup and a busy cluster") long estimatedSeconds) {}
