@@ -25,6 +25,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
+import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.Comparator;
@@ -499,6 +500,11 @@ public final class BackupStore implements StoredBackups {
   }
 
   private QuorateException failure(IOException e) {
+    if (e.getCause() instanceof GeneralSecurityException) {
+      // Tink wraps a failed authentication, and passes the store's own failures on unchanged.
+      return ErrorCode.BACKUP_DAMAGED.error(
+          "a file of the backup or archive can't be decrypted: it is changed or truncated", e);
+    }
     ErrorCode code = files().codeOf(e);
     String what =
         switch (code) {

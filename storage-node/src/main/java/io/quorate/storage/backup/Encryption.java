@@ -91,9 +91,14 @@ record Encryption(MasterKeySource keys) {
           "can't decrypt %s: it is encrypted under master key %s, and this node has none"
               .formatted(name, MasterKeys.keyIdOf(sealed).orElse("")));
     }
+    long size = file.size();
     try {
       byte[] key = present.get().open(name, sealed);
       return cipher(key).newSeekableDecryptingChannel(file, authenticated(name));
+    } catch (IOException e) {
+      // Tink has read nothing yet: it only checks the size.
+      throw ErrorCode.BACKUP_DAMAGED.error(
+          "can't decrypt %s: it is truncated at %s bytes".formatted(name, size), e);
     } catch (SealedException e) {
       throw ErrorCode.BACKUP_KEY_UNKNOWN.error("can't decrypt " + name + ": " + e.getMessage(), e);
     } catch (GeneralSecurityException e) {

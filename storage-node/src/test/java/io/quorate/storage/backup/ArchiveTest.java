@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.assertj.core.api.Assertions;
@@ -176,10 +177,13 @@ class ArchiveTest {
       byte[] changed = bytes.clone();
       changed[i] ^= 1;
       Files.write(file, changed);
-      assertThat(
-              Assertions.catchThrowable(() -> archive.store().access(() -> revisionAt(12, 2_000))))
+      assertThat(BackupStoreTest.failure(() -> archive.store().access(() -> revisionAt(12, 2_000))))
           .as("byte " + i)
-          .isInstanceOf(QuorateException.class);
+          .isIn(ErrorCode.BACKUP_DAMAGED, ErrorCode.BACKUP_KEY_UNKNOWN);
+      Files.write(file, Arrays.copyOf(bytes, i));
+      assertThat(BackupStoreTest.failure(() -> archive.store().access(() -> revisionAt(12, 2_000))))
+          .as("truncated at " + i)
+          .isEqualTo(ErrorCode.BACKUP_DAMAGED);
     }
   }
 
