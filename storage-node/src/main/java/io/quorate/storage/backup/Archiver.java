@@ -255,7 +255,8 @@ public final class Archiver {
       long from = stream.archived;
       group.keepHistoryFrom(READER, from);
       Archive.Segment segment = Archive.Segment.of(from, position.revision(), nowMs, nodeId);
-      write(view, archive, segment, stream.marks.timesOf(from, position.revision()));
+      long clockLagMs = System.currentTimeMillis() - group.nowMs();
+      write(view, archive, segment, stream.marks.timesOf(from, position.revision()), clockLagMs);
       if (!stream.empty.isEmpty()) {
         store.files().delete(archive.directory(), stream.empty);
       }
@@ -272,8 +273,13 @@ public final class Archiver {
     }
   }
 
+  /** Writes a segment. As in a backup, expiry times are converted from group time to Unix time. */
   private void write(
-      StateView view, Archive archive, Archive.Segment segment, Map<Long, Long> marks)
+      StateView view,
+      Archive archive,
+      Archive.Segment segment,
+      Map<Long, Long> marks,
+      long clockLagMs)
       throws IOException {
     SnapshotMetadata info =
         new SnapshotMetadata(
@@ -288,7 +294,9 @@ public final class Archiver {
           mark(left, change.revision(), out);
           Version next =
               Optional.ofNullable(change.next()).orElse(Version.tombstone(change.revision()));
-          out.add(Archive.key(change.revision(), change.key()), List.of(next));
+          out.add(
+              Archive.key(change.revision(), change.key()),
+              List.of(next.expiringLater(clockLagMs)));
         }
         after = page.upTo();
       }

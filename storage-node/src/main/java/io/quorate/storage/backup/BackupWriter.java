@@ -47,7 +47,7 @@ import java.util.stream.LongStream;
  * {@code meta}. Blocks, with a page of keys in memory.
  *
  * <p>Each file is a snapshot file of store keys. Its name differs between attempts, so two leaders
- * never write the same file.
+ * never write the same file. Expiry times are converted from group time to Unix time.
  *
  * @param cancelled checked for each block; true makes the call throw {@link CancellationException}
  * @param copied counts the keys that are written
@@ -87,14 +87,15 @@ public record BackupWriter(
       group.keepHistoryFrom(work.getBackupId(), view.position().revision());
       // A cancellation before the history was pinned has not released it.
       BackupStore.throwIfCancelled(cancelled);
-      return store.access(() -> write(work, group.groupId(), view, catalog));
+      return store.access(() -> write(work, group, view, catalog));
     } finally {
       group.releaseHistory(work.getBackupId());
     }
   }
 
-  private BackupPart write(BackupWork work, String groupId, StateView view, CatalogView catalog)
+  private BackupPart write(BackupWork work, Group group, StateView view, CatalogView catalog)
       throws IOException {
+    String groupId = group.groupId();
     List<KeyRange> ranges = new ArrayList<>();
     int firstShard = 0;
     int lastShard = 0;
@@ -109,13 +110,14 @@ public record BackupWriter(
       lastShard = routes.get(routes.size() - 1).getLastShard();
     }
     long nowMs = System.currentTimeMillis();
+    long clockLagMs = nowMs - group.nowMs();
     String name = "%s-%s-%s%s".formatted(groupId, nodeId, nowMs, WITH_TENANTS);
     SnapshotMetadata info =
         new SnapshotMetadata(work.getBackupId(), groupId, nowMs, view.position());
     try (BackupFile file = store.create(work.getBackupId(), name);
         SnapshotWriter out = SnapshotWriter.create(file, info, true, throttle, cancelled)) {
       for (KeyRange range : ranges) {
-        write(view, range, out);
+        write(view, range, clockLagMs, out);
       }
       long keys = out.finish().rows();
       return BackupPart.newBuilder()
@@ -156,11 +158,12 @@ public record BackupWriter(
     return keys(range.getTenantId(), range.getFirstShard(), range.getLastShard());
   }
 
-  private void write(StateView view, KeyRange range, SnapshotWriter out) throws IOException {
+  private void write(StateView view, KeyRange range, long clockLagMs, SnapshotWriter out)
+      throws IOException {
     long revision = view.position().revision();
     ShardCursor rows = new ShardCursor(view, revision, range.start(), range.end(), PAGE);
     for (KeyVersion row = rows.peek(); row != null; row = rows.peek()) {
-      out.add(row.key(), List.of(row.version()));
+      out.add(row.key(), List.of(row.version().expiringLater(clockLagMs)));
       copied.increment();
       rows.advance();
     }

@@ -100,6 +100,11 @@ public final class Group implements AutoCloseable {
     return machine;
   }
 
+  /** The group time, by which keys expire. It falls behind Unix time with each election. */
+  public long nowMs() {
+    return clock.nowMs(machine.position());
+  }
+
   GroupClock clock() {
     return clock;
   }

@@ -37,6 +37,13 @@ public record Version(
     return new Version(modRevision, createRevision, version, expiresAtMs, leaseId, other);
   }
 
+  /** A copy that expires that much later, if it has a TTL. */
+  public Version expiringLater(long ms) {
+    return expiresAtMs == 0
+        ? this
+        : new Version(modRevision, createRevision, version, expiresAtMs + ms, leaseId, value);
+  }
+
   /**
    * Converts this version to the entry that clients receive.
    *

@@ -20,6 +20,11 @@ public final class GroupHarness {
   private GroupHarness() {}
 
   public static Group group(Path directory, BooleanSupplier diskFull) {
+    return group(directory, diskFull, 0);
+  }
+
+  /** A group whose time is behind the wall clock, as after an outage of that length. */
+  static Group group(Path directory, BooleanSupplier diskFull, long lagMs) {
     GroupStateMachine machine =
         GroupStateMachine.open(
             "g1", directory, new InMemoryStores(), new InMemorySnapshots(), Runnable::run);
@@ -29,7 +34,7 @@ public final class GroupHarness {
             machine,
             GroupLimits.DEFAULT,
             Runnable::run,
-            new GroupClock(1_000, System::currentTimeMillis, System::nanoTime),
+            new GroupClock(1_000, () -> System.currentTimeMillis() - lagMs, System::nanoTime),
             diskFull);
     var unused =
         group
