@@ -196,12 +196,21 @@ final class Backups {
         user.toBuilder().setTenantId(made.getTenantId()).build());
   }
 
-  /** Fails unless the cluster has only its bootstrap tenants and no running jobs. */
+  /**
+   * Fails unless the cluster has only its bootstrap tenants and no running jobs, and has never
+   * purged a tenant: groups reject that id for good, and restored tenants keep their ids.
+   */
   private static void requireNew(CatalogTransaction catalog) {
-    if (catalog.names(CatalogKeys.TENANTS, 3).size() > 2 || !Jobs.running(catalog).isEmpty()) {
+    int tenants = catalog.names(CatalogKeys.TENANTS, 3).size();
+    if (tenants > 2 || !Jobs.running(catalog).isEmpty()) {
       throw conflict(
           "this cluster has tenants or running jobs: restore the backup into a new cluster, or one of"
               + " its tenants into a new tenant");
+    }
+    if (CatalogNumbers.lastTenantId(catalog) > tenants) {
+      throw conflict(
+          "this cluster has had other tenants, whose ids can't be used again: restore the backup"
+              + " into a new cluster");
     }
   }
 

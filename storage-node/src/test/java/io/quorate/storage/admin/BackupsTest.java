@@ -398,6 +398,23 @@ class BackupsTest {
     assertThat(catalog.get(CatalogKeys.tenant("trial-2"))).isEmpty();
   }
 
+  /** Groups never accept the id of a purged tenant again, and the backup may have that id. */
+  @Test
+  void aClusterThatHasPurgedATenantIsNotNew() throws InvalidProtocolBufferException {
+    catalog.put(
+        CatalogKeys.tenant("system"),
+        TenantRecord.newBuilder().setTenantId(2).setName("system").build());
+    CatalogChange.Builder cancel = CatalogChange.newBuilder();
+    cancel.getCancelJobBuilder().setJobId(restore().getJobId());
+    var unused = change(cancel);
+    CatalogChange.Builder purge = CatalogChange.newBuilder();
+    purge.getPurgeTenantBuilder().setName("copy").setTenantId(tenant().getTenantId());
+    var unusedToo = change(purge);
+    CatalogChange.Builder cluster = CatalogChange.newBuilder();
+    cluster.getRestoreBackupBuilder().setBackupId("b");
+    rejects(ErrorCode.CONFLICT, "into a new cluster", () -> change(cluster));
+  }
+
   /** The bootstrap of a new cluster made the same tenant, with another number of shards. */
   @Test
   void aRestoredTenantHasAllItsShards() throws InvalidProtocolBufferException {
