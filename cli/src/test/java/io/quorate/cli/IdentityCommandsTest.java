@@ -94,7 +94,8 @@ class IdentityCommandsTest {
   void aPasswordThatIsNotSetIsReported() throws IOException {
     Path file = Files.writeString(home.resolve("secret"), FakeGateway.PASSWORD);
     Cli.Result created =
-        cli.run("user", "create", "n", "--role=reader", "--service-account", "--password-file=" + file);
+        cli.run(
+            "user", "create", "n", "--role=reader", "--service-account", "--password-file=" + file);
     assertThat(created.err()).contains("--password-file is ignored");
     Cli.Result login =
         cli.run("login", gateway.url(), "--api-key-file=" + file, "--new-password-file=" + file);

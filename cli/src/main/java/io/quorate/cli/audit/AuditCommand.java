@@ -188,7 +188,8 @@ public final class AuditCommand extends CommandGroup {
       @Parameters(arity = "0..1", paramLabel = "FILE", description = "An export, or \"-\".")
           @Nullable String file)
       throws IOException {
-    shell.warnIfIgnored(file != null && tenant != null, "--tenant", "the file is verified as it is");
+    shell.warnIfIgnored(
+        file != null && tenant != null, "--tenant", "the file is verified as it is");
     List<AuditPosition> expected = noted == null ? List.of() : noted;
     AuditChain chain;
     try {

@@ -99,9 +99,16 @@ final class CatalogWatcherTest {
   }
 
   /** Starts the node, and returns a watcher that knows its address. */
-  private static CatalogWatcher watcher(Vertx vertx, GrpcServer node, String host) throws Exception {
-    HttpServer server = vertx.createHttpServer().requestHandler(node).listen(0, host)
-        .toCompletionStage().toCompletableFuture().get(20, TimeUnit.SECONDS);
+  private static CatalogWatcher watcher(Vertx vertx, GrpcServer node, String host)
+      throws Exception {
+    HttpServer server =
+        vertx
+            .createHttpServer()
+            .requestHandler(node)
+            .listen(0, host)
+            .toCompletionStage()
+            .toCompletableFuture()
+            .get(20, TimeUnit.SECONDS);
     return new CatalogWatcher(
         vertx,
         new UpstreamOptions("key", Optional.empty(), 10_000, 10_000),

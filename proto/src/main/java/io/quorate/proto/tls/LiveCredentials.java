@@ -186,7 +186,9 @@ public final class LiveCredentials {
     }
     Instant validFrom = stateOf(credentials).issuedAt();
     if (now.isBefore(validFrom)) {
-      reject(files.certificate() + " is not valid before " + validFrom + " and is loaded then", validFrom);
+      reject(
+          files.certificate() + " is not valid before " + validFrom + " and is loaded then",
+          validFrom);
       return false;
     }
     keys.replace(credentials.keys());

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A replica whose state may not match the log must not serve requests. So the first throwable of
  * any kind is fatal: the store gets no clean-shutdown marker, no more entries are applied, and no
- * more views are opened. The Raft engine calls it on the apply thread; {@link #view},
- * {@link #position} and {@link #failure} are for any thread.
+ * more views are opened. The Raft engine calls it on the apply thread; {@link #view}, {@link
+ * #position} and {@link #failure} are for any thread.
  */
 public final class GroupStateMachine implements StateMachine, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GroupStateMachine.class);

@@ -72,8 +72,8 @@ public final class BackupReader {
   /**
    * Creates a reader for one group.
    *
-   * @param cancelled checked before each batch; true makes {@link #restore} throw
-   *     {@link CancellationException}
+   * @param cancelled checked before each batch; true makes {@link #restore} throw {@link
+   *     CancellationException}
    * @param copied counts the keys that are read
    * @param savedRevision for an in-place restore: the revision at which the group's current keys
    *     were backed up

@@ -298,8 +298,8 @@ public final class BackupStore implements StoredBackups {
   /**
    * Verifies all files of a backup, under a throttle.
    *
-   * @param cancelled checked while files are read; true makes it throw
-   *     {@link CancellationException}
+   * @param cancelled checked while files are read; true makes it throw {@link
+   *     CancellationException}
    */
   public BackupInfo verify(
       String backupId, BackgroundThrottle throttle, BooleanSupplier cancelled) {

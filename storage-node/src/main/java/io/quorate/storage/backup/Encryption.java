@@ -23,9 +23,8 @@ import java.util.Optional;
  *   file := magic:i64 sealedKey:69 segments
  * </pre>
  *
- * {@code sealedKey} has the format of {@link MasterKeys}; the segments are those of Tink's
- * {@code AesGcmHkdfStreaming} with HmacSha256 and 16 KiB each. Both authenticate the backup and
- * file name.
+ * {@code sealedKey} has the format of {@link MasterKeys}; the segments are those of Tink's {@code
+ * AesGcmHkdfStreaming} with HmacSha256 and 16 KiB each. Both authenticate the backup and file name.
  */
 record Encryption(MasterKeySource keys) {
   /** "QSEAL" and the format. */

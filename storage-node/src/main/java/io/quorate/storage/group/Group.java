@@ -40,9 +40,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Serves one group on one replica: writes through the Raft log, reads from the state machine.
  *
- * <p>Thread-safe and non-blocking, except {@code readOwnLocally}, which reads the store, and
- * {@link #close}. Each request gets exactly one reply: on the caller's thread when it is available
- * at once, else on a thread of the Raft engine (which must not be blocked) or of the read executor.
+ * <p>Thread-safe and non-blocking, except {@code readOwnLocally}, which reads the store, and {@link
+ * #close}. Each request gets exactly one reply: on the caller's thread when it is available at
+ * once, else on a thread of the Raft engine (which must not be blocked) or of the read executor.
  * There are no timeouts here: callers enforce their own, and may still get a reply afterwards.
  */
 public final class Group implements AutoCloseable {
@@ -248,8 +248,8 @@ public final class Group implements AutoCloseable {
   }
 
   /**
-   * Runs a linearizable read of the group's internal keys on the read executor. Fails with a
-   * {@link QuorateException} from the group or from the function.
+   * Runs a linearizable read of the group's internal keys on the read executor. Fails with a {@link
+   * QuorateException} from the group or from the function.
    */
   public <T> CompletionStage<T> readOwn(Function<OwnKeys, T> read) {
     return reads.linearizable(view -> read.apply(new OwnKeys(view)));

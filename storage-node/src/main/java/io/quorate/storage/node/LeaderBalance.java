@@ -35,7 +35,8 @@ final class LeaderBalance {
    * @param reported how many groups each node leads in the whole cluster; up to two seconds old
    * @param rests whether the node is being drained of leaders, regardless of the balance
    */
-  static Optional<Transfer> next(String selfId, Collection<Led> groups, Map<String, Integer> reported, boolean rests) {
+  static Optional<Transfer> next(
+      String selfId, Collection<Led> groups, Map<String, Integer> reported, boolean rests) {
     Map<String, Integer> led = new HashMap<>();
     groups.forEach(group -> led.merge(group.leaderId(), 1, Integer::sum));
     int most = rests ? Integer.MAX_VALUE : led.getOrDefault(selfId, 0) - WORTHWHILE_DIFFERENCE;

@@ -226,7 +226,15 @@ public final class StorageNode {
             network::catalogNodes);
     NodeReporter report =
         new NodeReporter(
-            startedAtMs, () -> self(config), replicas, network, feed, members, backups, archiver, reconciler.spreader());
+            startedAtMs,
+            () -> self(config),
+            replicas,
+            network,
+            feed,
+            members,
+            backups,
+            archiver,
+            reconciler.spreader());
     UsageReporter usageReporter =
         new UsageReporter(nodeId, vertx, network.clientOptions(), secret, usage, report);
     Runnable reporting = new RepeatedTask("reporting a change", usageReporter::tick);

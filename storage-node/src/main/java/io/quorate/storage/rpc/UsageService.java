@@ -34,7 +34,10 @@ public record UsageService(CatalogFeed feed, Groups groups, ClusterUsage usage, 
       states.report(term, report.getState(), nowMs);
     }
     UsageTotals totals = usage.report(term, report, view, nowMs);
-    return totals.toBuilder().putAllCatalogEpochs(states.catalogEpochs()).putAllLeaderCounts(states.leaderCounts()).build();
+    return totals.toBuilder()
+        .putAllCatalogEpochs(states.catalogEpochs())
+        .putAllLeaderCounts(states.leaderCounts())
+        .build();
   }
 
   private UsageTotals get(TenantUsageRequest request) {

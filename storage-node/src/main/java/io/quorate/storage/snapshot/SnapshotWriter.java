@@ -65,8 +65,8 @@ public final class SnapshotWriter implements AutoCloseable {
    *
    * @param file committed when the snapshot is finished; closed with the writer
    * @param compress whether to compress blocks with LZ4 where that saves space
-   * @param cancelled checked before each block; true makes the call throw
-   *     {@link CancellationException}
+   * @param cancelled checked before each block; true makes the call throw {@link
+   *     CancellationException}
    */
   public static SnapshotWriter create(
       NewFile file,

@@ -1,13 +1,5 @@
 package io.quorate.storage.node;
 
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.util.List;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.storage.rpc.StoredCatalog;
-import io.quorate.storage.command.Command.Transact;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,22 +10,30 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.RaftHello;
 import io.quorate.internal.v1.ReplicaStatus;
+import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.apply.DivergenceException;
 import io.quorate.storage.catalog.KeyRouter;
+import io.quorate.storage.command.Command.Transact;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.identity.IdentityException;
 import io.quorate.storage.mvcc.StoreFailedException;
+import io.quorate.storage.rpc.StoredCatalog;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.PutRequest;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -123,7 +123,8 @@ class ClusterRestartTest {
       // Without a quorum it does not learn which entries are committed, so the replay stands still.
       cluster.start("n1");
 
-      URI readiness = URI.create("http://127.0.0.1:" + cluster.metricsPortOf("n1") + "/readyz?verbose");
+      URI readiness =
+          URI.create("http://127.0.0.1:" + cluster.metricsPortOf("n1") + "/readyz?verbose");
       HttpRequest request = HttpRequest.newBuilder(readiness).build();
       HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
       String checks =

@@ -1,7 +1,5 @@
 package io.quorate.storage.node;
 
-import java.util.Map;
-import java.util.HashMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.CatalogView;
@@ -13,8 +11,10 @@ import io.quorate.storage.node.LeaderBalance.Led;
 import io.quorate.storage.node.LeaderBalance.Transfer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -27,7 +27,8 @@ class LeaderBalanceTest {
   @Test
   void aNodeThatCameBackGetsItsGroupsFirst() {
     List<Led> groups = List.of(led("g1", "n2", "n2"), led("g2", "n2", "n1"), led("g3", "n2", "n2"));
-    assertThat(LeaderBalance.next("n2", groups, Map.of(), false)).contains(new Transfer(groups.get(1), "n1"));
+    assertThat(LeaderBalance.next("n2", groups, Map.of(), false))
+        .contains(new Transfer(groups.get(1), "n1"));
   }
 
   @Test
@@ -40,7 +41,8 @@ class LeaderBalanceTest {
   @Test
   void aGroupThatMayNotMoveStays() {
     Led settling = new Led("g1", "n2", Set.of(), "n1");
-    assertThat(LeaderBalance.next("n2", List.of(settling, settling, settling), Map.of(), false)).isEmpty();
+    assertThat(LeaderBalance.next("n2", List.of(settling, settling, settling), Map.of(), false))
+        .isEmpty();
   }
 
   @Test
@@ -68,7 +70,8 @@ class LeaderBalanceTest {
   @Test
   void aNodeInMaintenanceHandsEverythingOver() {
     List<Led> groups = List.of(led("g1", "n1", "n1"), led("g2", "n2", "n2"), led("g3", "n2", "n2"));
-    assertThat(LeaderBalance.next("n1", groups, Map.of(), true)).contains(new Transfer(groups.get(0), "n3"));
+    assertThat(LeaderBalance.next("n1", groups, Map.of(), true))
+        .contains(new Transfer(groups.get(0), "n3"));
   }
 
   @Test

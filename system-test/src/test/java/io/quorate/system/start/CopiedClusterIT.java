@@ -48,7 +48,8 @@ final class CopiedClusterIT {
   }
 
   /** Sends a GET without a token; {@code process} is a JSON pointer into {@code cluster.json}. */
-  private static String onMetricsPort(DevCluster cluster, String process, String target) throws IOException {
+  private static String onMetricsPort(DevCluster cluster, String process, String target)
+      throws IOException {
     JsonNode running = Json.parse(Files.readString(cluster.data().resolve("cluster.json")));
     URI metrics = URI.create("http://" + running.at(process + "/metrics").asText());
     try (HttpConnection connection = new HttpConnection(metrics, 60_000)) {

@@ -1,6 +1,5 @@
 package io.quorate.storage.raft.log;
 
-import org.rocksdb.NativeLibraryLoader;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.storage.file.DurableFiles;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;

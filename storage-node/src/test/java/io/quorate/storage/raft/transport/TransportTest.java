@@ -119,7 +119,12 @@ class TransportTest {
   }
 
   private static CompletableFuture<BytesValue> call(
-      RaftTransport from, String to, BytesValue message, boolean urgent, long timeoutMs, CompletableFuture<BytesValue> result) {
+      RaftTransport from,
+      String to,
+      BytesValue message,
+      boolean urgent,
+      long timeoutMs,
+      CompletableFuture<BytesValue> result) {
     ReplyHandler handler =
         new ReplyHandler() {
           @Override
@@ -171,11 +176,14 @@ class TransportTest {
         onEventLoop.thenCompose(
             ignored ->
                 call(a, "b", large, 20_000)
-                    .applyToEither(call(a, "b", PING, true, 20_000, new CompletableFuture<>()), reply -> reply));
+                    .applyToEither(
+                        call(a, "b", PING, true, 20_000, new CompletableFuture<>()),
+                        reply -> reply));
 
     call(a, "b", PING, false, 20_000, onEventLoop).get(20, TimeUnit.SECONDS);
 
-    assertThat(firstReply.get(20, TimeUnit.SECONDS).getValue().size()).isEqualTo(PING.getValue().size());
+    assertThat(firstReply.get(20, TimeUnit.SECONDS).getValue().size())
+        .isEqualTo(PING.getValue().size());
   }
 
   @Test
