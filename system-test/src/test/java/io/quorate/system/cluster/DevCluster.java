@@ -1,5 +1,7 @@
 package io.quorate.system.cluster;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import org.jspecify.annotations.Nullable;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
@@ -168,10 +170,35 @@ public final class DevCluster implements AutoCloseable {
 
   private Command.Ended quorate(String command, List<String> wishes, String last)
       throws IOException, InterruptedException {
+    recordRestarts();
     List<String> line = new ArrayList<>(distribution.command(command));
     line.addAll(wishes);
     line.addAll(List.of(last, "--data", data.toString()));
     return Command.run(line, environment(), Await.PATIENCE);
+  }
+
+  /** Updates {@code cluster.json}, or {@code quorate dev} would miss what a test has restarted. */
+  private void recordRestarts() throws IOException {
+    Path file = data.resolve("cluster.json");
+    if (gateway == null || !Files.exists(file)) {
+      return;
+    }
+    JsonNode cluster = Json.parse(Files.readString(file));
+    recordRestart(gateway, cluster.required("gateway"));
+    for (JsonNode entry : cluster.required("nodes")) {
+      recordRestart(nodes.get(entry.required("id").asText()), entry);
+    }
+    Files.writeString(file, cluster.toPrettyString());
+  }
+
+  private static void recordRestart(@Nullable ServerProcess process, JsonNode entry) {
+    if (process != null && process.isAlive()) {
+      ProcessHandle.of(process.pid())
+          .flatMap(handle -> handle.info().startInstant())
+          .ifPresent(
+              start ->
+                  ((ObjectNode) entry).put("pid", process.pid()).put("started_at", start.toString()));
+    }
   }
 
   /** In which its processes are started. */

@@ -241,7 +241,6 @@ final class LockIT {
     awaitQueue(2);
     long place = client.locks().queue(lock).get(1).fencingToken();
     cluster.gateway().kill();
-    // By the command that started it, which later stops what it knows.
     cluster.startAgain();
     Await.until(
         "the release",
