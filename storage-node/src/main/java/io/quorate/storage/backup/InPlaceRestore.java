@@ -215,12 +215,15 @@ final class InPlaceRestore {
     if (isHeld || present.modRevision() > savedRevision) {
       return;
     }
-    Version next = wanted == null || BackupReader.isGone(wanted) ? null : wanted;
+    // Expiry times can't be compared: the backup's is in Unix time, the group's in group time.
     boolean isSame =
-        next != null
-            && Arrays.equals(next.value(), present.value())
-            && (next.expiresAtMs() == 0) == (present.expiresAtMs() == 0);
+        wanted != null
+            && !wanted.isDeleted()
+            && Arrays.equals(wanted.value(), present.value())
+            && wanted.ends() == present.ends()
+            && (!present.ends() || wanted.modRevision() == present.modRevision());
     if (!isSame) {
+      Version next = wanted == null || BackupReader.isGone(wanted) ? null : wanted;
       byte[] key = StoreKeys.keyOf(row.key());
       Condition unchanged = new Condition.Revisions(new long[] {present.modRevision()});
       reader.place(row.key(), key).ifPresent(place -> reader.write(place, key, next, unchanged));

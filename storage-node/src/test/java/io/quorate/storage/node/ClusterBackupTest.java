@@ -519,6 +519,35 @@ class ClusterBackupTest {
     assertThat(contents("edited")).isEqualTo(edited);
   }
 
+  @Test
+  void aRestoreInPlaceRestoresAChangedTtl() throws Exception {
+    var unused = createTenant("timed", 1);
+    TestCluster.eventually(20_000, "routes", () -> routes(tenant("timed")).get(0));
+    put("timed", Map.of("shortened", "x", "unchanged", "x"), Lifetime.ofTtl(86_400_000));
+    BackupWork backup = ended(create("timed")).getBackup();
+    String backupId = backup.getBackupId();
+    put("timed", Map.of("shortened", "x"), Lifetime.ofTtl(3_600_000));
+
+    var unusedJob =
+        restoreInPlace(RestoreInPlaceRequest.newBuilder().setBackupId(backupId).setTenant("timed"));
+    ShardRangeRecord route = route("timed", "shortened");
+    byte[] shortened =
+        StoreKeys.of(route.getTenantId(), 0, "shortened".getBytes(StandardCharsets.UTF_8));
+    byte[] end = StoreKeys.endOf(route.getTenantId(), 0, new byte[0]);
+    List<KeyVersion> rows = new ArrayList<>();
+    try (StateView view = leader(route.getGroupId()).machine().view()) {
+      for (KeyVersion row : view.scan(shortened, end, view.position().revision(), ALL)) {
+        assertThat(row.version().expiresAtMs() - view.position().stampMs())
+            .isGreaterThan(80_000_000L);
+        rows.add(row);
+      }
+    }
+    assertThat(rows).hasSize(2);
+    assertThat(rows.get(1).version().modRevision())
+        .as("the unchanged key is not written again")
+        .isLessThanOrEqualTo(backup.getParts(0).getRevision());
+  }
+
   /** The present keys were saved before it: what came later is nowhere else. */
   @Test
   void whatIsWrittenDuringARestoreInPlaceStays() throws Exception {
