@@ -43,7 +43,11 @@ final class BackupSchedules {
     }
     if (request.hasSchedule()) {
       catalog.detail("cron", request.getSchedule().getCron());
-      tenant.setBackupSchedule(next(request.getSchedule(), catalog));
+      BackupSchedule present = tenant.getBackupSchedule();
+      tenant.setBackupSchedule(
+          next(request.getSchedule(), catalog).toBuilder()
+              .setLastAtMs(present.getLastAtMs())
+              .setFailed(present.getFailed()));
     } else {
       tenant.clearBackupSchedule();
     }

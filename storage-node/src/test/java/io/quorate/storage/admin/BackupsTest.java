@@ -398,6 +398,26 @@ class BackupsTest {
     assertThat(catalog.get(CatalogKeys.tenant("trial-2"))).isEmpty();
   }
 
+  /** The alert and the backup after a gap in the archive depend on it. */
+  @Test
+  void aChangedScheduleKeepsTheStateOfItsLastBackup() {
+    BackupSchedule daily =
+        BackupSchedule.newBuilder().setCron("0 3 * * *").setTimeZone("UTC").setKeep(2).build();
+    var unusedTenant = schedule(daily);
+    JobRecord job =
+        change(
+            CatalogChange.newBuilder()
+                .setCreateBackup(
+                    CreateBackupRequest.newBuilder().setTenant("acme").setScheduled(true)));
+    var unused =
+        advance(job, BackupStep.newBuilder().setGroupId("g1").setError("backup_store_full"));
+
+    BackupSchedule changed = schedule(daily.toBuilder().setKeep(3).build()).getBackupSchedule();
+    assertThat(changed.getKeep()).isEqualTo(3);
+    assertThat(changed.getFailed()).isTrue();
+    assertThat(changed.getLastAtMs()).isEqualTo(MapCatalog.NOW_MS);
+  }
+
   /** Groups never accept the id of a purged tenant again, and the backup may have that id. */
   @Test
   void aClusterThatHasPurgedATenantIsNotNew() throws InvalidProtocolBufferException {
