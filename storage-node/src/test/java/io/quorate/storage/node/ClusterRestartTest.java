@@ -1,6 +1,6 @@
 package io.quorate.storage.node;
 
-import io.quorate.system.checker.transactions.Mutation;
+import io.quorate.storage.command.Command.Mutation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
