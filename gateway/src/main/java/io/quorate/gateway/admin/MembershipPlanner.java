@@ -57,7 +57,7 @@ record MembershipPlanner(
   }
 
   GroupPlan creation(List<String> voters) {
-    return plan(voters, List.of(), 0, List.of());
+    return plan(voters, List.of(), down(voters), 0, List.of());
   }
 
   /** Adds the best candidates, until there are enough voters or no more candidates. */
@@ -135,10 +135,9 @@ record MembershipPlanner(
     if (!isUp(node)) {
       throw silent(node);
     }
-    WantedMembers present = step(voters(), learners());
     return new Change(
-        plan(present.getVotersList(), present.getLearnersList(), 1, List.of()),
-        List.of(without, present));
+        plan(voters(), learners(), down(without.getVotersList()), 1, List.of()),
+        List.of(without, step(voters(), learners())));
   }
 
   /**
@@ -187,7 +186,7 @@ record MembershipPlanner(
       losses.add("do not start %s before this job has ended".formatted(String.join(", ", lost)));
     }
     return new Change(
-        plan(voters, List.of(), voters.size() - 1, losses),
+        plan(voters, List.of(), List.of(), voters.size() - 1, losses),
         voters.size() == 1 ? List.of(alone) : List.of(alone, step(voters, List.of())));
   }
 
@@ -331,52 +330,58 @@ record MembershipPlanner(
           "%s has no quorum, and can't change its members without one: start its nodes, or if they are lost: %s"
               .formatted(groupId, GroupAssessment.recovery(groupId)));
     }
-    if (tolerated(voters) < 0) {
+    List<String> down = down(voters);
+    if (tolerated(voters, down) < 0) {
       throw ErrorCode.QUORUM_NEEDED.error(
           "%s would lose its quorum: its voters would be %s; unreachable or behind: %s"
-              .formatted(groupId, String.join(", ", voters), String.join(", ", down(voters))));
+              .formatted(groupId, String.join(", ", voters), String.join(", ", down)));
     }
     long added =
         Stream.concat(voters.stream(), learners.stream())
             .filter(node -> !group.getReplicasList().contains(node))
             .count();
-    return new Change(plan(voters, learners, added, List.of()), List.of(step(voters, learners)));
+    return new Change(
+        plan(voters, learners, down, added, List.of()), List.of(step(voters, learners)));
   }
 
   /**
+   * @param down the voters that are still down after the change
    * @param losses data loss warnings, which are listed first
    */
   private GroupPlan plan(
-      List<String> voters, List<String> learners, long copies, List<String> losses) {
+      List<String> voters,
+      List<String> learners,
+      List<String> down,
+      long copies,
+      List<String> losses) {
     List<String> warnings = new ArrayList<>(losses);
-    warnings.addAll(warnings(voters));
+    warnings.addAll(warnings(voters, down));
     return new GroupPlan(
         group.getGroupId(),
         voters,
         learners,
         state.failuresTolerated(),
-        tolerated(voters),
+        tolerated(voters, down),
         copies * state.sizeBytes(),
         warnings,
         voters());
   }
 
   /** How many more voters may fail before quorum is lost; negative if there is no quorum. */
-  private int tolerated(List<String> voters) {
-    return voters.size() - down(voters).size() - (voters.size() / 2 + 1);
+  private static int tolerated(List<String> voters, List<String> down) {
+    return voters.size() - down.size() - (voters.size() / 2 + 1);
   }
 
   private List<String> down(List<String> voters) {
     return voters.stream().filter(voter -> !canVote(voter)).toList();
   }
 
-  private List<String> warnings(List<String> voters) {
+  private List<String> warnings(List<String> voters, List<String> down) {
     List<String> warnings = new ArrayList<>();
-    List<String> down = down(voters);
     if (!down.isEmpty()) {
       warnings.add("voters that do not reply, or are behind: " + String.join(", ", down));
     }
-    if (tolerated(voters) == 0) {
+    if (tolerated(voters, down) == 0) {
       warnings.add("the loss of one more voter stops the group");
     }
     if (voters.size() % 2 == 0) {

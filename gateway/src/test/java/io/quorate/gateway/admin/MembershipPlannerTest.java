@@ -155,6 +155,21 @@ final class MembershipPlannerTest {
   }
 
   @Test
+  void replicasThatAreCopiedAgainCountAsUp() {
+    TestCluster damaged = five(Map.of()).replica("g1", "n3", replica -> replica.setRole("failed"));
+    GroupPlan repair = planner(damaged).repair("n3").plan();
+    assertThat(repair.failuresToleratedBefore()).isZero();
+    assertThat(repair.failuresTolerated()).isEqualTo(1);
+    assertThat(repair.warnings()).isEmpty();
+
+    damaged.replica("g1", "n2", replica -> replica.setRole("failed"));
+    GroupPlan recovery = planner(damaged).recover().plan();
+    assertThat(recovery.voters()).containsExactly("n1", "n2", "n3");
+    assertThat(recovery.failuresTolerated()).isEqualTo(1);
+    assertThat(recovery.warnings()).noneMatch(warning -> warning.contains("do not reply"));
+  }
+
+  @Test
   void aGroupIsNotRecoveredWhileItsReplicasStart() {
     TestCluster starting = five(Map.of()).silence("n3");
     starting.replica("g1", "n2", replica -> replica.setRole("starting"));
