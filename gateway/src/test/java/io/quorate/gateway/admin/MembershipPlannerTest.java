@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.admin.GroupPlan;
+import io.quorate.client.admin.MemberRequests.DrainNode;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.WantedMembers;
@@ -116,6 +117,12 @@ final class MembershipPlannerTest {
     assertThat(planner.drain("n1", null).plan().voters()).containsExactly("n2", "n3", "n4", "n5");
     rejects(ErrorCode.CONFLICT, "no other node", planner("n4", "n5"), p -> p.drain("n1", null));
     assertThat(planner().drain("n1", null).plan().voters()).hasSize(3);
+  }
+
+  @Test
+  void aGroupThatIsNamedTwiceIsDrainedOnce() {
+    DrainNode drain = new DrainNode("n1", null, List.of("g2", "g1", "g2"), false);
+    assertThat(drain.groups()).containsExactly("g2", "g1");
   }
 
   @Test

@@ -174,7 +174,7 @@ public interface MemberRequests {
       @Schema(PLAN_ID) @Nullable String planId)
       implements AdminRequest<MembershipPlan> {
     public DrainNode {
-      groups = Lists.copyOrEmpty(groups);
+      groups = Lists.copyOrEmpty(groups).stream().distinct().toList();
     }
 
     /** Creates a request without a plan id, so the current plan is used. */
