@@ -177,12 +177,22 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
         restart);
   }
 
-  /** Whether restarting the node would cost a group its quorum, because another voter is down. */
+  /**
+   * Whether restarting the node would cost a group its quorum, because another voter is down or the
+   * members are changing, as in a repair.
+   */
   private boolean isNeeded(String nodeId) {
     return groups.stream()
         .filter(group -> group.failuresTolerated() == 0)
         .filter(group -> voters(group).anyMatch(voter -> voter.nodeId().equals(nodeId)))
-        .anyMatch(group -> voters(group).anyMatch(voter -> !isFollowing(voter, group)));
+        .anyMatch(
+            group ->
+                isChanging(group) || voters(group).anyMatch(voter -> !isFollowing(voter, group)));
+  }
+
+  private boolean isChanging(GroupInfo group) {
+    return observation.catalog().getGroupsList().stream()
+        .anyMatch(known -> known.getGroupId().equals(group.groupId()) && known.hasChange());
   }
 
   private static Stream<MemberInfo> voters(GroupInfo group) {

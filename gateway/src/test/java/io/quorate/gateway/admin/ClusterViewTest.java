@@ -6,6 +6,7 @@ import io.quorate.client.admin.ClusterInfo;
 import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.MemberInfo;
 import io.quorate.client.admin.NodeInfo;
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
@@ -399,10 +400,26 @@ final class ClusterViewTest {
     assertThat(toRestart(cluster.member("g1", "n2", 0, n1 -> n1.setAlive(false)))).isNull();
   }
 
+  /** While n1 is repaired, g1 has two voters. Without a change, it will never have more. */
+  @Test
+  void noNodeIsToBeRestartedWhileItsGroupWaitsForAVoter() {
+    TestCluster cluster = new TestCluster(3).node("n3", node -> node.setStartedAtMs(7));
+    assertThat(toRestart(cluster.member("g1", "n2", 0, n1 -> n1.setLearner(true)))).isEqualTo("n3");
+    CatalogView.Builder repairing = cluster.catalog().toBuilder();
+    repairing.getGroupsBuilder(1).setChange(GroupChange.newBuilder().setJobId(2));
+    ClusterObservation seen = cluster.observe();
+    assertThat(toRestart(new ClusterObservation(seen.at(), repairing.build(), seen.nodes())))
+        .isNull();
+  }
+
   private static @Nullable String toRestart(TestCluster cluster) {
+    return toRestart(cluster.observe());
+  }
+
+  private static @Nullable String toRestart(ClusterObservation seen) {
     JobRecord job =
         JobRecord.newBuilder().setJobId(1).addRestarts("n3").setNodeStartedAtMs(7).build();
-    return new JobAssessment(cluster.observe(), cluster.view().groups()).running(job).restart();
+    return new JobAssessment(seen, ClusterView.assess(seen).groups()).running(job).restart();
   }
 
   /** After a recovery, the catalog is on one node. */
