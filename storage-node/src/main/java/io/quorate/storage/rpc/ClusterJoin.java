@@ -113,7 +113,11 @@ public final class ClusterJoin {
   private static boolean isFinal(GrpcClientResponse<CatalogChange, CatalogChanged> response) {
     String trailer = response.trailers().get(GrpcFailure.TRAILER_CODE);
     String code = trailer == null ? response.headers().get(GrpcFailure.TRAILER_CODE) : trailer;
-    return Stream.of(ErrorCode.JOIN_TOKEN_INVALID, ErrorCode.NODE_EXISTS, ErrorCode.ADDRESS_IN_USE)
+    return Stream.of(
+            ErrorCode.UNAUTHENTICATED,
+            ErrorCode.JOIN_TOKEN_INVALID,
+            ErrorCode.NODE_EXISTS,
+            ErrorCode.ADDRESS_IN_USE)
         .anyMatch(rejection -> rejection.code().equals(code));
   }
 }

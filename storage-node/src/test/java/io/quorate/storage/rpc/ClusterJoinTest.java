@@ -14,9 +14,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** A new node, and a leader that rejects its token. */
+/** A new node, and a leader that rejects its token or its cluster secret. */
 final class ClusterJoinTest {
   private final Vertx vertx = Vertx.vertx();
 
@@ -26,8 +27,9 @@ final class ClusterJoinTest {
   }
 
   /** Each request leaves a line in the audit log. */
-  @Test
-  void aRejectedRequestIsNotRepeatedAtOnce() throws Exception {
+  @ParameterizedTest
+  @EnumSource(names = {"JOIN_TOKEN_INVALID", "UNAUTHENTICATED"})
+  void aRejectedRequestIsNotRepeatedAtOnce(ErrorCode code) throws Exception {
     AtomicInteger requests = new AtomicInteger();
     GrpcServer leader = GrpcServer.server(vertx);
     InboundCall.serve(
@@ -36,7 +38,7 @@ final class ClusterJoinTest {
         ErrorCode.OUTCOME_UNKNOWN,
         (call, change) -> {
           requests.incrementAndGet();
-          call.fail(GrpcFailure.of(ErrorCode.JOIN_TOKEN_INVALID, "the join token has expired"));
+          call.fail(GrpcFailure.of(code, "rejected"));
         });
     HttpServer server =
         vertx
