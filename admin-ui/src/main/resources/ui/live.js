@@ -68,6 +68,8 @@ export class Live extends EventTarget {
     while (!signal.aborted) {
       const problem = await this.readOnce(signal);
       if (signal.aborted) return;
+      // The token that opened the stream has expired, but the cookie may have a newer one: the next response decides.
+      if (problem?.code === 'token_ended') continue;
       if (problem?.status === 403) {
         this.set('forbidden', problem);
         return;
@@ -119,9 +121,7 @@ export class Live extends EventTarget {
   take(event) {
     const name = /^event: (.*)$/m.exec(event)?.[1];
     const data = JSON.parse(/^data: (.*)$/m.exec(event)?.[1] ?? '{}');
-    if (name === 'ended') {
-      return new ApiError(data.code === 'unauthenticated' ? 401 : 403, data.code, 'Your session has ended.', '');
-    }
+    if (name === 'ended') return new ApiError(0, 'token_ended', 'The live stream ended.', '');
     if (name === 'overview') this.overview = data;
     if (data.checked_at) {
       this.attempt = 0;

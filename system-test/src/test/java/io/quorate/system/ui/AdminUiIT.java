@@ -218,7 +218,11 @@ final class AdminUiIT {
 
   @Test
   void anExpiredSessionIsRenewedOverThePage() {
-    screen = wide().open("/ui/groups/g1").signIn("system", cluster.username(), cluster.password());
+    screen = wide().open("/ui/groups/g1");
+    // A stream ends with the token that opened it, while the cookie already has a newer one.
+    String ended = "event: ended\ndata: {\"code\":\"unauthenticated\"}\n\n";
+    screen.stubNext("/admin/v1/events", 200, "text/event-stream", ended);
+    screen.signIn("system", cluster.username(), cluster.password());
     screen.heading("Replicas 3").waitFor();
     screen.page.context().clearCookies();
     screen.button("Create snapshot").click();

@@ -90,14 +90,17 @@ final class Screen implements AutoCloseable {
 
   /** Answers the next request for such a path as a gateway does whose cluster elects a leader. */
   void failNext(String path) {
+    String problem = "{\"code\":\"no_leader\",\"detail\":\"No leader at the moment.\"}";
+    stubNext(path, 503, "application/problem+json", problem);
+  }
+
+  /** Replaces the response to the next request for such a path. */
+  void stubNext(String path, int status, String type, String body) {
     page.route(
         "**" + path,
         route ->
             route.fulfill(
-                new Route.FulfillOptions()
-                    .setStatus(503)
-                    .setContentType("application/problem+json")
-                    .setBody("{\"code\":\"no_leader\",\"detail\":\"No leader at the moment.\"}")),
+                new Route.FulfillOptions().setStatus(status).setContentType(type).setBody(body)),
         new Page.RouteOptions().setTimes(1));
   }
 
