@@ -73,11 +73,11 @@ class SignIn extends LitElement {
       ${this.problem ? this.refusal(this.problem) : html`<div role="alert"></div>`}
       <label>Tenant
         <input name="tenant" .defaultValue=${again?.tenant ?? 'system'} required maxlength="64" autocomplete="organization"
-          autocapitalize="none" spellcheck="false">
+          autocapitalize="none" spellcheck="false" ?readonly=${!!again}>
       </label>
       <label>User name
         <input name="username" .defaultValue=${again?.subject ?? ''} required maxlength="128" autocomplete="username"
-          autocapitalize="none" spellcheck="false">
+          autocapitalize="none" spellcheck="false" ?readonly=${!!again}>
       </label>
       <label>Password
         <input name="password" type="password" required maxlength="1024" autocomplete="current-password">

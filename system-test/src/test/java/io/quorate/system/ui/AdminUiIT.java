@@ -230,6 +230,9 @@ final class AdminUiIT {
     screen.shoot("11-renewal");
     assertThat(screen.axe()).isEmpty();
     assertThat(screen.page.getByLabel("User name").inputValue()).isEqualTo("admin");
+    // The pending request must not be resent as another user, or to another tenant.
+    assertThat(screen.page.getByLabel("Tenant").isEditable()).isFalse();
+    assertThat(screen.page.getByLabel("User name").isEditable()).isFalse();
     screen.page.getByLabel("Password").fill(cluster.password());
     screen.button("Sign in").click();
     screen.waitForText("Snapshot g1-"); // what was asked for was done
