@@ -23,6 +23,11 @@ export class Session extends EventTarget {
     /** @type {ReturnType<typeof setTimeout> | undefined} */
     this.timer = undefined;
     onExpired(() => this.renewInPlace());
+    // Tabs share the cookie: after another user's sign-in, this page would show one tenant and change another.
+    this.tabs = new BroadcastChannel('quorate.sign-in');
+    this.tabs.onmessage = ({ data }) => {
+      if (this.user && (data.tenant !== this.user.tenant || data.subject !== this.user.subject)) location.reload();
+    };
   }
 
   /** Learns from the cookie, if there is one, who is signed in. */
@@ -42,6 +47,7 @@ export class Session extends EventTarget {
   /** @param {string} tenant @param {string} username @param {string} password */
   async signIn(tenant, username, password) {
     const answer = await request('POST', '/ui/session', { tenant, username, password });
+    this.tabs.postMessage(answer);
     this.user = answer;
     this.known = true;
     this.expired = false;

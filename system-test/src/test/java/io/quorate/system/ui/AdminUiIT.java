@@ -237,6 +237,16 @@ final class AdminUiIT {
     screen.button("Sign in").click();
     screen.waitForText("Snapshot g1-"); // what was asked for was done
     screen.heading("Replicas 3").waitFor();
+
+    // Tabs share the cookie, so a sign-in in another tab changes this one's user too.
+    Page other = screen.page.context().newPage();
+    other.navigate(cluster.url() + "/ui/groups");
+    other.getByText("Sign out").click();
+    other.getByLabel("User name").fill("viewer");
+    other.getByLabel("Password").fill(FakeStorage.PASSWORD);
+    other.getByLabel("Password").press("Enter");
+    screen.waitForText("viewer@system");
+    other.close();
   }
 
   @Test
