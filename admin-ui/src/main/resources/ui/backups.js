@@ -30,7 +30,8 @@ class BackupsPage extends Page {
     this.schedules = [];
     /** Of an owner. @type {import('./restored.js').Tenant[]} */
     this.restored = [];
-    this.known = '';
+    /** The running jobs at the last load. @type {string | null} */
+    this.known = null;
     /** The tenant that a restore has just made. */
     this.expected = '';
   }
@@ -38,7 +39,7 @@ class BackupsPage extends Page {
   /** A job that has ended may have written one. */
   willUpdate() {
     const running = (this.overview?.jobs ?? []).map((job) => job.job_id).join();
-    if ((!this.backups && !this.problem) || running !== this.known) {
+    if (running !== this.known) {
       this.known = running;
       this.load();
     }

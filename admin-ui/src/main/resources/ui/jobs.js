@@ -35,13 +35,14 @@ class JobsPage extends Page {
     super();
     /** @type {Job[] | null} */
     this.jobs = null;
-    this.known = '';
+    /** The running jobs at the last load. @type {string | null} */
+    this.known = null;
   }
 
   /** Loads the ended ones when one has begun or ended. */
   willUpdate() {
     const running = this.running().map((job) => job.job_id).join();
-    if ((this.jobs === null && !this.problem) || running !== this.known) {
+    if (running !== this.known) {
       this.known = running;
       this.load();
     }

@@ -16,6 +16,7 @@ import io.quorate.system.cluster.DevCluster;
 import io.quorate.system.cluster.LongTest;
 import io.quorate.system.cluster.SharedCluster;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -143,7 +144,15 @@ final class AdminUiOnClusterIT {
         }
         assertThat(client.kv().batch(people)).allMatch(BatchResult::ok);
       }
+      List<String> requested = new ArrayList<>();
+      owner.page.onRequest(request -> requested.add(request.url()));
       owner.open("/ui/backups").signIn("default", "admin", cluster.password());
+      owner.heading("Backups").waitFor();
+      owner
+          .page
+          .locator("main .skeleton")
+          .waitFor(new Locator.WaitForOptions().setState(WaitForSelectorState.DETACHED));
+      assertThat(requested).containsOnlyOnce(url() + "/admin/v1/backup-schedules");
       owner.button("Back up default…").click();
       owner.button("Back up").click();
       owner.waitForJob("Back up default: done.");
