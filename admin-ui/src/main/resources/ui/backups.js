@@ -3,6 +3,7 @@
 // with the tenants that were restored from them.
 
 import { html, nothing } from './vendor/lit/index.js';
+import { repeat } from './vendor/lit-html/directives/repeat.js';
 import { isPassing, request } from './api.js';
 import { backUpAction, backupAction, scheduleAction, unscheduleAction } from './commands.js';
 import { bytes, count, dateTime } from './format.js';
@@ -78,7 +79,7 @@ class BackupsPage extends Page {
       <div role="status">${running.map((job) => html`<p class="notice off">${icon('clock')}<span>Job ${job.job_id}: ${job.target}, ${job.progress}</span></p>`)}</div>
       ${this.list()}
       ${this.schedule(owned)}
-      ${this.restored.map((tenant) => html`<q-restored .tenant=${tenant} .session=${this.session}></q-restored>`)}
+      ${repeat(this.restored, (tenant) => tenant.name, (tenant) => html`<q-restored .tenant=${tenant} .session=${this.session}></q-restored>`)}
       ${this.dialog()}`;
   }
 

@@ -182,6 +182,16 @@ final class AdminUiOnClusterIT {
           .isEqualTo("person 1199".getBytes(UTF_8));
       assertThat(client.kv().get("people/2").orElseThrow().value())
           .isEqualTo("person 2".getBytes(UTF_8));
+
+      // Another restored tenant takes this one's place in the list, but not its token.
+      String tenants =
+          "{\"items\":[{\"name\":\"default-r0\",\"state\":\"active\","
+              + "\"created_at\":\"2026-01-01T00:00:00Z\",\"expires_at\":\"2026-01-08T00:00:00Z\"}]}";
+      owner.stubNext("/admin/v1/tenants", 200, "application/json", tenants);
+      owner.page.getByText("Verify…").first().click();
+      owner.button("Verify").click();
+      owner.heading("default-r0").waitFor();
+      assertThat(owner.page.getByLabel("Your password").count()).isEqualTo(1);
       assertThat(owner.complaints()).isEmpty();
     }
   }
