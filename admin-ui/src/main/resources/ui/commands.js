@@ -168,7 +168,9 @@ export function scheduleAction(schedules, tenant) {
     ],
     shape: (members, typed) => {
       const { tenant: _, next_at: __, keep_within, ...rules } = schedules.find((one) => one.tenant === (tenant ?? typed)) ?? {};
-      return { ...rules, ...(keep_within ? { keep_within } : {}), ...members };
+      // A field that was cleared gets the default that its hint shows.
+      const cleared = present ? { time_zone: undefined, keep: undefined } : {};
+      return { ...rules, ...cleared, ...(keep_within ? { keep_within } : {}), ...members };
     },
     commands: {
       cli: `quorate backup schedule ${tenant ?? 'TENANT'} --cron '0 3 * * *'`,

@@ -53,7 +53,8 @@ final class AdminUiOnClusterIT {
   }
 
   /** With a rule that the page has no field for: it must stay when others change. */
-  private static final String SCHEDULE = "{\"cron\":\"0 3 * * *\",\"keep\":4,\"keep_months\":12}";
+  private static final String SCHEDULE =
+      "{\"cron\":\"0 3 * * *\",\"time_zone\":\"Europe/Berlin\",\"keep\":4,\"keep_months\":12}";
 
   @BeforeEach
   void signIn() throws IOException {
@@ -117,8 +118,10 @@ final class AdminUiOnClusterIT {
     screen.page.reload();
     screen.button("Change the schedule of default").click();
     screen.page.getByLabel("Backups to keep").fill("5");
+    screen.page.getByLabel("Time zone").fill("");
     screen.button("Schedule").click();
     screen.waitForText("the last 5, one of each of 12 months");
+    assertThat(screen.page.locator("main").innerText()).doesNotContain("Europe/Berlin");
     assertThat(screen.axe()).isEmpty();
     screen.shoot("real-8-backups");
     screen.button("End the schedule of default").click();
