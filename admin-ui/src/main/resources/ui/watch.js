@@ -53,27 +53,27 @@ class Watch extends LitElement {
     this.reading = reading;
     this.changes = [];
     this.problem = null;
-    let position = '';
+    const position = { id: '' };
     while (!reading.signal.aborted) {
       try {
-        position = await this.read(reading.signal, position);
-        this.problem = null;
+        await this.read(reading.signal, position);
       } catch (failure) {
         if (reading.signal.aborted) return;
         // A connection that breaks midway is a TypeError.
         this.problem = failure instanceof ApiError ? failure : new ApiError(0, 'no_answer', 'The gateway does not respond. Trying again…', '');
-        if (this.problem.code === 'revision_compacted') position = '';
+        if (this.problem.code === 'revision_compacted') position.id = '';
         else if ([401, 403].includes(this.problem.status)) return;
       }
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
     }
   }
 
-  /** Reads until the stream ends, as it does with the access token. @param {AbortSignal} signal @param {string} position @returns {Promise<string>} where to go on */
+  /** Reads until the stream ends, as it does with the access token. @param {AbortSignal} signal @param {{id: string}} position advanced with each event */
   async read(signal, position) {
     /** @type {Record<string, string>} */
-    const headers = position ? { 'Last-Event-ID': position } : {};
+    const headers = position.id ? { 'Last-Event-ID': position.id } : {};
     const response = await this.exchange('GET', `/v1/watch?prefix=${escaped(this.folder)}`, { signal, headers });
+    this.problem = null;
     const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
     let rest = '';
     while (reader) {
@@ -81,13 +81,12 @@ class Watch extends LitElement {
       if (done || rest.length > MAX_EVENT) break;
       const events = (rest + value).split('\n\n');
       rest = events.pop() ?? '';
-      for (const event of events) position = /^id: (.*)$/m.exec(event)?.[1] ?? position;
+      for (const event of events) position.id = /^id: (.*)$/m.exec(event)?.[1] ?? position.id;
       const fresh = events.filter((event) => /^event: change$/m.test(event))
         .flatMap((event) => JSON.parse(/^data: (.*)$/m.exec(event)?.[1] ?? '{"changes":[]}').changes)
         .map((change) => ({ at: new Date(), ...change }));
       if (fresh.length > 0) this.changes = [...fresh.reverse(), ...this.changes].slice(0, SHOWN);
     }
-    return position;
   }
 
   render() {

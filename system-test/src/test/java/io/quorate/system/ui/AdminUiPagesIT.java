@@ -36,6 +36,28 @@ final class AdminUiPagesIT {
   /** What would be markup if it were not shown as text. */
   private static final String MARKUP = "<img src=x onerror=alert(1)>";
 
+  /** Stubs the first watch, and records the position at which the second one resumes. */
+  private static final String STUB_WATCH =
+      """
+      () => {
+        const real = window.fetch;
+        const change = {type: 'delete', key: 'tree/gone', mod_revision: 7};
+        const data = JSON.stringify({changes: [change]});
+        const event = new TextEncoder().encode(`id: g1:7\\nevent: change\\ndata: ${data}\\n\\n`);
+        let resume;
+        window.resumedAt = new Promise((resolve) => (resume = resolve));
+        window.fetch = async (path, init) => {
+          if (!path.startsWith('/v1/watch')) return real(path, init);
+          if (!window.stub) {
+            const start = (stream) => (window.stub = stream).enqueue(event);
+            return new Response(new ReadableStream({start}));
+          }
+          const response = await real(path, {...init, headers: {'Quorate-UI': '1'}});
+          resume(init.headers['Last-Event-ID'] ?? '');
+          return response;
+        };
+      }""";
+
   private static Chromium chromium;
 
   private final DevCluster cluster;
@@ -158,8 +180,12 @@ final class AdminUiPagesIT {
     value.waitFor();
     assertThat(value.innerText()).isEqualTo("second");
 
+    screen.page.evaluate(STUB_WATCH);
     screen.button("Watch changes").click();
-    screen.waitForText("None since you began to watch.");
+    screen.waitForText("tree/gone");
+    screen.page.evaluate("window.stub.error(new TypeError('network error'))");
+    assertThat(screen.page.evaluate("window.resumedAt")).isEqualTo("g1:7");
+    screen.page.getByText("The gateway does not respond").waitFor(hidden());
     screen.button("Edit").click();
     screen.page.getByLabel("Value").fill("mine");
     var unusedToo = client.kv().put("tree/one", "theirs".getBytes(UTF_8));
