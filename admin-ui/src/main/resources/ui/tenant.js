@@ -49,7 +49,7 @@ class TenantPage extends Page {
     const { name } = this;
     await this.attempt(async () => {
       const [tenant, usage, traffic] = await Promise.all(['', '/usage', '/traffic'].map((suffix) => request('GET', this.path(suffix))));
-      if (name === this.name) Object.assign(this, { tenant, usage, traffic });
+      if (name === this.name) Object.assign(this, { tenant, usage: usage.complete ? usage : null, traffic });
     });
   }
 

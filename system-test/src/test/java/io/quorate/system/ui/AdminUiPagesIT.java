@@ -6,6 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import io.quorate.client.Batch;
@@ -228,6 +229,10 @@ final class AdminUiPagesIT {
   void staffReadATenantsKeysAndItsAuditLogSaysSo() {
     var unused = client.kv().put("staff/sees", "this".getBytes(UTF_8));
     open(ColorScheme.LIGHT, Screen.WIDE, "system", "/ui/tenants/default");
+    String partial = "{\"keys\":0,\"bytes\":0,\"complete\":false}";
+    screen.page.route(
+        "**/usage", route -> route.fulfill(new Route.FulfillOptions().setBody(partial)));
+    screen.waitForText("Keys–");
     screen.page.getByRole(AriaRole.LINK, named("Browse keys")).click();
     screen.page.getByRole(AriaRole.LINK, named("staff/")).click();
     screen.page.getByRole(AriaRole.LINK, named("sees")).click();
