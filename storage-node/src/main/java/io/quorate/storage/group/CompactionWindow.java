@@ -48,7 +48,13 @@ final class CompactionWindow {
     return Math.max(presentAt(nowMs - windowMs), Math.max(0, revision - windowRevisions));
   }
 
-  /** The revision that was current at a time, or slightly earlier; 0 when unknown. */
+  /** As {@link #presentAt}, but 0 in a gap, where a sample is overdue by more than {@code lateMs}. */
+  long sampledAt(long atMs, long lateMs) {
+    Map.Entry<Long, Long> sample = revisionByMs.floorEntry(atMs);
+    return sample == null || atMs - sample.getKey() > spacingMs + lateMs ? 0 : sample.getValue();
+  }
+
+  /** The revision that was current at a time, or an earlier one; 0 when unknown. */
   long presentAt(long atMs) {
     Map.Entry<Long, Long> sample = revisionByMs.floorEntry(atMs);
     return sample == null ? 0 : sample.getValue();

@@ -1,5 +1,6 @@
 package io.quorate.storage.group;
 
+import io.quorate.storage.raft.RaftReplica;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.apply.Checkpoint;
 import io.quorate.storage.apply.StateView;
@@ -59,6 +60,9 @@ public final class Housekeeping implements AutoCloseable {
   private final AtomicInteger underWay = new AtomicInteger();
   private boolean hasCheckpointed;
   private long lastCheckpointMs;
+  // As of the previous tick; Long.MAX_VALUE: no leader was known.
+  private long knownCommitIndex = Long.MAX_VALUE;
+  private long copiedBytes;
 
   /**
    * Creates the maintenance of a group, and installs its limits on historical reads.
@@ -79,11 +83,11 @@ public final class Housekeeping implements AutoCloseable {
   /** The oldest revision that a tenant may read; 0 for no limit. For any thread. */
   private long oldestReadable(int tenantId) {
     long windowMs = tenantWindowMs.applyAsLong(tenantId);
-    return windowMs == 0 ? 0 : revisionBefore(windowMs);
+    return windowMs == 0 ? 0 : window.presentAt(monotonicMs.getAsLong() - windowMs);
   }
 
   private long revisionBefore(long ageMs) {
-    return window.presentAt(monotonicMs.getAsLong() - ageMs);
+    return window.sampledAt(monotonicMs.getAsLong() - ageMs, 2 * settings.intervalMs());
   }
 
   public synchronized void start(ScheduledExecutorService scheduler) {
@@ -101,7 +105,9 @@ public final class Housekeeping implements AutoCloseable {
   public synchronized void tick() {
     long nowMs = monotonicMs.getAsLong();
     Position position = group.machine().position();
-    window.sample(nowMs, position.revision());
+    if (isUpToDate()) {
+      window.sample(nowMs, position.revision());
+    }
     group.machine().reclaimSpace();
     if (group.machine().failure() != null || !group.replica().isLeader()) {
       return;
@@ -117,6 +123,22 @@ public final class Housekeeping implements AutoCloseable {
     if (!hasCheckpointed || nowMs - lastCheckpointMs >= settings.checkpointEveryMs()) {
       checkpoint(nowMs, position);
     }
+  }
+
+  /**
+   * Whether this replica's revision is the group's. That of a follower which is cut off or catching
+   * up is older, and would make it read too far back once it leads.
+   */
+  private boolean isUpToDate() {
+    RaftReplica replica = group.replica();
+    RaftReplica.Status status = replica.status();
+    boolean follows =
+        status.leaderId() != null
+            && status.appliedIndex() >= knownCommitIndex
+            && replica.copiedBytes() == copiedBytes;
+    knownCommitIndex = status.leaderId() == null ? Long.MAX_VALUE : status.committedIndex();
+    copiedBytes = replica.copiedBytes();
+    return follows || replica.isLeader();
   }
 
   /** The compact revision that satisfies the limits on the age and size of the history. */

@@ -96,7 +96,7 @@ final class ReadExecutor {
       if (wanted == 0) {
         return refused(
             ErrorCode.REVISION_COMPACTED,
-            "can't read that far back: the history was compacted, or the replica started later; use a shorter 'before'");
+            "can't read at that time: the history was compacted, or the group's leader was down or cut off then; use another 'before'");
       }
     }
     // Revisions are unsigned in frames: a negative one is in the future.

@@ -118,6 +118,40 @@ class HousekeepingTest {
     assertKeptSince(scan(-75_000), 16);
   }
 
+  /** The group may have had writes meanwhile, which a revert to that time must keep. */
+  @Test
+  void aScanCanNotBeginWhenThisReplicaWasCutOff() {
+    write(10);
+    tickAfter(10_000);
+    fixture.replica.leader = false;
+    fixture.replica.leaderId = null;
+    for (int tick = 0; tick < 6; tick++) {
+      tickAfter(10_000);
+    }
+    fixture.replica.leaderId = "n1";
+    fixture.replica.leader = true;
+    write(5);
+    tickAfter(10_000);
+
+    assertThat(scan(-70_000)).isInstanceOf(ReadResult.Page.class);
+    assertThat(scan(-30_000))
+        .isInstanceOfSatisfying(
+            ReadResult.Refused.class,
+            refused -> assertThat(refused.code()).isEqualTo(ErrorCode.REVISION_COMPACTED));
+  }
+
+  @Test
+  void aFollowerSamplesForTheTimeWhenItLeads() {
+    write(10);
+    fixture.replica.leader = false;
+    for (int tick = 0; tick < 6; tick++) {
+      tickAfter(10_000);
+    }
+    fixture.replica.leader = true;
+
+    assertThat(scan(-30_000)).isInstanceOf(ReadResult.Page.class);
+  }
+
   private ReadResult scan(long revision) {
     byte[] all = new byte[0];
     return fixture
