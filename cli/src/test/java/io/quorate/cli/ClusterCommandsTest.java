@@ -128,6 +128,20 @@ class ClusterCommandsTest {
     }
   }
 
+  @Test
+  void aNodeIsNotDecommissionedInSomeOfItsGroups() {
+    String group =
+        "{\"group_id\":\"%s\",\"voters\":[\"n4\"],\"voters_before\":[\"n3\"],\"learners\":[],\"warnings\":[]}";
+    gateway.staff(
+        "POST /admin/v1/nodes/n3:drain?dry_run=true",
+        "{\"groups\":[%s,%s]}".formatted(group.formatted("g1"), group.formatted("g2")));
+    String[] decommission = {"cluster", "decommission", "n3", "--group", "g1"};
+    assertThat(cli.run(with(decommission, "--dry-run")).code()).isEqualTo(6);
+    assertThat(cli.run(with(decommission, "--yes")).err()).contains("n3 also has replicas of g2");
+    assertThat(gateway.requests()).doesNotContain("POST /admin/v1/nodes/n3:drain");
+    assertThat(cli.run(with(decommission, "--group", "g2", "--dry-run")).code()).isZero();
+  }
+
   /** A node that lost its data directory reports no replicas, but is still a member. */
   @Test
   void aMemberWithoutDataCanNotBeRemoved() {

@@ -1,5 +1,6 @@
 package io.quorate.cli.cluster;
 
+import io.quorate.cli.CliException;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.UsageChecks;
@@ -311,12 +312,30 @@ abstract class MembershipCommand extends ResultCommand {
       UsageChecks.check(
           waitOption.waits,
           "decommission does not support --no-wait; use drain --no-wait, and later remove-node");
+      if (groups != null) {
+        requireAll(groups);
+      }
       int drained = super.call();
       if (drained == ExitCode.OK && !dryRun) {
         var unused = admin().call(new RemoveNode(node));
         shell.say(node + " is removed");
       }
       return drained;
+    }
+
+    /** Fails if the node would keep a replica, since it could not be removed then. */
+    private void requireAll(List<String> selected) {
+      String others =
+          admin().call(new DrainNode(node, null, List.of(), true, null)).groups().stream()
+              .map(GroupPlan::groupId)
+              .filter(group -> !selected.contains(group))
+              .collect(Collectors.joining(", "));
+      if (!others.isEmpty()) {
+        throw new CliException(
+            ExitCode.CONFLICT,
+            "%s also has replicas of %s, so it can't be removed: omit --group, or use drain"
+                .formatted(node, others));
+      }
     }
   }
 
