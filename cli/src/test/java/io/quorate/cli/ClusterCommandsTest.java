@@ -278,6 +278,12 @@ class ClusterCommandsTest {
     assertThat(gateway.requests()).noneMatch(request -> request.startsWith("POST"));
     assertThat(cli.run("cluster", "transfer", "g1", "--to", "n2").out())
         .isEqualTo("g1 is led by n2\n");
+
+    assertThat(cli.run("cluster", "transfer", "g1", "--dry-run").code()).isZero();
+    gateway.staff("GET /admin/v1/groups/g1", GROUP_ON_N2.replace("\"n2\"", "\"n1\""));
+    assertThat(cli.run("cluster", "transfer", "g1", "--dry-run").code()).isEqualTo(6);
+    gateway.staff("GET /admin/v1/groups/g1", GROUP_ON_N2.replace("\"n1\"", "null"));
+    assertThat(cli.run("cluster", "transfer", "g1", "--dry-run").code()).isEqualTo(5);
   }
 
   @Test

@@ -43,20 +43,25 @@ final class TransferCommand extends ResultCommand {
     Admin admin = admin();
     if (dryRun) {
       GroupInfo present = admin.group(group);
-      if (target != null
-          && present.members().stream()
-              .filter(member -> !member.learner() && member.state().equals("up"))
-              .noneMatch(member -> member.nodeId().equals(target))) {
+      String leader = present.leader();
+      if (leader == null) {
+        throw new CliException(
+            ExitCode.UNAVAILABLE, group + " has no leader; quorate cluster health says why");
+      }
+      if (present.members().stream()
+          .filter(member -> !member.learner() && member.state().equals("up"))
+          .map(member -> member.nodeId())
+          .noneMatch(voter -> target == null ? !voter.equals(leader) : voter.equals(target))) {
         throw new CliException(
             ExitCode.CONFLICT,
-            "%s can't lead %s: it is not a voter that is up".formatted(target, group));
+            target == null
+                ? "no other voter of " + group + " is up"
+                : "%s can't lead %s: it is not a voter that is up".formatted(target, group));
       }
       shell.say(
           "%s is led by %s; it would be led by %s"
               .formatted(
-                  group,
-                  present.leader() == null ? "nobody" : present.leader(),
-                  target == null ? "the follower that is most caught up" : target));
+                  group, leader, target == null ? "the follower that is most caught up" : target));
       return ExitCode.OK;
     }
     Leadership after = admin.transferLeader(group, target);
