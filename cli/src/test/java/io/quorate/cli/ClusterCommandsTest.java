@@ -187,6 +187,13 @@ class ClusterCommandsTest {
     assertThat(failed.code()).isEqualTo(1);
     assertThat(failed.err()).contains("restart of n2 failed with exit code 3");
     assertThat(cli.run("cluster", "roll").err()).contains("restart n2 now");
+    assertThat(cli.run("cluster", "roll", "--restart", command, "--no-wait").err())
+        .contains("--restart is ignored");
+
+    gateway.staff("GET /admin/v1/jobs", "{\"items\":[" + job.formatted("running", "") + "]}");
+    gateway.staff("GET /admin/v1/nodes", "{\"items\":[]}");
+    assertThat(cli.run("cluster", "roll", "n2", "n3").err()).contains("NODE is ignored");
+    assertThat(cli.run("cluster", "roll", "--dry-run").err()).contains("would continue job 7");
   }
 
   private static String[] with(String[] command, String... more) {

@@ -58,16 +58,26 @@ final class RollCommand extends ResultCommand {
   @Override
   public Integer call() {
     Admin admin = admin();
+    Optional<JobInfo> running =
+        admin.call(new ListJobs()).stream()
+            .filter(job -> !job.hasEnded() && job.kind().equals("cluster.restart"))
+            .findFirst();
+    shell.warnIfIgnored(
+        command != null && !waitOption.waits,
+        "--restart",
+        "no node is restarted with --no-wait; run this again without it");
+    shell.warnIfIgnored(
+        running.isPresent() && !nodes.isEmpty(),
+        "NODE",
+        "the running job restarts the nodes that it was started with");
     if (dryRun) {
+      running.ifPresent(
+          job -> shell.say("would continue job " + job.jobId() + " with its remaining nodes"));
       List<NodeInfo> planned =
           nodes.isEmpty() ? admin.nodes() : nodes.stream().map(admin::node).toList();
       print(ClusterCommand.nodeTable(), planned);
       return ExitCode.OK;
     }
-    Optional<JobInfo> running =
-        admin.call(new ListJobs()).stream()
-            .filter(job -> !job.hasEnded() && job.kind().equals("cluster.restart"))
-            .findFirst();
     running.ifPresent(job -> shell.say("continuing job " + job.jobId()));
     JobInfo job = running.orElseGet(() -> admin.call(new RestartNodes(nodes)));
     return new JobWait(shell, admin, this::restart)
