@@ -361,6 +361,23 @@ class ClusterCommandsTest {
   }
 
   @Test
+  void ignoredOptionsOfARestoreAreReported() {
+    gateway.staff(
+        "GET /admin/v1/backups/b",
+        "{\"backup_id\":\"b\",\"tenant\":\"acme\",\"shards\":16,\"created_at\":\"now\"}");
+    gateway.staff(
+        "POST /admin/v1/backups/b:plan-restore",
+        "{\"backup_id\":\"b\",\"kind\":\"new_tenant\",\"created_at\":\"now\"}");
+    String warning = "--source is ignored: the backup has only the keys of acme";
+    assertThat(cli.run("restore", "plan", "b", "--source", "acme").err()).isEmpty();
+    assertThat(cli.run("restore", "plan", "b", "--source", "other").err()).contains(warning);
+    assertThat(cli.run("restore", "start", "b", "--source", "other", "--into", "x").err())
+        .contains(warning);
+    assertThat(cli.run("restore", "plan", "b", "--in-place", "acme", "--into", "x").err())
+        .contains("--into is ignored");
+  }
+
+  @Test
   void aDamagedBackupIsDeleted() {
     gateway.refuseStaff("GET /admin/v1/backups/b", ErrorCode.BACKUP_DAMAGED);
     gateway.staff("DELETE /admin/v1/backups/b", "{\"backup_id\":\"b\",\"created_at\":\"now\"}");

@@ -4,6 +4,7 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.ExitCode;
+import io.quorate.cli.Shell;
 import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Format;
@@ -208,10 +209,21 @@ public final class BackupCommand extends CommandGroup {
                 () ->
                     new CliException(
                         ExitCode.USAGE, "name the backup store, by --directory or --config"));
+    if (tenant != null) {
+      warnIfOfAnother(shell, stored.read(backup), "--tenant", tenant);
+    }
     String source = Objects.requireNonNullElse(tenant, "");
     long[] keys = new long[1];
     WholeFile.write(shell, file, out -> keys[0] = stored.extract(backup, source, out));
     shell.say(keys[0] + " keys");
+  }
+
+  /** A tenant's backup yields that tenant's keys, whichever tenant the option names. */
+  static void warnIfOfAnother(Shell shell, BackupInfo backup, String option, String tenant) {
+    shell.warnIfIgnored(
+        backup.shards() > 0 && !backup.tenant().equals(tenant),
+        option,
+        "the backup has only the keys of " + backup.tenant());
   }
 
   @Command(

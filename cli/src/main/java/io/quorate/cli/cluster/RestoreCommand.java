@@ -76,8 +76,15 @@ public final class RestoreCommand extends CommandGroup {
               description = "The tenant or group whose current keys would be replaced.")
           @Nullable String target) {
     Admin admin = options.admin();
-    RestorePlan plan = admin.call(new PlanRestore(backup, into, source, target));
     BackupInfo found = admin.call(new GetBackup(backup));
+    shell.warnIfIgnored(target != null && into != null, "--into", "--in-place creates no tenant");
+    if (source != null && target != null) {
+      shell.warnIfIgnored(!source.equals(target), "--source", "--in-place restores " + target);
+    } else if (source != null) {
+      BackupCommand.warnIfOfAnother(shell, found, "--source", source);
+    }
+    RestorePlan plan =
+        admin.call(new PlanRestore(backup, into, found.shards() > 0 ? null : source, target));
     ObjectNode result = (ObjectNode) JsonOutput.tree(found);
     result.setAll((ObjectNode) JsonOutput.tree(plan));
     options.print(result, unused -> text(plan, found));
@@ -183,6 +190,9 @@ public final class RestoreCommand extends CommandGroup {
           @Nullable String prefix,
       @Mixin RunOptions run) {
     Admin admin = options.admin();
+    if (source != null) {
+      BackupCommand.warnIfOfAnother(shell, admin.call(new GetBackup(backup)), "--source", source);
+    }
     JobInfo begun = admin.call(new RestoreBackup(backup, into, shards, source, run.at, prefix));
     return new JobWait(shell, admin).report(options, table(), begun, !run.noWait);
   }
