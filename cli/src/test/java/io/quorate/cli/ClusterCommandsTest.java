@@ -385,6 +385,14 @@ class ClusterCommandsTest {
     assertThat(cli.run("backup", "delete", "b", "--yes").code()).isZero();
   }
 
+  @Test
+  void theDeletionOfAGroupsBackupNamesTheGroup() {
+    gateway.staff(
+        "GET /admin/v1/backups/b",
+        "{\"backup_id\":\"b\",\"tenant\":\"system\",\"group\":\"g1\",\"keys\":5,\"created_at\":\"now\"}");
+    assertThat(cli.run("backup", "delete", "b").err()).contains("a backup of g1 with 5 keys");
+  }
+
   /** Backups that the new rules do not keep are deleted. */
   @Test
   void aScheduleKeepsTheRulesThatAreNotGiven() {

@@ -373,7 +373,8 @@ public final class BackupCommand extends CommandGroup {
   private static String description(Admin admin, String backup) {
     try {
       BackupInfo present = admin.call(new GetBackup(backup));
-      return "a backup of %s with %s keys".formatted(present.tenant(), present.keys());
+      return "a backup of %s with %s keys"
+          .formatted(Objects.requireNonNullElse(present.group(), present.tenant()), present.keys());
     } catch (QuorateException e) {
       if (e.code() != ErrorCode.BACKUP_DAMAGED) {
         throw e;
