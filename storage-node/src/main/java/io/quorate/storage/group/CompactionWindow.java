@@ -48,7 +48,9 @@ final class CompactionWindow {
     return Math.max(presentAt(nowMs - windowMs), Math.max(0, revision - windowRevisions));
   }
 
-  /** As {@link #presentAt}, but 0 in a gap, where a sample is overdue by more than {@code lateMs}. */
+  /**
+   * As {@link #presentAt}, but 0 in a gap, where a sample is overdue by more than {@code lateMs}.
+   */
   long sampledAt(long atMs, long lateMs) {
     Map.Entry<Long, Long> sample = revisionByMs.floorEntry(atMs);
     return sample == null || atMs - sample.getKey() > spacingMs + lateMs ? 0 : sample.getValue();

@@ -1,11 +1,11 @@
 package io.quorate.storage.group;
 
-import io.quorate.storage.raft.RaftReplica;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.apply.Checkpoint;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.mvcc.Position;
+import io.quorate.storage.raft.RaftReplica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;

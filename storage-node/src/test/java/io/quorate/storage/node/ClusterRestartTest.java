@@ -1,6 +1,5 @@
 package io.quorate.storage.node;
 
-import io.quorate.storage.command.Command.Mutation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +14,7 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.apply.DivergenceException;
 import io.quorate.storage.catalog.KeyRouter;
+import io.quorate.storage.command.Command.Mutation;
 import io.quorate.storage.command.Command.Transact;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.identity.IdentityException;

@@ -1,11 +1,10 @@
 package io.quorate.system.cluster;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import org.jspecify.annotations.Nullable;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.system.http.Json;
 import io.quorate.system.http.Session;
 import java.io.IOException;
@@ -22,6 +21,7 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster of real processes, started by {@code quorate dev --detach} with a data directory and
@@ -197,7 +197,9 @@ public final class DevCluster implements AutoCloseable {
           .flatMap(handle -> handle.info().startInstant())
           .ifPresent(
               start ->
-                  ((ObjectNode) entry).put("pid", process.pid()).put("started_at", start.toString()));
+                  ((ObjectNode) entry)
+                      .put("pid", process.pid())
+                      .put("started_at", start.toString()));
     }
   }
 
