@@ -278,6 +278,8 @@ class HousekeepingTest {
     write(5);
     fixture.replica.leader = false;
     long index = fixture.log.lastIndex();
+    // A follower samples once it has applied what was committed at its previous tick.
+    tickAfter(1_000);
     tickAfter(1_000);
     tickAfter(600_000);
     assertThat(fixture.log.lastIndex()).isEqualTo(index);
