@@ -40,6 +40,7 @@ class Chart extends LitElement {
     /** @type {any} */
     this.plot = null;
     this.drawn = '';
+    this.scheme = matchMedia('(prefers-color-scheme: dark)');
     this.resizing = new ResizeObserver(() => this.plot?.setSize({ width: this.area().clientWidth, height: HEIGHT }));
   }
 
@@ -53,15 +54,16 @@ class Chart extends LitElement {
 
   firstUpdated() {
     this.resizing.observe(this.area());
-    matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => {
+    this.scheme.onchange = () => {
       this.drawn = '';
       this.requestUpdate();
-    });
+    };
   }
 
   disconnectedCallback() {
     super.disconnectedCallback();
     this.resizing.disconnect();
+    this.scheme.onchange = null;
     this.plot?.destroy();
     this.plot = null;
     this.drawn = '';
