@@ -13,10 +13,11 @@ import { asApiError } from './session.js';
 /**
  * @typedef {{group_id: string, voters: string[], learners: string[], failures_tolerated_before: number,
  *   failures_tolerated: number, copy_bytes: number, warnings: string[]}} GroupPlan
+ * @typedef {{curl: string, cli: string}} Commands
  * @typedef {{title: string, act: string, method: string, path: string, headers?: Record<string, string>, body?: object,
  *   effect?: string, word?: string, input?: {label: string, member?: string}, fields?: Field[],
  *   shape?: (members: Record<string, any>, typed: string) => object,
- *   preview?: {path: string, body: object}, commands: {curl: string, cli: string}}} Action with an effect
+ *   preview?: {path: string, body: object}, commands: Commands | ((members: Record<string, any>) => Commands)}} Action with an effect
  *   in words, it has no plan to ask for; what the user types is a member of the body, or the end of the path
  * @typedef {{created_at: string, keys: number, size_bytes: number, replaced_keys: number, estimated_seconds: number}} RestorePlan
  * @typedef {{label: string, member: string, value?: string, hint?: string, kind?: 'text' | 'number' | 'list' | 'password' | 'check',
@@ -33,6 +34,7 @@ class ChangeDialog extends LitElement {
     plan: { state: true },
     restore: { state: true },
     typed: { state: true },
+    members: { state: true },
     problem: { state: true },
     busy: { state: true },
   };
@@ -48,6 +50,8 @@ class ChangeDialog extends LitElement {
     /** @type {string | null} */
     this.planId = null;
     this.typed = '';
+    /** The values of the fields. @type {Record<string, any>} */
+    this.members = {};
     /** @type {import('./api.js').ApiError | null} */
     this.problem = null;
     this.busy = false;
@@ -60,6 +64,7 @@ class ChangeDialog extends LitElement {
   firstUpdated() {
     /** @type {HTMLDialogElement} */ (this.querySelector('dialog')).showModal();
     /** @type {HTMLElement} */ (this.querySelector('[data-cancel]')).focus();
+    this.readFields();
     if (!this.action.effect) this.ask();
     if (this.action.preview) this.foresee(this.action.preview);
   }
@@ -71,6 +76,11 @@ class ChangeDialog extends LitElement {
     } catch (failure) {
       this.problem = asApiError(failure);
     }
+  }
+
+  readFields() {
+    const form = new FormData(/** @type {HTMLFormElement} */ (this.querySelector('form')));
+    this.members = membersOf(this.action.fields ?? [], (field) => String(form.get(field.member) ?? ''));
   }
 
   async ask() {
@@ -91,8 +101,8 @@ class ChangeDialog extends LitElement {
     this.problem = null;
     const { method, path, headers, body, input, fields } = this.action;
     const member = input?.member;
-    const form = new FormData(/** @type {HTMLFormElement} */ (event.target));
-    const members = (this.action.shape ?? ((all) => all))(membersOf(fields ?? [], (field) => String(form.get(field.member) ?? '')), this.typed);
+    this.readFields();
+    const members = (this.action.shape ?? ((all) => all))(this.members, this.typed);
     try {
       const answer = await request(
         method,
@@ -119,7 +129,7 @@ class ChangeDialog extends LitElement {
     const ready = (effect || (this.plan && this.plan.length > 0)) && (!word || this.typed === word) && (!input || this.typed);
     return html`<dialog class="confirm" aria-labelledby="change-title" @close=${() => this.dispatchEvent(new Event('closed'))}
       @cancel=${(/** @type {Event} */ event) => this.busy && event.preventDefault()}>
-      <form @submit=${this.submit}>
+      <form @submit=${this.submit} @input=${this.readFields}>
         <h2 id="change-title">${title}</h2>
         <div role="status">${effect ? html`<div class="plan">${effect}${this.restore ? foreseen(this.restore) : nothing}</div>` : this.plans()}</div>
         ${this.problem ? refusal(this.problem) : nothing}
@@ -132,7 +142,7 @@ class ChangeDialog extends LitElement {
             autocomplete=${field.kind === 'password' ? 'new-password' : 'off'} autocapitalize="none" spellcheck="false"
             .defaultValue=${field.value ?? (field.kind === 'check' ? 'true' : '')} placeholder=${field.hint ?? nothing}
             ?required=${field.required}></label>`)}
-        ${asCommands(commands)}
+        ${asCommands(typeof commands === 'function' ? commands(this.members) : commands)}
         <div class="buttons">
           <button type="button" data-cancel ?disabled=${this.busy} @click=${() => this.querySelector('dialog')?.close()}>Cancel</button>
           <button class="primary" ?disabled=${this.busy || !ready}>${act}</button>

@@ -6,6 +6,11 @@ export function quoted(text) {
   return /^[\w./:@%=+-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }
 
+/** The members of a body as the CLI's options of the same names. @param {Record<string, string>} members */
+function options(members) {
+  return Object.entries(members).map(([name, value]) => ` --${name}=${quoted(value)}`).join('');
+}
+
 /** @param {string} method @param {string} path @param {object} [body] @param {Record<string, string>} [headers] */
 export function curl(method, path, body, headers = {}) {
   const more = Object.entries(headers).map(([name, value]) => ` -H ${quoted(`${name}: ${value}`)}`).join('');
@@ -219,10 +224,10 @@ export function backupAction(kind, backup, of, owned) {
           { label: 'As of (a later moment, if changes are archived)', member: 'at', hint: '2026-12-31T14:05:00Z, or latest' },
           { label: 'Only keys that begin with', member: 'prefix' },
         ],
-        commands: {
-          cli: `quorate restore start ${backup}${owned ? '' : ' --into TENANT'}`,
-          curl: curl('POST', '/admin/v1/restores', owned ? { backup } : { backup, into: 'TENANT' }),
-        },
+        commands: (members) => ({
+          cli: `quorate restore start ${backup}${owned ? '' : ' --into TENANT'}${options(members)}`,
+          curl: curl('POST', '/admin/v1/restores', { backup, ...(owned ? {} : { into: 'TENANT' }), ...members }),
+        }),
       };
     case 'in-place':
       return {
@@ -238,10 +243,10 @@ export function backupAction(kind, backup, of, owned) {
           { label: 'As of (a later moment, if changes are archived)', member: 'at', hint: '2026-12-31T14:05:00Z, or latest' },
           { label: 'Only keys that begin with', member: 'prefix' },
         ],
-        commands: {
-          cli: `quorate restore in-place ${backup} ${of === 'system' ? 'TENANT' : of}`,
-          curl: curl('POST', `${path}:restore-in-place`, { target: of === 'system' ? 'TENANT' : of }),
-        },
+        commands: (members) => ({
+          cli: `quorate restore in-place ${backup} ${of === 'system' ? 'TENANT' : of}${options(members)}`,
+          curl: curl('POST', `${path}:restore-in-place`, { target: of === 'system' ? 'TENANT' : of, ...members }),
+        }),
       };
     case 'verify':
       return {

@@ -107,6 +107,10 @@ final class AdminUiOnClusterIT {
     screen.waitForJob("Back up a tenant: done.");
     screen.page.getByText("Restore…").first().click();
     screen.page.getByRole(AriaRole.TEXTBOX, named("New tenant")).fill("restored-by-ui");
+    screen.page.getByLabel("Only keys that begin with").fill("a b");
+    assertThat(screen.page.locator("dialog details.commands").textContent())
+        .contains("--prefix='a b'", "\"prefix\":\"a b\"");
+    screen.page.getByLabel("Only keys that begin with").clear();
     screen.button("Restore").click();
     screen.waitForJob(": done.");
     screen.button("Schedule…").click();
