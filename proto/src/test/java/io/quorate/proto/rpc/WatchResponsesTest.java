@@ -27,8 +27,10 @@ final class WatchResponsesTest {
     add(9, 1, 100);
     packed.end(BEFORE.with(0, 12));
 
-    assertThat(responses).hasSizeGreaterThan(2);
-    assertThat(responses).allMatch(response -> response.getSerializedSize() <= 4 << 20);
+    assertThat(responses)
+        .extracting(WatchResponse::getSerializedSize)
+        .hasSizeGreaterThan(2)
+        .allMatch(size -> size <= 4 << 20);
     assertThat(responses)
         .extracting(WatchResponse::getResumeToken)
         .startsWith("g1:7", "g1:7")
