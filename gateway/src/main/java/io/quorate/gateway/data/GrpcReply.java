@@ -1,5 +1,6 @@
 package io.quorate.gateway.data;
 
+import static io.quorate.proto.rpc.GrpcRequests.PREFIX_BYTES;
 import static io.quorate.proto.error.QuorateException.invalid;
 
 import com.google.protobuf.CodedOutputStream;
@@ -40,8 +41,6 @@ public final class GrpcReply<Q, R> {
   private static final int MOST_IGNORED = 8;
   private static final CharSequence OK = HttpHeaders.createOptimized("0");
 
-  /** Flag byte and length before a message. */
-  private static final int PREFIX_BYTES = 5;
 
   private final GrpcServerRequest<Q, R> request;
   private final GrpcServerResponse<Q, R> response;

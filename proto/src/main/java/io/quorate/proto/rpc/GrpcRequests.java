@@ -13,6 +13,9 @@ import java.util.concurrent.TimeUnit;
  * for opening a call.
  */
 public final class GrpcRequests {
+  /** The compression flag and the length that precede each message. */
+  public static final int PREFIX_BYTES = 5;
+
   private static final String MEDIA_TYPE = "application/grpc";
 
   // Precomputed in the form that Netty hashes and validates without conversion.

@@ -1,5 +1,6 @@
 package io.quorate.storage.rpc;
 
+import static io.quorate.proto.rpc.GrpcRequests.PREFIX_BYTES;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -13,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * announced length once, which only the cluster's own processes are trusted with.
  */
 final class WholeMessages implements Handler<Buffer> {
-  private static final int PREFIX_BYTES = 5;
 
   private final long maxMessageBytes;
   private final Handler<Buffer> messages;

@@ -1,5 +1,6 @@
 package io.quorate.cli.bench.grpc;
 
+import static io.quorate.proto.rpc.GrpcRequests.PREFIX_BYTES;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -36,7 +37,6 @@ final class GrpcLink extends SocketLink {
   /** Fits the largest response, so that streams need no window updates. */
   private static final int WINDOW_BYTES = 16 << 20;
 
-  private static final int PREFIX_BYTES = 5;
   private static final int LAST_STREAM_ID = Integer.MAX_VALUE - 2;
 
   private final int capacity;
