@@ -1,7 +1,7 @@
 package io.quorate.gateway.data;
 
-import static io.quorate.proto.rpc.GrpcRequests.PREFIX_BYTES;
 import static io.quorate.proto.error.QuorateException.invalid;
+import static io.quorate.proto.rpc.GrpcRequests.PREFIX_BYTES;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
@@ -40,7 +40,6 @@ public final class GrpcReply<Q, R> {
   private static final Logger log = LoggerFactory.getLogger(GrpcReply.class);
   private static final int MOST_IGNORED = 8;
   private static final CharSequence OK = HttpHeaders.createOptimized("0");
-
 
   private final GrpcServerRequest<Q, R> request;
   private final GrpcServerResponse<Q, R> response;

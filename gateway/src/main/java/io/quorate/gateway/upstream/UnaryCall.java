@@ -1,6 +1,7 @@
 package io.quorate.gateway.upstream;
 
 import static io.quorate.proto.rpc.GrpcRequests.PREFIX_BYTES;
+
 import io.netty.buffer.Unpooled;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -36,7 +37,6 @@ record UnaryCall<Q, R>(String nodeId, Method<Q, R> method) {
 
   private static final int REFUSED_STREAM = 7;
   private static final int CANCEL = 8;
-
 
   /** Fits a full read batch of the largest values. Nodes are trusted, but our memory is bounded. */
   private static final int MAX_ANSWER_BYTES = 96 << 20;

@@ -1,6 +1,7 @@
 package io.quorate.storage.rpc;
 
 import static io.quorate.proto.rpc.GrpcRequests.PREFIX_BYTES;
+
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;

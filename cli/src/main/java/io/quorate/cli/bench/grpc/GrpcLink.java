@@ -1,6 +1,7 @@
 package io.quorate.cli.bench.grpc;
 
 import static io.quorate.proto.rpc.GrpcRequests.PREFIX_BYTES;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
