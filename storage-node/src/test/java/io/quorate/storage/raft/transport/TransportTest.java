@@ -180,7 +180,8 @@ class TransportTest {
                         call(a, "b", PING, true, 20_000, new CompletableFuture<>()),
                         reply -> reply));
 
-    call(a, "b", PING, false, 20_000, onEventLoop).get(20, TimeUnit.SECONDS);
+    // Not awaited: a thread that waits for a future may run its dependents itself.
+    var unused = call(a, "b", PING, false, 20_000, onEventLoop);
 
     assertThat(firstReply.get(20, TimeUnit.SECONDS).getValue().size())
         .isEqualTo(PING.getValue().size());
