@@ -44,7 +44,8 @@ public final class ConnectionOptions {
       paramLabel = "NAME",
       description =
           "The context to use (default: $QUORATE_CONTEXT, or the current one). With this option,"
-              + " $QUORATE_URL, its $QUORATE_TOKEN and $QUORATE_CA are ignored.")
+              + " $QUORATE_URL and $QUORATE_CA are ignored; so is $QUORATE_TOKEN if"
+              + " $QUORATE_URL is set.")
   @Nullable String context;
 
   @Option(

@@ -165,7 +165,7 @@ public final class RequestReader {
           !schema.format().equals(Schema.TIME_SPAN)
               || TimeSpan.parseMs(value.textValue()).orElse(-1) >= schema.minimum(),
           member,
-          "a time span such as 90s, 10m or 365d");
+          "a time span such as 90s, 10m or 365d" + (schema.minimum() > 0 ? ", and not zero" : ""));
       List<String> values = List.of(schema.values());
       require(
           values.isEmpty() || values.contains(value.textValue()),

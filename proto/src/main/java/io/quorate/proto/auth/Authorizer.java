@@ -126,7 +126,8 @@ public final class Authorizer {
    */
   public static void requireAllLeases(Principal caller) {
     if (!mayUseAllLeases(caller)) {
-      throw refusal("write all keys; lease calls to a storage node require that, so use a gateway");
+      throw refusal(
+          "write all keys, which lease requests to a storage node require; use a gateway");
     }
   }
 

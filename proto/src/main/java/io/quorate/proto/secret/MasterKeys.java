@@ -114,7 +114,7 @@ public final class MasterKeys {
     SecretKeySpec key = keys.get(keyId);
     if (key == null) {
       throw new SealedException(
-          "%s is encrypted under key %s, which is not among this process's master keys, or its backup keys"
+          "%s is encrypted under key %s, which is not among this process's master keys: add it to cluster.master_key_file, or for a backup to backup.key_file if that is set"
               .formatted(record, keyId));
     }
     int start = HEAD_BYTES + NONCE_BYTES;

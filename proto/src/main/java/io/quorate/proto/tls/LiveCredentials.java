@@ -187,7 +187,10 @@ public final class LiveCredentials {
     Instant validFrom = stateOf(credentials).issuedAt();
     if (now.isBefore(validFrom)) {
       reject(
-          files.certificate() + " is not valid before " + validFrom + " and is loaded then",
+          files.certificate()
+              + " is not valid before "
+              + validFrom
+              + "; it will be loaded at that time",
           validFrom);
       return false;
     }

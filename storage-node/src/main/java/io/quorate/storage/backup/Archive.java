@@ -145,7 +145,7 @@ record Archive(BackupStore store, String clusterId, String groupId) {
     Timeline timeline = timeline(savedMs);
     if (timeline.endMs() <= untilMs && timeline.endMs() != LATEST) {
       throw ErrorCode.ARCHIVE_INCOMPLETE.error(
-          "group %s lost changes when it was recovered before %s: restore an earlier moment, or a later backup"
+          "group %s lost changes in a recovery, and its archive restarts at %s: choose a time before the recovery, or a later backup"
               .formatted(groupId, Instant.ofEpochMilli(timeline.endMs())));
     }
     List<Segment> path = new ArrayList<>();
@@ -158,9 +158,9 @@ record Archive(BackupStore store, String clusterId, String groupId) {
       if (next.from() > reached) {
         throw ErrorCode.ARCHIVE_INCOMPLETE.error(
             path.isEmpty()
-                ? "the archive has no changes of group %s after this backup: restore a later backup"
+                ? "the archive of group %s has a gap right after this backup: restore it without a time, or choose a later backup"
                     .formatted(groupId)
-                : "the archive of group %s has a gap after %s: restore an earlier moment, or a later backup"
+                : "the archive of group %s has a gap after %s: choose an earlier time, or a later backup"
                     .formatted(groupId, Instant.ofEpochMilli(reachedMs)));
       }
       path.add(next);
@@ -170,9 +170,9 @@ record Archive(BackupStore store, String clusterId, String groupId) {
     if (path.isEmpty() || (reachedMs < untilMs && untilMs != LATEST)) {
       throw ErrorCode.ARCHIVE_INCOMPLETE.error(
           path.isEmpty()
-              ? "the archive has no changes of group %s after this backup: restore an earlier backup, or without a later moment"
+              ? "the archive has no changes of group %s after this backup: restore it without a time, or choose an earlier backup"
                   .formatted(groupId)
-              : "the archive has all changes of group %s up to %s only"
+              : "the archive of group %s ends at %s: choose that time, an earlier one, or latest"
                   .formatted(groupId, Instant.ofEpochMilli(reachedMs)));
     }
     return path;

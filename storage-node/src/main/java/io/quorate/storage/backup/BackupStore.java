@@ -325,7 +325,7 @@ public final class BackupStore implements StoredBackups {
   private void requireSum(String backupId, String name, Map<String, String> sums, Runnable pause)
       throws IOException {
     if (!PART.matcher(name).matches()) {
-      throw damaged(backupId, "the manifest names a file " + name);
+      throw damaged(backupId, "the manifest lists an invalid file name: " + name);
     }
     MessageDigest digest = Sha256.digest();
     byte[] buffer = new byte[BUFFER_BYTES];

@@ -146,7 +146,7 @@ final class WriteBatch {
 
   private static void requireRetryable(ErrorCode code) {
     if (!code.retryable() && code != ErrorCode.OUTCOME_UNKNOWN) {
-      throw code.error("the group rejected a key");
+      throw code.error("the group rejected a restored key: " + code.title());
     }
   }
 }

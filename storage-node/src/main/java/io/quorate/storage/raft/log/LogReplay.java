@@ -126,8 +126,8 @@ final class LogReplay {
         LOG.error("{} is damaged at {}, before record {}", segment.path(), from, record.sequence());
         if (opener != null) {
           LOG.error(
-              "the log ends at record {}, unless the power failed during a write that is damage;"
-                  + " a replica that lost entries is rejected",
+              "the log now ends at record {}: either the power failed during a write, or the log is"
+                  + " corrupt; a replica that lost entries is rejected",
               next - 1);
           break;
         }
