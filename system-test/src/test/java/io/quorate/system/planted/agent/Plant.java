@@ -120,6 +120,7 @@ public enum Plant {
       new Graft("raft.transport.ServerStream", "receive", 1, Faults.CutOff.class),
       new Graft("raft.transport.ClientStream", "receive", 1, Faults.CutOff.class),
       new Graft("stream.FrameWriter", "offer", 1, Faults.CutOffSender.class),
+      new Graft("stream.FrameWriter", "offerUrgent", 1, Faults.CutOffSender.class),
       new Graft(
           "com.alipay.sofa.jraft.core.NodeImpl", "handleStepDownTimeout", 0, Faults.CutOff.class)),
   /** Fault: the gateway's routing table is an old one, in which shards live elsewhere. */
