@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.system.cluster.DevCluster;
+import io.quorate.system.cluster.LongTest;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The whole page docs/OPERATIONS.md, but for the loss of all nodes, on one cluster. */
+@LongTest(seconds = 100)
 final class RunbookIT {
   private static final int FEWEST_COMMANDS = 20;
 

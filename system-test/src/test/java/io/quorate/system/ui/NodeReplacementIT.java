@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.options.ColorScheme;
 import io.quorate.system.cluster.DevCluster;
+import io.quorate.system.cluster.LongTest;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** An operator with a browser and a keyboard, and a cluster of which a node was killed. */
+@LongTest(seconds = 40)
 final class NodeReplacementIT {
 
   @Test
