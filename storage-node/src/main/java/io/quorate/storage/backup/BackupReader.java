@@ -1,5 +1,6 @@
 package io.quorate.storage.backup;
 
+import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
@@ -305,10 +306,7 @@ public final class BackupReader {
   /** Returns a key's destination, or empty if this group does not restore it. */
   Optional<Place> place(byte[] storeKey, byte[] key) {
     Target target = targets.get(StoreKeys.tenantOf(storeKey));
-    byte[] prefix = work.getPrefix().toByteArray();
-    if (target == null
-        || key.length < prefix.length
-        || !Arrays.equals(prefix, 0, prefix.length, key, 0, prefix.length)) {
+    if (target == null || !UnsafeByteOperations.unsafeWrap(key).startsWith(work.getPrefix())) {
       return Optional.empty();
     }
     int shard = Shards.shardOf(key, target.tenant().getShards());
