@@ -280,6 +280,11 @@ final class GroupAssessment {
     return alone.size() == 1 ? alone.get(0) : "NODE";
   }
 
+  /** Whether several voters share a zone whose loss would leave the group without a quorum. */
+  static boolean isTooManyInOneZone(long inZone, int voters) {
+    return inZone > 1 && 2 * inZone >= voters;
+  }
+
   /** Warns if a zone has at least half of the voters and a node in another could take a replica. */
   private void zones() {
     Map<String, String> zones = new TreeMap<>();
@@ -297,7 +302,7 @@ final class GroupAssessment {
         spare(node -> !node.getZone().isEmpty() && !byZone.containsKey(node.getZone()));
     byZone.forEach(
         (zone, nodes) -> {
-          if (nodes.size() > 1 && 2 * nodes.size() >= voters.size() && spare.isPresent()) {
+          if (isTooManyInOneZone(nodes.size(), voters.size()) && spare.isPresent()) {
             findings.warning(
                 "zone_shared",
                 groupId,

@@ -393,7 +393,7 @@ record MembershipPlanner(
         .collect(Collectors.groupingBy(this::zone, Collectors.counting()))
         .forEach(
             (zone, count) -> {
-              if (!zone.isEmpty() && count > 1 && 2 * count >= voters.size()) {
+              if (!zone.isEmpty() && GroupAssessment.isTooManyInOneZone(count, voters.size())) {
                 warnings.add(
                     "%s of %s voters are in zone %s: its loss stops the group"
                         .formatted(count, voters.size(), zone));
