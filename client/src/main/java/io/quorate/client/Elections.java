@@ -53,7 +53,7 @@ public final class Elections {
         .map(token -> new Leadership(calls, queue, lease, token));
   }
 
-  /** Returns the current leader; empty if there is none. */
+  /** Returns the current leader; empty if the election has no leader. */
   public Optional<Leader> leader(String name) {
     JsonNode leader = calls.get(calls.path(calls.name(name))).path("leader");
     return leader.isObject()

@@ -39,7 +39,7 @@ public final class Observation implements AutoCloseable {
   }
 
   /**
-   * Blocks until the next change, and returns the leader; empty if there is none.
+   * Blocks until the next change, and returns the leader; empty if the election has no leader.
    *
    * @throws QuorateException if the observation was closed or has failed
    */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param end exclusive; empty for no upper bound
  * @param limit the maximum number of rows; 0 for no limit
  * @param pageSize the number of rows to request at a time
- * @param before how far in the past to read, accurate to about ten seconds; zero for now
+ * @param before how far in the past to read, accurate to about ten seconds; zero reads the present
  */
 public record ScanRequest(
     byte[] prefix,

@@ -48,7 +48,7 @@ final class StoreOptions {
     return open().map(read).orElseGet(() -> options.admin().call(request));
   }
 
-  /** Opens the selected store; empty if there is none. */
+  /** Opens the selected store; empty if no store is configured. */
   Optional<StoredBackups> open() {
     UsageChecks.check(
         directory == null ? keyFile == null : config == null,

@@ -30,7 +30,7 @@ public final class DevStopCommand extends ShellCommand implements Callable<Integ
   /** Longer than the supervisor itself waits for its processes. */
   private static final Duration SUPERVISOR_PATIENCE = Duration.ofSeconds(30);
 
-  @SuppressWarnings("NullAway.Init")
+  @SuppressWarnings("NullAway.Init") // picocli injects it
   @ParentCommand
   DevCommand parent;
 

@@ -65,7 +65,7 @@ public record AuditReader(CatalogClient catalog) {
             });
   }
 
-  /** The first line at or after the time; the range's end if there is none. */
+  /** The first line at or after the time; the range's end if all lines are older. */
   private Future<Long> firstAt(Range range, long timeMs) {
     if (range.isEmpty() || timeMs == Long.MIN_VALUE) {
       return Future.succeededFuture(range.first());

@@ -38,7 +38,7 @@ public record RequestKey(int tenantId, @Nullable String key) {
   }
 
   /**
-   * Reads the key from a gRPC field, which is empty when there is none.
+   * Reads the key from a gRPC field, which is empty if the client sent no key.
    *
    * @throws QuorateException INVALID_ARGUMENT
    */

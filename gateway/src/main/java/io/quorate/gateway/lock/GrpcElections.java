@@ -79,7 +79,7 @@ public record GrpcElections(Queues queues) {
         .map(led -> ProclaimResponse.newBuilder().setModRevision(led.modRevision()).build());
   }
 
-  /** Builds the response for a leader with its value; {@code leader} is null if there is none. */
+  /** Builds the response for a leader with its value; {@code leader} is null without a leader. */
   static LeaderResponse.Builder message(@Nullable Place leader) {
     LeaderResponse.Builder response = LeaderResponse.newBuilder();
     if (leader != null) {

@@ -92,7 +92,9 @@ public final class Authorizer {
     requireRead(caller, prefix, KeyPrefix.end(prefix));
   }
 
-  /** Checks joining or leaving a queue. It needs read access too: joining reveals who is ahead. */
+  /**
+   * Checks joining or leaving a queue. It needs read access too: joining reveals earlier entries.
+   */
   public static void requireTurn(Principal caller, QueueName queue) {
     requireRead(caller, queue);
     byte[] prefix = queue.prefix();

@@ -57,7 +57,9 @@ public final class Shards {
     }
   }
 
-  /** The index of the brace that closes the routing part at {@code open}; -1 if there is none. */
+  /**
+   * The index of the brace that closes the routing part at {@code open}; -1 if it is not closed.
+   */
   private static int closing(byte[] key, int open) {
     int close = open < 0 ? -1 : indexOf(key, (byte) '}', open + 1);
     return close > open + 1 ? close : -1;

@@ -126,8 +126,8 @@ public final class Housekeeping implements AutoCloseable {
   }
 
   /**
-   * Whether this replica's revision is the group's. That of a follower which is cut off or catching
-   * up is older, and would make it read too far back once it leads.
+   * Whether this replica has the group's latest revision. A partitioned or lagging follower must
+   * not sample its stale revision, or it would read too far back after it is elected.
    */
   private boolean isUpToDate() {
     RaftReplica replica = group.replica();
