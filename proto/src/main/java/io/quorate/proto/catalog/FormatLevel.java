@@ -1,0 +1,32 @@
+package io.quorate.proto.catalog;
+
+import io.quorate.internal.v1.CatalogView;
+
+/**
+ * The levels of log commands, files and calls between nodes. A replica stops at a command that it
+ * does not know, so a feature waits until the catalog says that all nodes have its level. The
+ * releases without levels have level 0.
+ */
+public enum FormatLevel {
+  /** Raised revisions, time marks, and consistent cuts. */
+  RECOVERY(3);
+
+  /** The highest level that this version understands. */
+  public static final FormatLevel SUPPORTED = RECOVERY;
+
+  private final int number;
+
+  FormatLevel(int number) {
+    this.number = number;
+  }
+
+  /** The level as the catalog and the nodes' reports store it. */
+  public int number() {
+    return number;
+  }
+
+  /** Whether all nodes of the cluster understand this level. */
+  public boolean isActiveIn(CatalogView view) {
+    return view.getCluster().getFormatLevel() >= number;
+  }
+}
