@@ -17,6 +17,19 @@ interface BackupFiles {
   /** The names of a directory's files; none when it does not exist. */
   List<String> list(String directory) throws IOException;
 
+  /**
+   * One page of a directory's names, in ascending order. Memory is bounded by the limit, not by the
+   * directory. Only the last page has fewer names than the limit. Names must be ASCII, because Java
+   * and S3 order other characters differently.
+   *
+   * @param after only greater names are returned; empty for the first page
+   * @param limit at least 1
+   */
+  List<String> list(String directory, String after, int limit) throws IOException;
+
+  /** A file's size, or {@link java.nio.file.NoSuchFileException} if it does not exist. */
+  long size(String directory, String name) throws IOException;
+
   NewFile create(String directory, String name) throws IOException;
 
   /** Opens a file, or throws {@link java.nio.file.NoSuchFileException} if it does not exist. */

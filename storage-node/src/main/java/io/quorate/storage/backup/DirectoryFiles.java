@@ -6,10 +6,13 @@ import io.quorate.storage.file.NewFile;
 import java.io.IOException;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -29,12 +32,46 @@ record DirectoryFiles(Path root) implements BackupFiles {
     try {
       return names(root.resolve(directory), entry -> !Files.isDirectory(entry));
     } catch (NoSuchFileException e) {
-      // An unmounted store must not seem empty: a new leader would restart its archive with a gap.
-      if (!Files.isDirectory(root)) {
-        throw e;
-      }
-      return List.of();
+      return noNames(e);
     }
+  }
+
+  /** Reads the whole directory, because a file system returns its entries in no useful order. */
+  @Override
+  public List<String> list(String directory, String after, int limit) throws IOException {
+    TreeSet<String> lowest = new TreeSet<>();
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(root.resolve(directory))) {
+      for (Path entry : entries) {
+        String name = String.valueOf(entry.getFileName());
+        boolean isOnPage =
+            name.compareTo(after) > 0
+                && (lowest.size() < limit || name.compareTo(lowest.last()) < 0);
+        if (isOnPage && !Files.isDirectory(entry)) {
+          lowest.add(name);
+          if (lowest.size() > limit) {
+            lowest.pollLast();
+          }
+        }
+      }
+    } catch (NoSuchFileException e) {
+      return noNames(e);
+    } catch (DirectoryIteratorException e) {
+      throw e.getCause();
+    }
+    return List.copyOf(lowest);
+  }
+
+  /** An unmounted store must not seem empty: a new leader would restart its archive with a gap. */
+  private List<String> noNames(NoSuchFileException missing) throws NoSuchFileException {
+    if (!Files.isDirectory(root)) {
+      throw missing;
+    }
+    return List.of();
+  }
+
+  @Override
+  public long size(String directory, String name) throws IOException {
+    return Files.size(root.resolve(directory).resolve(name));
   }
 
   /** The filter must keep an unreadable entry, so that a backup does not seem to lack a file. */

@@ -19,6 +19,7 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -37,6 +38,7 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
@@ -60,6 +62,9 @@ final class S3Files implements BackupFiles {
    * a TLS connection waits for the blocked write.
    */
   private static final Duration CALL_TIMEOUT = Duration.ofMinutes(10);
+
+  /** The most keys that S3 returns in one response. */
+  private static final int MAX_KEYS = 1_000;
 
   private static final int NO_SPACE = 507;
 
@@ -171,16 +176,42 @@ final class S3Files implements BackupFiles {
   }
 
   @Override
+  public List<String> list(String directory, String after, int limit) throws IOException {
+    String home = prefix + directory + "/";
+    Consumer<ListObjectsV2Request.Builder> request =
+        page ->
+            page.bucket(bucket.name())
+                .prefix(home)
+                .startAfter(home + after)
+                .maxKeys(Math.min(limit, MAX_KEYS));
+    return call(
+        home,
+        s3 -> {
+          // A store may return fewer keys than requested although it has more.
+          List<String> names = new ArrayList<>();
+          Iterator<S3Object> objects = s3.listObjectsV2Paginator(request).contents().iterator();
+          while (names.size() < limit && objects.hasNext()) {
+            names.add(objects.next().key().substring(home.length()));
+          }
+          return names;
+        });
+  }
+
+  @Override
+  public long size(String directory, String name) throws IOException {
+    String key = prefix + directory + "/" + name;
+    return call(
+        key, s3 -> s3.headObject(head -> head.bucket(bucket.name()).key(key)).contentLength());
+  }
+
+  @Override
   public NewFile create(String directory, String name) {
     return new Upload(prefix + directory + "/" + name);
   }
 
   @Override
   public SeekableByteChannel open(String directory, String name) throws IOException {
-    String key = prefix + directory + "/" + name;
-    long size =
-        call(key, s3 -> s3.headObject(head -> head.bucket(bucket.name()).key(key)).contentLength());
-    return new Download(key, size);
+    return new Download(prefix + directory + "/" + name, size(directory, name));
   }
 
   @Override
