@@ -68,12 +68,12 @@
     <lz4.version>1.11.4</lz4.version>
 
     <!-- The rest of the runtime. -->
-    <jackson.version>2.18.6</jackson.version>
+    <jackson.version>2.18.12</jackson.version>
     <!-- Protobuf-util and Playwright ask for different ones. -->
     <gson.version>2.13.2</gson.version>
     <snakeyaml.version>2.4</snakeyaml.version>
     <micrometer.version>1.15.12</micrometer.version>
-    <opentelemetry.version>1.46.0</opentelemetry.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
     <caffeine.version>3.3.1</caffeine.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
@@ -446,6 +446,22 @@
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>s3</artifactId>
+        <version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <!-- The SDK loads it by reflection, to assume a role: for a web identity (IRSA) or a profile. -->
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>sts</artifactId>
         <version>${aws-sdk.version}</version>
         <exclusions>
           <exclusion>
