@@ -49,6 +49,7 @@ public final class Traces implements AutoCloseable {
   private static final TextMapGetter<MultiMap> HEADERS =
       new TextMapGetter<>() {
         @Override
+        @SuppressWarnings("deprecation") // propagators that list the headers still call it
         public Iterable<String> keys(MultiMap headers) {
           return headers.names();
         }
