@@ -124,6 +124,8 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
       case UPDATE_NODE -> answer.setNode(NodeChanges.update(change.getUpdateNode(), catalog));
       case REMOVE_NODE ->
           answer.setNode(NodeChanges.remove(change.getRemoveNode().getNodeId(), catalog));
+      case RAISE_FORMAT_LEVEL ->
+          FormatLevels.raise(change.getRaiseFormatLevel().getLevel(), catalog);
       case IDENTITY -> IdentityChanges.apply(change.getIdentity(), catalog, answer);
       case RECORD_EVENTS, DRY_RUN, CHANGE_NOT_SET -> throw unknownChange();
     }

@@ -7,6 +7,7 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.AuditRecord;
+import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.TenantRecord;
@@ -84,6 +85,11 @@ final class CatalogTransaction {
    */
   <T> T require(String name, Parser<T> parser, String what) {
     return get(name, parser).orElseThrow(() -> notFound("there is no such " + what));
+  }
+
+  ClusterRecord cluster() {
+    return get(CatalogKeys.CLUSTER, ClusterRecord.parser())
+        .orElse(ClusterRecord.getDefaultInstance());
   }
 
   /** A tenant by its name; empty when there is none. */

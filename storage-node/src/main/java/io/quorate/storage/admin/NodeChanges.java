@@ -90,6 +90,7 @@ final class NodeChanges {
           "the join token is unknown or has expired: create one with quorate cluster join-token");
     }
     requireValid(node);
+    FormatLevels.requireMayJoin(node, catalog);
     String name = CatalogKeys.node(node.getNodeId());
     Optional<NodeRecord> present = catalog.get(name, NodeRecord.parser());
     if (present.isPresent() && !present.get().getIncarnation().equals(node.getIncarnation())) {

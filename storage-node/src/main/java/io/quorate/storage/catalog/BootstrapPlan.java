@@ -12,6 +12,7 @@ import io.quorate.proto.auth.Principal;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.storage.command.Command.Guard;
 import io.quorate.storage.command.Command.Mutation;
 import io.quorate.storage.command.Command.Transact;
@@ -56,6 +57,7 @@ public record BootstrapPlan(
             .setClusterId(clusterId)
             .setName(clusterName)
             .setCreatedAtMs(nowMs)
+            .setFormatLevel(FormatLevel.SUPPORTED.number())
             .build());
     put(puts, CatalogKeys.EPOCH, new ByteWriter(8).i64(FIRST_EPOCH).toByteArray());
     for (NodeRecord node : nodes) {

@@ -12,8 +12,8 @@ import java.util.Optional;
 
 /**
  * Records the incarnations of newly seen nodes, and changes in nodes' configuration, such as their
- * address. Each write is guarded by the record that was read, so a concurrent update is never
- * overwritten. Pure.
+ * address or format level. Each write is guarded by the record that was read, so a concurrent
+ * update is never overwritten. Pure.
  */
 public final class NodeRecordPlan {
   private NodeRecordPlan() {}
@@ -40,7 +40,8 @@ public final class NodeRecordPlan {
               self ->
                   next.setAddress(self.getAddress())
                       .setMetricsAddress(self.getMetricsAddress())
-                      .setZone(self.getZone()));
+                      .setZone(self.getZone())
+                      .setFormatLevel(self.getFormatLevel()));
       if (!next.build().equals(node)) {
         String key = CatalogKeys.node(node.getNodeId());
         byte[] name = CatalogKeys.bytes(key);

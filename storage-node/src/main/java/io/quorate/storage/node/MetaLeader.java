@@ -4,6 +4,7 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.config.HostPort;
 import io.quorate.storage.admin.DigitMigration;
+import io.quorate.storage.admin.FormatLevels;
 import io.quorate.storage.catalog.BootstrapPlan;
 import io.quorate.storage.catalog.CatalogContent;
 import io.quorate.storage.catalog.NodeRecordPlan;
@@ -88,7 +89,8 @@ final class MetaLeader {
           .ifPresent(change -> step.begin(meta.propose(change), "recording nodes"));
       if (step.isDone()) {
         long monotonicMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-        TenantPurger.next(catalog.view(), states, nowMs)
+        FormatLevels.next(catalog.view(), states.nodes())
+            .or(() -> TenantPurger.next(catalog.view(), states, nowMs))
             .or(() -> recovery.next(catalog.view()))
             .or(() -> JobSteps.next(catalog.view(), states, monotonicMs))
             .or(() -> JobSteps.nextBackup(catalog.view(), states, nowMs))

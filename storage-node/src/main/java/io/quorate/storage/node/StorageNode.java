@@ -6,6 +6,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.metrics.MetricsHistory;
@@ -304,6 +305,7 @@ public final class StorageNode {
   private NodeRecord self(NodeConfig config) {
     NodeIdentity identity = directory.identity();
     return NodeRecord.newBuilder()
+        .setFormatLevel(FormatLevel.SUPPORTED.number())
         .setNodeId(identity.nodeId())
         .setIncarnation(identity.incarnation())
         .setAddress(config.node().advertise().toString())
