@@ -36,6 +36,7 @@ final class Applier {
   private final DeduplicationTable requests;
   private final LeaseTable leases;
   private final TenantRemoval removal;
+  private final TimeMarkWriter marks;
   private final Checkpoints checkpoints = new Checkpoints();
   private Ownership ownership;
   private long appliedIndex;
@@ -57,6 +58,7 @@ final class Applier {
     this.requests = new DeduplicationTable(store, writer);
     this.leases = new LeaseTable(store, writer);
     this.removal = new TenantRemoval(store, writer, leases, requests);
+    this.marks = new TimeMarkWriter(writer);
     this.ownership = OwnershipRecords.read(store);
     Position position = store.position();
     this.appliedIndex = position.appliedIndex();
@@ -100,8 +102,13 @@ final class Applier {
     return checkpoints.last();
   }
 
+  @Nullable TimeMark lastTimeMark() {
+    return marks.last();
+  }
+
   /** Applies an entry; results are in the order of its commands. */
   List<CommandResult> apply(LogEntry entry, long index, long term) {
+    long revisionBefore = revision;
     appliedIndex = index;
     appliedTerm = term;
     stampMs = Math.max(stampMs, entry.stampMs());
@@ -112,6 +119,9 @@ final class Applier {
     }
     if (requests.hasAdded()) {
       requests.write(index, stampMs, ++revision);
+    }
+    if (entry.wallMs() != 0) {
+      revision = marks.endEntry(entry.wallMs(), term, revisionBefore, revision);
     }
     return results;
   }

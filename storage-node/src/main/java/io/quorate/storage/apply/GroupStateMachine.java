@@ -82,7 +82,8 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
       Position position,
       Ownership ownership,
       long nextEndMs,
-      @Nullable Checkpoint lastCheckpoint) {}
+      @Nullable Checkpoint lastCheckpoint,
+      @Nullable TimeMark lastTimeMark) {}
 
   private GroupStateMachine(
       String groupId,
@@ -139,6 +140,11 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   /** This replica's last checkpoint since it was opened; null when there was none. */
   public @Nullable Checkpoint lastCheckpoint() {
     return published.lastCheckpoint();
+  }
+
+  /** The last published time mark; null when the group has none. */
+  public @Nullable TimeMark lastTimeMark() {
+    return published.lastTimeMark();
   }
 
   /** Why the replica stopped serving; null while it serves. */
@@ -293,7 +299,8 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
         applier.position(),
         applier.ownership(),
         applier.nextEndMs(),
-        applier.lastCheckpoint());
+        applier.lastCheckpoint(),
+        applier.lastTimeMark());
   }
 
   @Override

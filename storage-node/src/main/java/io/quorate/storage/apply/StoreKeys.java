@@ -16,8 +16,8 @@ import java.util.function.Consumer;
  *
  * <p>Tenant 0 holds the group's internal ("own") records. Its shard 0 has the keys of internal
  * transactions (the catalog, in group {@code meta}), shard 1 one record per shard that the group
- * owns or owned, shard 2 the deduplication table, shard 3 the expiration index, shard 4 leases, and
- * shard 5 the keys that are attached to leases.
+ * owns or owned, shard 2 the deduplication table, shard 3 the expiration index, shard 4 leases,
+ * shard 5 the keys that are attached to leases, and shard 6 the time mark.
  */
 public final class StoreKeys {
   public static final int PREFIX_BYTES = 6;
@@ -29,6 +29,7 @@ public final class StoreKeys {
   static final int ENDS = 3;
   static final int LEASES = 4;
   static final int LEASE_KEYS = 5;
+  static final int TIME_MARK = 6;
 
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);

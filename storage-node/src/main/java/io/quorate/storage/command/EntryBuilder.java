@@ -40,19 +40,29 @@ public final class EntryBuilder {
     return EntryCodec.HEADER_BYTES + bodyBytes;
   }
 
-  public Built build(long stampMs) {
+  /**
+   * Encodes the entry.
+   *
+   * @param wallMs the leader's Unix time; 0 for format 1, which replicas of all versions can read
+   */
+  public Built build(long stampMs, long wallMs) {
     // Allocate the exact size to avoid copying: an entry may have megabytes.
-    long size = bytes();
+    long size = bytes() + (wallMs == 0 ? 0 : Long.BYTES);
     for (byte[] body : bodies) {
       size += ByteWriter.varintBytes(body.length + 1) + 1;
     }
     ByteWriter out = new ByteWriter(Math.toIntExact(size));
-    out.u8(EntryCodec.FORMAT).i64(stampMs).i32(commands.size());
+    if (wallMs == 0) {
+      out.u8(EntryCodec.FORMAT).i64(stampMs);
+    } else {
+      out.u8(EntryCodec.FORMAT_WITH_WALL_TIME).i64(stampMs).i64(wallMs);
+    }
+    out.i32(commands.size());
     for (int i = 0; i < bodies.size(); i++) {
       byte[] body = bodies.get(i);
       out.varint(body.length + 1L).u8(commands.get(i).kind().code).raw(body);
     }
-    return new Built(out.finish(), new LogEntry(stampMs, commands));
+    return new Built(out.finish(), new LogEntry(stampMs, wallMs, commands));
   }
 
   /** An encoded entry with its decoded form, as {@link EntryCodec#read} would return it. */

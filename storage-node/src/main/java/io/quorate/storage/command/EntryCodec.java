@@ -14,6 +14,7 @@ import java.util.List;
  *
  * <pre>
  * entry          = format:u8=1 stampMs:i64 count:i32 (length:varint command){count}
+ *                | format:u8=2 stampMs:i64 wallMs:i64 count:i32 (length:varint command){count}
  * command        = kind:u8 body
  * data       (1) = the bytes of OperationCodec, as the gateway made them
  * assign     (2) = tenant:varint first:varint last:varint epoch:varint owned:u8
@@ -31,6 +32,7 @@ import java.util.List;
  */
 public final class EntryCodec {
   static final int FORMAT = 1;
+  static final int FORMAT_WITH_WALL_TIME = 2;
   static final int HEADER_BYTES = 13;
 
   private EntryCodec() {}
@@ -38,10 +40,14 @@ public final class EntryCodec {
   public static LogEntry read(byte[] entry) {
     ByteReader in = new ByteReader(entry);
     int format = in.u8();
-    if (format != FORMAT) {
+    if (format != FORMAT && format != FORMAT_WITH_WALL_TIME) {
       throw new MalformedException("entry format " + format + " is not known");
     }
     long stampMs = in.i64();
+    long wallMs = format == FORMAT ? 0 : in.i64();
+    if (format == FORMAT_WITH_WALL_TIME && wallMs < 1) {
+      throw new MalformedException("an entry with wall-clock time " + wallMs);
+    }
     int count = in.i32();
     // Each command takes two bytes at least: its length and its kind.
     if (stampMs < 0 || count < 0 || count > in.remaining() / 2) {
@@ -52,7 +58,7 @@ public final class EntryCodec {
       commands.add(command(in.slice(in.boundedVarint("length of command", in.remaining()))));
     }
     in.end();
-    return new LogEntry(stampMs, commands);
+    return new LogEntry(stampMs, wallMs, commands);
   }
 
   /** The command's bytes after its kind. */

@@ -15,6 +15,7 @@ import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Refusals;
 import io.quorate.storage.apply.GroupStateMachine;
 import io.quorate.storage.apply.StateView;
+import io.quorate.storage.apply.TimeMark;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.command.CommandResult;
 import io.quorate.storage.mvcc.Position;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -58,6 +60,8 @@ public final class Group implements AutoCloseable {
   private final Watches watches;
   private final ChangeReads changeReads;
   private volatile Admission admission = Admission.FREE;
+  private volatile boolean marksTime;
+  private final AtomicBoolean isMarking = new AtomicBoolean();
   private final Map<String, Long> keptRevisions = new ConcurrentHashMap<>();
   private final List<Consumer<Position>> publishedListeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> leadershipListeners = new CopyOnWriteArrayList<>();
@@ -80,7 +84,8 @@ public final class Group implements AutoCloseable {
     this.machine = machine;
     this.diskFull = diskFull;
     this.clock = clock;
-    this.proposer = new Proposer(replica, limits, clock);
+    this.proposer =
+        new Proposer(replica, limits, clock, () -> marksTime || machine.lastTimeMark() != null);
     this.reader = new ReadExecutor(machine, limits, clock);
     this.reads = new ReadService(replica, machine, limits, readExecutor, clock, reader);
     this.watches = new Watches(machine, readExecutor, clock::nowMs, clock::nanoTime, reads::codeOf);
@@ -224,6 +229,28 @@ public final class Group implements AutoCloseable {
     PendingCommand pending = new PendingCommand(command, new CompletableFuture<>());
     proposer.submit(pending);
     return pending.result();
+  }
+
+  /**
+   * Lets this replica write wall-clock times into entries; a group that has a time mark does so
+   * anyway. To be called periodically once all nodes can read such entries: a leader then proposes
+   * an empty entry if the group has no mark yet, or if the clock has gone back.
+   */
+  public void markTime() {
+    marksTime = true;
+    TimeMark last = machine.lastTimeMark();
+    boolean isDue =
+        last == null ? machine.position().revision() > 0 : last.isAheadOf(clock.wallMs());
+    if (isDue && clock.isLeading() && isMarking.compareAndSet(false, true)) {
+      propose(new Command.Transact(List.of(), List.of()))
+          .whenComplete(
+              (result, error) -> {
+                isMarking.set(false);
+                if (error != null) {
+                  LOG.debug("time mark not written, retrying group={}", groupId(), error);
+                }
+              });
+    }
   }
 
   /**

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The group time: the clock by which a group's keys and leases expire.
  *
- * <p>Nothing may expire early, and wall clocks jump. So the leader's wall clock is read only for a
+ * <p>Nothing may expire early, and wall clocks jump. So the leader's wall clock counts only for a
  * group without entries. After that, each leader resumes from the timestamp of the last applied
  * entry and advances it by its monotonic clock. The time is paused while there is no leader, and
  * for the first election timeout of each leader. Lease holders cannot reach a leader then, so their
@@ -63,6 +63,11 @@ public final class GroupClock {
   /** Monotonic time; also for measurements outside the replicated state, such as latencies. */
   long nanoTime() {
     return nanoTime.getAsLong();
+  }
+
+  /** Unix time, for time marks; positive. Nothing expires by it. */
+  long wallMs() {
+    return Math.max(1, wallClockMs.getAsLong());
   }
 
   boolean isLeading() {

@@ -6,6 +6,7 @@ import io.quorate.storage.raft.RaftReplica;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +33,7 @@ final class Proposer {
   private final RaftReplica replica;
   private final GroupLimits limits;
   private final GroupClock clock;
+  private final BooleanSupplier writesWallTime;
 
   // Guarded by this.
   private final WriteQueue queue;
@@ -41,8 +43,11 @@ final class Proposer {
 
   /**
    * @param clock timestamps entries; the only clock that affects the replicated state
+   * @param writesWallTime whether all replicas can read entries with a wall-clock time
    */
-  Proposer(RaftReplica replica, GroupLimits limits, GroupClock clock) {
+  Proposer(
+      RaftReplica replica, GroupLimits limits, GroupClock clock, BooleanSupplier writesWallTime) {
+    this.writesWallTime = writesWallTime;
     this.replica = replica;
     this.limits = limits;
     this.clock = clock;
@@ -131,12 +136,12 @@ final class Proposer {
     }
   }
 
-  private static EntryBuilder.Built build(List<QueuedCommands> batch, long stampMs) {
+  private EntryBuilder.Built build(List<QueuedCommands> batch, long stampMs) {
     EntryBuilder builder = new EntryBuilder();
     for (QueuedCommands pending : batch) {
       pending.addTo(builder);
     }
-    return builder.build(stampMs);
+    return builder.build(stampMs, writesWallTime.getAsBoolean() ? clock.wallMs() : 0);
   }
 
   private void answered(EntryInFlight entry) {

@@ -4,6 +4,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.NodeRecord;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.backup.Archiver;
 import io.quorate.storage.catalog.CatalogFeed;
@@ -132,6 +133,9 @@ final class Reconciler {
           .serving(group.getGroupId())
           .ifPresentOrElse(
               serving -> {
+                if (FormatLevel.RECOVERY.isActiveIn(view)) {
+                  serving.markTime();
+                }
                 members.tick(serving.replica(), group);
                 assigner.tick(serving, view);
                 remover.tick(serving, view);

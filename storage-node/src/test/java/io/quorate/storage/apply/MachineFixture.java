@@ -31,6 +31,12 @@ public final class MachineFixture {
   /** Of the next entries. */
   public long stampMs = 1_000;
 
+  /** Of the next entries; 0 for entries of format 1. */
+  public long wallMs;
+
+  /** Of the next entries. */
+  public long term = 1;
+
   public MachineFixture(Path directory) {
     this.directory = directory;
     this.machine = open(Runnable::run);
@@ -68,8 +74,8 @@ public final class MachineFixture {
 
   /** Applies the commands as one entry and one run at the next index; gives their results. */
   public List<CommandResult> apply(Command... commands) {
-    Recorder recorder = new Recorder(entry(stampMs, List.of(commands)).entry());
-    machine.apply(new ListRun(List.of(new Indexed(nextIndex++, recorder.entry(), recorder))));
+    Recorder recorder = new Recorder(new LogEntry(stampMs, wallMs, List.of(commands)));
+    machine.apply(new ListRun(List.of(new Indexed(nextIndex++, recorder.entry(), recorder)), term));
     return recorder.results();
   }
 
@@ -78,9 +84,13 @@ public final class MachineFixture {
   }
 
   public static EntryBuilder.Built entry(long stampMs, List<Command> commands) {
+    return encoded(new LogEntry(stampMs, commands));
+  }
+
+  private static EntryBuilder.Built encoded(LogEntry entry) {
     EntryBuilder builder = new EntryBuilder();
-    commands.forEach(builder::add);
-    return builder.build(stampMs);
+    entry.commands().forEach(builder::add);
+    return builder.build(entry.stampMs(), entry.wallMs());
   }
 
   /** The whole store as readers see it, with all history. */
@@ -98,9 +108,15 @@ public final class MachineFixture {
   /** Entries as Raft hands them over; those without a proposal go through their bytes. */
   public static final class ListRun implements EntryRun {
     private final List<Indexed> entries;
+    private final long term;
     private int next;
 
     public ListRun(List<Indexed> entries) {
+      this(entries, 1);
+    }
+
+    ListRun(List<Indexed> entries, long term) {
+      this.term = term;
       this.entries = entries;
     }
 
@@ -120,13 +136,12 @@ public final class MachineFixture {
 
     @Override
     public long term() {
-      return 1;
+      return term;
     }
 
     @Override
     public byte[] entry() {
-      return MachineFixture.entry(current().entry().stampMs(), current().entry().commands())
-          .bytes();
+      return encoded(current().entry()).bytes();
     }
 
     @Override

@@ -21,6 +21,6 @@ class EntryCodecFuzzTest {
     }
     EntryBuilder again = new EntryBuilder();
     entry.commands().forEach(again::add);
-    assertThat(again.build(entry.stampMs()).bytes()).isEqualTo(bytes);
+    assertThat(again.build(entry.stampMs(), entry.wallMs()).bytes()).isEqualTo(bytes);
   }
 }

@@ -90,6 +90,21 @@ class EntryCodecTest {
   }
 
   @Test
+  void anEntryWithWallClockTimeHasFormat2() {
+    byte[] golden =
+        HexFormat.of()
+            .parseHex(
+                "02 0000018bcfe5687b 0000018bcfe56c63 00000001 04 03 a08d06".replace(" ", ""));
+    LogEntry entry =
+        new LogEntry(STAMP_MS, STAMP_MS + 1_000, List.of(new Command.Compact(100_000)));
+    EntryBuilder builder = new EntryBuilder();
+    entry.commands().forEach(builder::add);
+
+    assertThat(builder.build(entry.stampMs(), entry.wallMs()).bytes()).isEqualTo(golden);
+    assertThat(EntryCodec.read(golden)).isEqualTo(entry);
+  }
+
+  @Test
   void everyKindHasVectors() {
     assertThat(samples().values().stream().flatMap(List::stream))
         .extracting(Command::kind)
@@ -119,7 +134,7 @@ class EntryCodecTest {
     byte[] raw = out.toByteArray();
     EntryBuilder builder = new EntryBuilder();
     builder.add(raw, OperationCodec.read(new ByteReader(raw)));
-    EntryBuilder.Built built = builder.build(STAMP_MS);
+    EntryBuilder.Built built = builder.build(STAMP_MS, 0);
     assertThat(built.bytes()).isEqualTo(write(data(operation)));
     assertThat(HexFormat.of().formatHex(built.bytes())).endsWith(HexFormat.of().formatHex(raw));
     assertThat(EntryCodec.read(built.bytes())).usingRecursiveComparison().isEqualTo(built.entry());
@@ -168,7 +183,8 @@ class EntryCodecTest {
     // that changes a key twice.
     for (String hex :
         List.of(
-            "02 0000000000000000 00000000",
+            "03 0000000000000000 00000000",
+            "02 0000000000000000 0000000000000000 00000000",
             "01 0000000000000000 00000001 01 09",
             "01 0000000000000000 00000001 06 02 07 00 0f 02 02",
             "01 0000000000000000 00000001 03 06 00 00",
@@ -184,7 +200,7 @@ class EntryCodecTest {
   private static byte[] write(List<Command> commands) {
     EntryBuilder builder = new EntryBuilder();
     commands.forEach(builder::add);
-    return builder.build(STAMP_MS).bytes();
+    return builder.build(STAMP_MS, 0).bytes();
   }
 
   private static List<String> vectors() throws IOException {

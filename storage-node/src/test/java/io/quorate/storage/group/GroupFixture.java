@@ -66,6 +66,12 @@ final class GroupFixture implements AutoCloseable {
     return await(group.propose(command).toCompletableFuture());
   }
 
+  /** Turns time marks on, and waits for the mark that this may cause. */
+  void markTime() {
+    group.markTime();
+    replica.awaitApplied();
+  }
+
   List<Outcome> write(Operation... operations) {
     Answers<Outcome> answers = submit(operations);
     return answers.results();

@@ -30,7 +30,7 @@ final class Sabotage {
     }
     if (site.mistake() == Mistake.OWN_CLOCK) {
       long ownMs = 2_000_000 + site.world().nowNanos() / World.MS;
-      return new LogEntry(ownMs, entry.commands());
+      return new LogEntry(ownMs, entry.wallMs(), entry.commands());
     }
     List<Command> commands = new ArrayList<>();
     for (Command command : entry.commands()) {
@@ -39,7 +39,7 @@ final class Sabotage {
               ? new Command.Data(changed(site.mistake(), data.operation()))
               : command);
     }
-    return new LogEntry(entry.stampMs(), commands);
+    return new LogEntry(entry.stampMs(), entry.wallMs(), commands);
   }
 
   private static boolean changes(Mistake mistake) {
@@ -83,6 +83,6 @@ final class Sabotage {
   private static byte[] encoded(LogEntry entry) {
     EntryBuilder builder = new EntryBuilder();
     entry.commands().forEach(builder::add);
-    return builder.build(entry.stampMs()).bytes();
+    return builder.build(entry.stampMs(), entry.wallMs()).bytes();
   }
 }
