@@ -40,6 +40,12 @@ interface BackupFiles {
   /** Deletes a directory, including the remains of uncommitted files. */
   void deleteDirectory(String directory) throws IOException;
 
+  /**
+   * Deletes what killed writers left of uncommitted files in a directory. A file that is being
+   * written there fails to commit, so the caller must know that no such file is needed.
+   */
+  void deleteUncommitted(String directory) throws IOException;
+
   /** Maps a failure of the other methods to an error code. */
   ErrorCode codeOf(IOException failure);
 }

@@ -111,6 +111,21 @@ record DirectoryFiles(Path root) implements BackupFiles {
   }
 
   @Override
+  public void deleteUncommitted(String directory) throws IOException {
+    Path home = root.resolve(directory);
+    if (Files.notExists(home)) {
+      return;
+    }
+    try (DirectoryStream<Path> temporaries = Files.newDirectoryStream(home, "*.tmp")) {
+      for (Path temporary : temporaries) {
+        Files.deleteIfExists(temporary);
+      }
+    } catch (DirectoryIteratorException e) {
+      throw e.getCause();
+    }
+  }
+
+  @Override
   public ErrorCode codeOf(IOException failure) {
     if (failure instanceof AccessDeniedException) {
       return ErrorCode.BACKUP_STORE_DENIED;

@@ -32,7 +32,30 @@ public record BackupConfig(
    * @param ca PEM certificates that verify the endpoint, instead of the system's trust store
    */
   public record S3Bucket(
-      String name, String prefix, String region, Optional<URI> endpoint, Optional<Path> ca) {}
+      String name,
+      String prefix,
+      String region,
+      Optional<URI> endpoint,
+      Optional<Path> ca,
+      Addressing addressing) {
+
+    public S3Bucket(
+        String name, String prefix, String region, Optional<URI> endpoint, Optional<Path> ca) {
+      this(name, prefix, region, endpoint, ca, Addressing.AUTO);
+    }
+
+    public boolean usesPathStyle() {
+      return addressing == Addressing.AUTO ? endpoint.isPresent() : addressing == Addressing.PATH;
+    }
+  }
+
+  /** Where a request to S3 names the bucket. */
+  public enum Addressing {
+    /** In the path if an endpoint is configured, otherwise in the host name. */
+    AUTO,
+    PATH,
+    VIRTUAL_HOST
+  }
 
   /** Only a store: no archive, no restores by owners, no rate limit of its own. */
   public BackupConfig(Optional<Path> directory, Optional<S3Bucket> bucket, MasterKeySource keys) {

@@ -90,6 +90,10 @@ public final class NodeConfigFile {
           Setting.text(
               "backup.s3.allowed_endpoints[]",
               "Hosts that `backup.s3.endpoint` can have, such as `s3.example`; default: any"),
+          Setting.text(
+              "backup.s3.addressing",
+              "auto",
+              "Where requests name the bucket: `path` or `virtual_host`; `auto` is `path` with an endpoint"),
           Setting.text("backup.s3.ca", "PEM file that its certificate is verified with"),
           Setting.text(
               "backup.key_file",
@@ -183,7 +187,19 @@ public final class NodeConfigFile {
         settings.text("backup.s3.prefix").orElse(""),
         settings.required("backup.s3.region"),
         settings.text("backup.s3.endpoint").map(text -> endpoint(text, settings)),
-        settings.text("backup.s3.ca").map(unused -> settings.file("backup.s3.ca")));
+        settings.text("backup.s3.ca").map(unused -> settings.file("backup.s3.ca")),
+        addressing(settings.required("backup.s3.addressing")));
+  }
+
+  private static BackupConfig.Addressing addressing(String text) {
+    return switch (text) {
+      case "auto" -> BackupConfig.Addressing.AUTO;
+      case "path" -> BackupConfig.Addressing.PATH;
+      case "virtual_host" -> BackupConfig.Addressing.VIRTUAL_HOST;
+      default ->
+          throw new ConfigException(
+              "backup.s3.addressing is \"" + text + "\"; it must be auto, path or virtual_host");
+    };
   }
 
   private static MasterKeySource backupKeys(Settings settings, MasterKeySource masterKeys) {

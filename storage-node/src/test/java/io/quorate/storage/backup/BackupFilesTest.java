@@ -50,6 +50,20 @@ class BackupFilesTest {
     }
 
     @Test
+    void deletingUncommittedFilesKeepsTheCommittedOnes() throws IOException {
+      write("changes", "committed", 1);
+      try (NewFile unfinished = files.create("changes", "unfinished")) {
+        // More than one part of an upload.
+        unfinished.write(new byte[17 << 20]);
+
+        files.deleteUncommitted("changes");
+
+        assertThat(files.list("changes", "", 10)).containsExactly("committed");
+        assertThatThrownBy(unfinished::commit).isInstanceOf(IOException.class);
+      }
+    }
+
+    @Test
     void aMissingDirectoryHasAnEmptyPage() throws IOException {
       assertThat(files.list("absent", "", 10)).isEmpty();
     }

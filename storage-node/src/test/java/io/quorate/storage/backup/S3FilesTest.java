@@ -38,7 +38,9 @@ class S3FilesTest {
       CompletableFuture<Socket> stalled = CompletableFuture.supplyAsync(() -> stall(store));
       URI endpoint = URI.create(scheme + "://127.0.0.1:" + store.getLocalPort());
       S3Bucket bucket = new S3Bucket("backups", "", "us-east-1", Optional.of(endpoint), STORE.ca());
-      try (NewFile file = new S3Files(bucket, Duration.ofSeconds(5)).create("backup", "part")) {
+      try (NewFile file =
+          new S3Files(bucket, Duration.ofMinutes(1), Duration.ofSeconds(5))
+              .create("backup", "part")) {
         // More than the sockets buffer, and less than a part.
         file.write(new byte[15 << 20]);
         assertThatThrownBy(file::commit)

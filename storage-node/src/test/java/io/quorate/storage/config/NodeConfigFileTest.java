@@ -184,6 +184,16 @@ class NodeConfigFileTest {
   }
 
   @Test
+  void readsHowABucketIsAddressed() throws IOException {
+    String store =
+        GOOD + "backup: {s3: {bucket: b, endpoint: \"https://s3.example\", addressing: %s}}\n";
+    assertThat(read(store.formatted("virtual_host"), Map.of()).backup().bucket())
+        .hasValueSatisfying(bucket -> assertThat(bucket.usesPathStyle()).isFalse());
+    assertThatThrownBy(() -> read(store.formatted("dns"), Map.of()))
+        .hasMessageContaining("it must be auto, path or virtual_host");
+  }
+
+  @Test
   void refusesAnEndpointThatIsNotAllowed() throws IOException {
     String store =
         GOOD
