@@ -49,7 +49,7 @@ record LeadershipHandover(Replicas replicas) {
   }
 
   /**
-   * Picks the live voter with the highest match index: JRaft's own choice may be down.
+   * Picks a live voter: one that has applied its log if there is one, then by match index.
    *
    * @param preferred chosen before others, unless they lag
    */
@@ -61,6 +61,7 @@ record LeadershipHandover(Replicas replicas) {
         .max(
             Comparator.<RaftReplica.Member, Boolean>comparing(
                     member -> preferred.test(member.nodeId()) && status.isUpToDate(member))
+                .thenComparing(RaftReplica.Member::hasApplied)
                 .thenComparingLong(RaftReplica.Member::matchIndex))
         .map(RaftReplica.Member::nodeId);
   }

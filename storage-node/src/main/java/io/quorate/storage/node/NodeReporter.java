@@ -98,7 +98,9 @@ record NodeReporter(
     return status.members().stream()
         .filter(
             member ->
-                !member.alive() || status.logLastIndex() - member.matchIndex() > SMALL_LAG_ENTRIES)
+                !member.alive()
+                    || !member.hasApplied()
+                    || status.logLastIndex() - member.matchIndex() > SMALL_LAG_ENTRIES)
         .map(RaftReplica.Member::nodeId)
         .toList();
   }

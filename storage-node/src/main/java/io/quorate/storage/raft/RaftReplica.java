@@ -39,7 +39,7 @@ public interface RaftReplica extends AutoCloseable {
     return false;
   }
 
-  /** The node id of the leader as far as known. */
+  /** The node id of the leader; null if none is known, or it has been silent for a while. */
   @Nullable String leaderId();
 
   /** The leader's node id for redirects in replies; empty when it is not known. */
@@ -59,7 +59,8 @@ public interface RaftReplica extends AutoCloseable {
   Replay replay();
 
   /**
-   * Completes when {@code targetNodeId} (null: the most caught-up follower) is leader, or fails.
+   * Completes when {@code targetNodeId} (null: the most caught-up follower) is leader. Fails if the
+   * target has not applied its log after a short wait: it could serve nothing until it has.
    */
   CompletionStage<String> transferLeadership(@Nullable String targetNodeId);
 
@@ -131,7 +132,7 @@ public interface RaftReplica extends AutoCloseable {
 
     /** Whether a member could take over without a pause; known to the leader only. */
     public boolean isUpToDate(Member member) {
-      return logLastIndex - member.matchIndex() <= SMALL_LAG_ENTRIES;
+      return member.hasApplied() && logLastIndex - member.matchIndex() <= SMALL_LAG_ENTRIES;
     }
 
     /** Whether the replica has applied everything that it knows to be committed. */
@@ -155,6 +156,7 @@ public interface RaftReplica extends AutoCloseable {
    * A member of the group; matchIndex and nextIndex are known to the leader only, else 0.
    *
    * @param silentMs time since its last reply to the leader; -1: no reply in this term
+   * @param hasApplied whether it has applied all that was committed an election timeout ago
    */
   record Member(
       String nodeId,
@@ -162,11 +164,12 @@ public interface RaftReplica extends AutoCloseable {
       long matchIndex,
       long nextIndex,
       boolean alive,
-      long silentMs) {
+      long silentMs,
+      boolean hasApplied) {
 
     /** Creates a member that has not replied to a leader yet. */
     public Member(String nodeId, boolean learner, long matchIndex, long nextIndex, boolean alive) {
-      this(nodeId, learner, matchIndex, nextIndex, alive, -1);
+      this(nodeId, learner, matchIndex, nextIndex, alive, -1, alive);
     }
   }
 }

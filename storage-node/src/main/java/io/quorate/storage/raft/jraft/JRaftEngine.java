@@ -2,9 +2,7 @@ package io.quorate.storage.raft.jraft;
 
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.conf.Configuration;
-import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.option.ApplyTaskMode;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.option.ReadOnlyOption;
@@ -33,7 +31,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 
 /**
@@ -181,7 +178,7 @@ public final class JRaftEngine implements AutoCloseable {
     FollowerProgress progress = new FollowerProgress();
     ReplicationExecutor.serve(groupId);
     AtomicBoolean closed = new AtomicBoolean();
-    NodeImpl node = new StoppableNode(groupId, self.copy(), closed::get);
+    ReplicaNode node = new ReplicaNode(groupId, self.copy(), closed::get);
     AppliedWaiters waiters =
         new AppliedWaiters(node::getLastAppliedLogIndex, MAX_READ_INDEX_LAG, this::lookLater);
     ReplicaStateMachine adapter =
@@ -221,24 +218,6 @@ public final class JRaftEngine implements AutoCloseable {
             () -> replicas.remove(groupId));
     replicas.put(groupId, replica);
     return replica;
-  }
-
-  /** A JRaft node that takes no lock for the error that stops its apply thread on shutdown. */
-  private static final class StoppableNode extends NodeImpl {
-    private final BooleanSupplier stopped;
-
-    StoppableNode(String groupId, PeerId self, BooleanSupplier stopped) {
-      super(groupId, self);
-      this.stopped = stopped;
-    }
-
-    /** The thread in shutdown holds that lock, and may be blocked on the full apply queue. */
-    @Override
-    public void onError(RaftException error) {
-      if (!stopped.getAsBoolean()) {
-        super.onError(error);
-      }
-    }
   }
 
   private void lookLater(Runnable look) {

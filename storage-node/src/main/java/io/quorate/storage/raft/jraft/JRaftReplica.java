@@ -38,9 +38,12 @@ import org.slf4j.LoggerFactory;
 final class JRaftReplica implements RaftReplica {
   private static final Logger LOG = LoggerFactory.getLogger(JRaftReplica.class);
 
+  /** A voter gives up on its leader after one election timeout; this is the backstop. */
+  private static final int LEADER_LOST_TIMEOUTS = 2;
+
   private final String groupId;
   private final String selfId;
-  private final NodeImpl node;
+  private final ReplicaNode node;
   private final ReplicaStateMachine machine;
   private final AppliedWaiters waiters;
   private final GroupLog log;
@@ -61,12 +64,14 @@ final class JRaftReplica implements RaftReplica {
   // Confined to the engine's timer.
   private long bytesAtSnapshot;
   private CompletableFuture<Void> dueSnapshot = CompletableFuture.completedFuture(null);
-  private boolean lacksElectionTimer;
   private boolean wasVoter;
+  private long committedAtLastCheck = Long.MAX_VALUE;
+
+  private volatile boolean lacksElectionTimer;
 
   JRaftReplica(
       String selfId,
-      NodeImpl node,
+      ReplicaNode node,
       ReplicaStateMachine machine,
       AppliedWaiters waiters,
       GroupLog log,
@@ -181,9 +186,14 @@ final class JRaftReplica implements RaftReplica {
     return configuration().getLearners().contains(PeerIds.of(selfId));
   }
 
+  /** JRaft gives a learner no election timer, so it would name a dead leader forever. */
   @Override
   public @Nullable String leaderId() {
-    return machine.leaderId();
+    String leader = machine.leaderId();
+    boolean isLost =
+        !selfId.equals(leader)
+            && node.leaderSilentMs() > (long) LEADER_LOST_TIMEOUTS * options.electionTimeoutMs();
+    return isLost ? null : leader;
   }
 
   @Override
@@ -192,7 +202,7 @@ final class JRaftReplica implements RaftReplica {
     return new Status(
         machine.failure() != null ? "failed" : role(state),
         log.vote().term(),
-        machine.leaderId(),
+        leaderId(),
         whileActive(node::getLastCommittedIndex, machine.lastIndex()),
         Math.max(
             machine.appliedIndex(), whileActive(node::getLastAppliedLogIndex, machine.lastIndex())),
@@ -248,7 +258,7 @@ final class JRaftReplica implements RaftReplica {
     String nodeId = PeerIds.nodeId(peer);
     if (nodeId.equals(selfId)) {
       long last = leads ? whileActive(node::getLastLogIndex, logStorage.getLastLogIndex()) : 0;
-      return new Member(nodeId, learner, last, leads ? last + 1 : 0, true, leads ? 0 : -1);
+      return new Member(nodeId, learner, last, leads ? last + 1 : 0, true, leads ? 0 : -1, leads);
     }
     FollowerProgress.Position position = leads ? progress.of(nodeId) : null;
     if (position == null || position.term() != log.vote().term()) {
@@ -261,7 +271,8 @@ final class JRaftReplica implements RaftReplica {
         position.matchIndex(),
         position.nextIndex(),
         silentMs < options.electionTimeoutMs(),
-        silentMs);
+        silentMs,
+        progress.hasApplied(nodeId, position.term(), options.electionTimeoutMs()));
   }
 
   @Override
@@ -279,27 +290,54 @@ final class JRaftReplica implements RaftReplica {
 
   @Override
   public CompletionStage<String> transferLeadership(@Nullable String targetNodeId) {
-    return new LeadershipTransfer(selfId, node, machine, options, scheduler).to(targetNodeId);
+    return new LeadershipTransfer(selfId, node, machine, this::status, options, scheduler)
+        .to(targetNodeId);
   }
 
   @Override
   public CompletionStage<Boolean> changeMembers(Set<String> voters, Set<String> learners) {
-    // JRaft takes the node's lock, which may be held while a vote is synced.
-    return CompletableFuture.supplyAsync(this::configuration, scheduler)
+    // JRaft takes the node's lock, which may be held while a vote is synced. Its configuration is
+    // ahead of the log's while an entry is being written.
+    return CompletableFuture.supplyAsync(this::activeConfiguration, scheduler)
         .thenCompose(
             now ->
                 new MembershipChange(groupId, node, progress, scheduler).to(now, voters, learners));
   }
 
+  private Configuration activeConfiguration() {
+    Configuration active = node.getCurrentConf();
+    return active == null ? configuration() : active;
+  }
+
   @Override
   public void becomeOnlyMember() {
-    scheduler.execute(
-        () -> {
-          var status = node.resetPeers(new Configuration(List.of(PeerIds.of(selfId))));
-          if (!status.isOk()) {
-            LOG.warn("group {} was not recovered yet: {}", groupId, status.getErrorMsg());
-          }
-        });
+    scheduler.execute(this::resetToSelf);
+  }
+
+  private synchronized void resetToSelf() {
+    PeerId self = PeerIds.of(selfId);
+    Configuration alone = new Configuration(List.of(self));
+    if (activeConfiguration().equals(alone)) {
+      if (node.isLeader()) {
+        return;
+      }
+      // JRaft compares only the new half of a joint configuration, and would keep the old half.
+      // Any other configuration drops that, and nobody can be elected in this one.
+      reset(new Configuration(List.of(self, PeerIds.of(selfId + "-lost"))));
+    }
+    if (reset(alone)) {
+      lacksElectionTimer = false;
+      // Each reset restarts the election timer, which so might never expire.
+      FastFailover.stand(node, log.vote().term());
+    }
+  }
+
+  private boolean reset(Configuration members) {
+    var status = node.resetPeers(members);
+    if (!status.isOk()) {
+      LOG.warn("group {} was not recovered yet: {}", groupId, status.getErrorMsg());
+    }
+    return status.isOk();
   }
 
   /** Starts fast failover if the node whose process is gone was the leader. */
@@ -355,11 +393,20 @@ final class JRaftReplica implements RaftReplica {
     boolean isVoter = configuration().getPeers().contains(PeerIds.of(selfId));
     if (!isVoter || !wasVoter) {
       wasVoter = isVoter;
-    } else {
+    } else if (hasAppliedOrHasNoLeader()) {
       lacksElectionTimer = false;
       LOG.info("group {}: became a voter; this node stands for election", groupId);
       FastFailover.stand(node, log.vote().term());
     }
+  }
+
+  /** A replica with a backlog must not take the leadership from one that serves. */
+  private boolean hasAppliedOrHasNoLeader() {
+    long committedBefore = committedAtLastCheck;
+    Status status = status();
+    committedAtLastCheck = status.committedIndex();
+    return status.leaderId() == null
+        || status.appliedIndex() >= Math.min(committedBefore, status.committedIndex());
   }
 
   /** Takes a snapshot when enough was appended since the last one. */

@@ -29,6 +29,9 @@ final class MembershipChange {
   private static final long PROBE_MS = 1_000;
   private static final long CAUGHT_UP_ENTRIES = 1_000;
 
+  /** A new voter can be elected, and serves nothing until it has applied its log. */
+  private static final long MAX_APPLY_LAG_MS = 3_000;
+
   private final String groupId;
   private final NodeImpl node;
   private final FollowerProgress progress;
@@ -92,6 +95,7 @@ final class MembershipChange {
     FollowerProgress.Position position = progress.of(PeerIds.nodeId(peer));
     return position != null
         && position.matchIndex() > 0
+        && progress.hasApplied(PeerIds.nodeId(peer), position.term(), MAX_APPLY_LAG_MS)
         && node.getLastLogIndex() - position.matchIndex() <= CAUGHT_UP_ENTRIES;
   }
 

@@ -176,6 +176,8 @@ final class TransportRpcClient implements RpcClient {
     private final long term;
     private final long lastIndex;
     private final boolean isHeartbeat;
+    private final long committedIndex;
+    private final long sentNanos;
     private final InvokeCallback callback;
 
     Observed(String nodeId, AppendEntriesRequest request, InvokeCallback callback) {
@@ -183,6 +185,8 @@ final class TransportRpcClient implements RpcClient {
       this.term = request.getTerm();
       this.lastIndex = request.getPrevLogIndex() + request.getEntriesCount();
       this.isHeartbeat = RaftMessage.isHeartbeat(request);
+      this.committedIndex = request.getCommittedIndex();
+      this.sentNanos = isHeartbeat ? System.nanoTime() : 0;
       this.callback = callback;
     }
 
@@ -191,6 +195,11 @@ final class TransportRpcClient implements RpcClient {
       Object reply = result;
       if (result instanceof AppendEntriesResponse response && !response.hasErrorResponse()) {
         progress.replied(nodeId, term, response.getSuccess() ? lastIndex : 0);
+        if (isHeartbeat && response.getSuccess()) {
+          // A follower of an earlier version does not say: its log counts as applied.
+          long applied = AppliedIndexField.read(response).orElse(committedIndex);
+          progress.applied(nodeId, term, committedIndex, sentNanos, applied);
+        }
         if (isHeartbeat && progress.takeProbe(nodeId)) {
           // JRaft sends a probe to a follower that rejects a heartbeat.
           reply = response.toBuilder().setSuccess(false).setLastLogIndex(lastIndex).build();

@@ -2,6 +2,7 @@ package io.quorate.storage.raft.jraft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.core.NodeImpl;
@@ -135,6 +136,115 @@ class MembershipTest {
       changed.get(30, TimeUnit.SECONDS);
       assertThat(members(cluster)).hasSize(4);
     }
+  }
+
+  /** JRaft gives it no election timer, so JRaft itself never notices. */
+  @Test
+  void aRestartedLearnerNoticesThatItsLeaderIsGoneAndCanBeRecovered() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1, List.of(G), fast())) {
+      String voter = cluster.leader(G).id;
+      TestNode spare = startLearner(cluster);
+      write(cluster, 1);
+      Await.until(() -> spare.machines.get(G).count() == 1);
+      cluster.stop(spare.id);
+      RaftReplica learner = cluster.start(spare.id).replicas.get(G);
+      Await.until(() -> voter.equals(learner.leaderId()));
+
+      cluster.stop(voter);
+
+      Await.until(() -> learner.leaderId() == null);
+      assertThat(learner.status().leaderId()).isNull();
+      recover(learner);
+      assertThat(voters(cluster)).containsExactly(spare.id);
+      write(cluster, 1);
+    }
+  }
+
+  /** JRaft takes the survivor's configuration for the wanted one, and keeps the old half. */
+  @Test
+  void aSurvivorThatIsTheNewHalfOfAJointConfigurationIsRecovered() throws Exception {
+    try (TestCluster cluster =
+        new TestCluster(directory, 2, List.of(G), fast().withElectionTimeoutMs(1_000))) {
+      write(cluster, 1);
+      TestNode survivor = cluster.leader(G);
+      RaftReplica replica = survivor.replicas.get(G);
+      cluster.follower(G).vanish();
+      assertThatThrownBy(
+              () ->
+                  replica.changeMembers(Set.of(survivor.id), Set.of()).toCompletableFuture().join())
+          .hasCauseInstanceOf(QuorateException.class);
+      Await.until(() -> replica.leaderId() == null);
+      assertThat(replica.status().members()).hasSize(1);
+
+      recover(replica);
+
+      write(cluster, 1);
+    }
+  }
+
+  @Test
+  void leadershipGoesOnlyToAVoterThatHasAppliedItsLog() throws Exception {
+    try (TestCluster cluster =
+        new TestCluster(directory, 3, List.of(G), fast().withElectionTimeoutMs(1_000))) {
+      RaftReplica leader = cluster.leader(G).replicas.get(G);
+      TestNode slow = cluster.follower(G);
+      CompletableFuture<Void> resumed = new CompletableFuture<>();
+      slow.machines.get(G).beforeEntry(entry -> resumed.join());
+      try {
+        write(cluster, 5);
+        Await.until(() -> member(cluster, slow).matchIndex() == leader.status().logLastIndex());
+        Await.until(() -> !leader.status().isUpToDate(member(cluster, slow)));
+
+        assertThatThrownBy(() -> leader.transferLeadership(slow.id).toCompletableFuture().join())
+            .hasMessageContaining("has not applied its log");
+        assertThat(leader.isLeader()).isTrue();
+      } finally {
+        resumed.complete(null);
+      }
+      assertThat(leader.transferLeadership(slow.id).toCompletableFuture().join())
+          .isEqualTo(slow.id);
+    }
+  }
+
+  @Test
+  void aNewMemberGetsItsVoteOnlyWhenItHasAppliedItsLog() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1, List.of(G), fast())) {
+      write(cluster, 5);
+      RaftReplica leader = cluster.leader(G).replicas.get(G);
+      Set<String> voters = voters(cluster);
+      TestNode spare = cluster.startSpare();
+      CompletableFuture<Void> resumed = new CompletableFuture<>();
+      spare.machines.get(G).beforeEntry(entry -> resumed.join());
+      try {
+        change(cluster, voters, Set.of(spare.id));
+        Await.until(() -> member(cluster, spare).matchIndex() == leader.status().logLastIndex());
+        voters.add(spare.id);
+
+        leader.changeMembers(voters, Set.of()).toCompletableFuture().join();
+
+        assertThat(member(cluster, spare).learner()).isTrue();
+      } finally {
+        resumed.complete(null);
+      }
+      change(cluster, voters, Set.of());
+      assertThat(voters(cluster)).isEqualTo(voters);
+    }
+  }
+
+  private static Member member(TestCluster cluster, TestNode node) {
+    return members(cluster).stream()
+        .filter(m -> m.nodeId().equals(node.id))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Repeats the request, as a node does until the group has a leader. */
+  private static void recover(RaftReplica survivor) {
+    Await.until(
+        () -> {
+          survivor.becomeOnlyMember();
+          return survivor.isLeader();
+        });
   }
 
   private static TestNode startLearner(TestCluster cluster) throws Exception {
