@@ -9,7 +9,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -72,8 +71,7 @@ public final class Settings {
   /**
    * Loads a configuration file.
    *
-   * @param yaml parses text into a tree of maps and lists; passed in so that clients need no YAML
-   *     library
+   * @param yaml parses text into a tree of maps, lists and strings
    * @param schema the keys of this kind of process, in addition to {@link #OF_ALL}
    * @param type builds the typed configuration; its errors are prefixed with the file name
    */
@@ -135,7 +133,7 @@ public final class Settings {
             String section = name.substring(0, name.length() - 1);
             shown.putAll(values.subMap(section, section + Character.MAX_VALUE));
           } else {
-            text(name).ifPresent(text -> shown.put(name, setting.isSecret() ? "***" : text));
+            text(name).ifPresent(text -> shown.put(name, setting.show(text)));
           }
         });
     return shown;
@@ -157,25 +155,16 @@ public final class Settings {
   }
 
   public String required(String key) {
-    return text(key).orElseThrow(() -> new ConfigException(key + " is missing"));
+    String text = text(key).orElseThrow(() -> new ConfigException(key + " is missing"));
+    if (text.isBlank()) {
+      throw new ConfigException(
+          key + " is empty; give it a value in the file or in " + variable(key));
+    }
+    return text;
   }
 
   public long number(String key) {
-    String text = required(key);
-    Setting setting = schema(key);
-    try {
-      long value =
-          text.equals(Setting.CORES) && setting.initial().equals(text)
-              ? Runtime.getRuntime().availableProcessors()
-              : Long.parseLong(text.replace("_", ""));
-      if (value < setting.min() || value > setting.max()) {
-        throw new ConfigException(
-            key + " is " + value + "; it must be from " + setting.min() + " to " + setting.max());
-      }
-      return value;
-    } catch (NumberFormatException e) {
-      throw new ConfigException(key + " is \"" + text + "\", not a whole number", e);
-    }
+    return schema(key).parseNumber(required(key));
   }
 
   /** A number whose bounds fit in an int. */
@@ -184,12 +173,7 @@ public final class Settings {
   }
 
   public boolean flag(String key) {
-    String text = required(key).toLowerCase(Locale.ROOT);
-    return switch (text) {
-      case "true" -> true;
-      case "false" -> false;
-      default -> throw new ConfigException(key + " is \"" + text + "\", not true or false");
-    };
+    return schema(key).parseFlag(required(key));
   }
 
   public HostPort address(String key) {
@@ -228,11 +212,19 @@ public final class Settings {
   }
 
   public Path path(String key) {
+    String text = required(key);
+    if (text.startsWith("~") || text.startsWith("$")) {
+      throw new ConfigException(
+          "%s is \"%s\", but ~ and variables are not expanded; write the full path, or \"./%s\" for that very name"
+              .formatted(key, text, text));
+    }
+    Path path;
     try {
-      return directory.resolve(required(key)).normalize();
+      path = directory.resolve(text).normalize();
     } catch (InvalidPathException e) {
       throw new ConfigException(key + " can't be a path: " + e.getMessage(), e);
     }
+    return path;
   }
 
   /** The path of a file, which must be readable. */
@@ -393,27 +385,6 @@ public final class Settings {
         schema.keySet().stream()
             .filter(known -> known.indexOf('.') > 0)
             .map(known -> known.substring(0, known.indexOf('.')));
-    return Stream.concat(schema.keySet().stream(), sections)
-        .sorted()
-        .min(Comparator.comparingInt(candidate -> editDistance(key, candidate)))
-        .orElse("");
-  }
-
-  /** Levenshtein distance, computed one row at a time. */
-  private static int editDistance(String a, String b) {
-    int[] row = new int[b.length() + 1];
-    for (int j = 0; j <= b.length(); j++) {
-      row[j] = j;
-    }
-    for (int i = 1; i <= a.length(); i++) {
-      int diagonal = row[0];
-      row[0] = i;
-      for (int j = 1; j <= b.length(); j++) {
-        int replaced = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-        diagonal = row[j];
-        row[j] = Math.min(replaced, Math.min(row[j], row[j - 1]) + 1);
-      }
-    }
-    return row[b.length()];
+    return Spelling.nearest(key, Stream.concat(schema.keySet().stream(), sections));
   }
 }

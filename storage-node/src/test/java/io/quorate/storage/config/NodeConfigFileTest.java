@@ -19,6 +19,9 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 class NodeConfigFileTest {
@@ -210,6 +213,64 @@ class NodeConfigFileTest {
     String five = GOOD.replace("n3: \"127.0.0.1:7103\"", "n3: \"h:3\", n4: \"h:4\", n5: \"h:5\"");
 
     assertThat(readUnchecked(five).metaMembers()).hasSize(5);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"010", "2026.10", "no", "2026-12-31", "1e3", "12:30", "0x1F", "1_0"})
+  void takesTextAsWritten(String text) throws IOException {
+    NodeConfig config = read(GOOD + "backup:\n  directory: " + text + "\n", Map.of());
+
+    assertThat(config.backup().directory()).contains(directory.resolve(text));
+  }
+
+  @Test
+  void takesTheNamesOfPeersAsWritten() throws IOException {
+    assertThat(read(GOOD.replace("n2:", "no:"), Map.of()).peers()).containsOnlyKeys("n1", "no", "n3");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "history_ms, 0600000, 600000",
+    "history_ms, 600_000, 600000",
+    "history_ms, 10m, 600000",
+    "history_ms, 2 h, 7200000",
+    "history_bytes, 2GiB, 2147483648",
+    "history_bytes, 512Mi, 536870912",
+    "history_bytes, 0x10000000, 268435456"
+  })
+  void readsDecimalNumbersAndUnits(String key, String text, String number) throws IOException {
+    NodeConfig config = read(GOOD.replace("election_timeout_ms: 500", key + ": " + text), Map.of());
+
+    assertThat(config.settings()).containsEntry("raft." + key, number);
+    assertThat(key.endsWith("ms") ? config.raft().historyMs() : config.raft().historyBytes())
+        .isEqualTo(Long.parseLong(number));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "QUORATE_NODE_DATA_DIR, '', node.data_dir is empty",
+    "QUORATE_CLUSTER_NAME, ' ', cluster.name is empty",
+    "QUORATE_NODE_DATA_DIR, ~/data, are not expanded",
+    "QUORATE_BACKUP_DIRECTORY, $HOME/backups, are not expanded",
+    "QUORATE_RAFT_HISTORY_MS, 2GiB, a duration such as",
+    "QUORATE_RAFT_HISTORY_MS, 600.000, a duration such as",
+    "QUORATE_RAFT_HISTORY_MS, 8d, 8d (691200000); it must be from",
+    "QUORATE_RAFT_HISTORY_BYTES, 2GB, a size such as",
+    "QUORATE_BOOTSTRAP_GROUPS, 4m, not a whole number"
+  })
+  void rejectsAValueThatItWouldHaveToGuess(String variable, String text, String message) {
+    assertThatThrownBy(() -> read(GOOD, Map.of(variable, text)))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining(message);
+  }
+
+  @Test
+  void readsFlagsAndMergedSectionsOfYaml() throws IOException {
+    String yaml = GOOD.replace("raft: {", "raft: {<<: {history_ms: 5s}, ");
+    NodeConfig config = read(yaml + "plaintext: Yes\nbackup:\n", Map.of());
+
+    assertThat(config.plaintext()).isTrue();
+    assertThat(config.raft().historyMs()).isEqualTo(5_000);
   }
 
   private NodeConfig readUnchecked(String yaml) {
