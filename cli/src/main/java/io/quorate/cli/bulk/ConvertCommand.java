@@ -1,121 +1,72 @@
 package io.quorate.cli.bulk;
 
-import com.fasterxml.jackson.core.JsonParseException;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.ShellCommand;
-import io.quorate.proto.admin.ApiJson;
-import java.io.BufferedOutputStream;
+import io.quorate.cli.Signals;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Path;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Set;
+import java.util.Locale;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code quorate kv convert}: converts an etcd or Consul export to the import format. */
 @Command(
     name = "convert",
-    header = "Convert an export of etcd or Consul to records for `kv import`.",
+    header = "Convert an export of etcd or Consul to NDJSON records.",
     description = {
-      "FILE is one of",
+      "FILE is one of these, also compressed with gzip:",
       "  a snapshot of etcd: etcdctl snapshot save FILE",
       "  keys of etcd:       etcdctl get --prefix \"\" -w json > FILE",
       "  keys of Consul:     consul kv export > FILE",
       "",
-      "The current values are written as NDJSON. Keys with a lease get a \"lease\" field, and the",
-      "import skips them. Nothing is sent to a cluster."
+      "`kv import FILE` reads these files itself; convert one to inspect or change its records.",
+      "Keys with a lease get a \"lease\" field, and the import skips them. Nothing is sent to a",
+      "cluster. The whole file is checked first. If the conversion fails, its output is a line",
+      "that `kv import` rejects."
     },
     footer = {
-      "  quorate kv convert snapshot.db | quorate kv import -",
-      "  quorate kv convert consul.json > records.ndjson"
+      "  quorate kv convert snapshot.db > records.ndjson",
+      "  quorate kv convert consul.json | quorate kv import -"
     })
 public final class ConvertCommand extends ShellCommand implements Callable<Integer> {
-  @Parameters(paramLabel = "FILE", description = "The export.")
-  Path file = Path.of("");
+  /** The member of the line that ends the output of a failed conversion. */
+  static final String FAILED = "conversion_failed";
+
+  @Parameters(paramLabel = "FILE", description = "The export, or - for standard input.")
+  String file = "";
+
+  @Mixin ConversionOptions options = new ConversionOptions();
 
   @Override
-  public Integer call() throws IOException {
-    OutputStream out = new BufferedOutputStream(shell.out(), 1 << 16);
-    if (EtcdSnapshot.isOne(file)) {
-      try (EtcdSnapshot snapshot = EtcdSnapshot.open(file)) {
-        snapshot.forEach((key, value, leaseId) -> write(out, key, value, leaseId));
+  public Integer call() throws IOException, InterruptedException {
+    Thread onSignal = new Thread(this::markFailed, "convert-stop");
+    Runtime.getRuntime().addShutdownHook(onSignal);
+    try (BulkInput input = BulkInput.open(file, shell)) {
+      Conversion conversion = Conversion.of(input, options, false, shell);
+      conversion.records().transferTo(shell.out());
+      if (shell.out().checkError()) {
+        throw new IOException("the output can't be written, so it is incomplete");
       }
-    } else {
-      json(out);
-    }
-    out.flush();
-    return ExitCode.OK;
-  }
-
-  /**
-   * Converts a JSON export. Consul's is an array of records with plain-text keys; etcd's is an
-   * object with the records in {@code kvs}.
-   */
-  private void json(OutputStream out) throws IOException {
-    try (JsonParser json = ApiJson.MAPPER.createParser(file.toFile())) {
-      boolean isConsul = json.nextToken() == JsonToken.START_ARRAY;
-      Set<String> fields = new HashSet<>();
-      while (!isConsul && json.nextToken() != null) {
-        if (json.currentToken() == JsonToken.FIELD_NAME) {
-          fields.add(json.currentName());
-          if (json.currentName().equals("kvs")) {
-            break;
-          }
-          json.nextToken();
-          json.skipChildren();
-        }
+      if (conversion.leased() > 0) {
+        shell.say(
+            String.format(
+                Locale.ROOT,
+                "warning: %,d keys have a lease; `kv import` skips them",
+                conversion.leased()));
       }
-      if (fields.equals(Set.of("header"))) {
-        return; // For an empty range, etcd omits kvs and count.
-      }
-      if (!isConsul && json.nextToken() != JsonToken.START_ARRAY) {
-        throw unknown(null);
-      }
-      while (json.nextToken() == JsonToken.START_OBJECT) {
-        JsonNode record = json.readValueAsTree();
-        JsonNode key = record.path("key");
-        if (!key.isTextual()) {
-          throw unknown(null);
-        }
-        byte[] value =
-            record.path("value").isTextual() ? record.path("value").binaryValue() : new byte[0];
-        write(
-            out,
-            isConsul ? ApiJson.MAPPER.convertValue(key, byte[].class) : key.binaryValue(),
-            value,
-            record.path("lease").asLong());
-      }
-    } catch (JsonParseException e) {
-      throw unknown(e);
+      return ExitCode.OK;
+    } catch (Throwable e) {
+      markFailed();
+      throw e;
+    } finally {
+      Signals.release(onSignal);
     }
   }
 
-  private CliException unknown(@Nullable Throwable cause) {
-    return new CliException(
-        ExitCode.ERROR,
-        file
-            + " is not an etcd snapshot, etcd JSON or Consul export"
-            + (cause == null ? "" : ": " + cause.getMessage()));
-  }
-
-  private static void write(OutputStream out, byte[] key, byte[] value, long leaseId)
-      throws IOException {
-    Map<String, Object> record = new LinkedHashMap<>();
-    record.put("key", key);
-    record.put("value", value);
-    if (leaseId != 0) {
-      record.put("lease", Long.toString(leaseId));
-    }
-    out.write(ApiJson.MAPPER.writeValueAsBytes(record));
-    out.write('\n');
+  /** A pipe has the exit code of its last command, for which no output is a valid, empty input. */
+  private void markFailed() {
+    shell.out().print("{\"" + FAILED + "\":true}\n");
+    shell.out().flush();
   }
 }

@@ -1,7 +1,7 @@
 package io.quorate.cli.bulk;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
@@ -11,12 +11,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 
 /**
  * Reads an etcd snapshot, as {@code etcdctl snapshot save} writes it: a bbolt file followed by its
@@ -24,7 +23,7 @@ import java.util.Set;
  * marks a tombstone. Pages are read one at a time in reverse order, so the first version seen of a
  * key is its latest. Not thread-safe.
  */
-record EtcdSnapshot(FileChannel file, int pageBytes, long root) implements AutoCloseable {
+record EtcdSnapshot(FileChannel file, int pageBytes, long root) {
   private static final int MAGIC = 0xED0CDAED;
   private static final int PAGE_HEAD_BYTES = 16;
   private static final int META_BYTES = 64;
@@ -36,47 +35,45 @@ record EtcdSnapshot(FileChannel file, int pageBytes, long root) implements AutoC
   private static final int DIGEST_BYTES = 32;
   private static final int TOMBSTONE_KEY_BYTES = 18;
   private static final int BUFFER_BYTES = 1 << 20;
-  private static final int MAX_PAGE_BYTES = 1 << 30;
+
+  /**
+   * A page is read into the heap. It holds a few values, and etcd's usual limit is 1.5 MiB each.
+   */
+  private static final int MAX_PAGE_BYTES = 64 << 20;
 
   /** No tree is deeper, unless its pages form a cycle. */
   private static final int MAX_DEPTH = 32;
 
-  /** Receives a key with its value; the lease is 0 for none. */
-  interface Sink {
-    void accept(byte[] key, byte[] value, long leaseId) throws IOException;
+  /** Whether a file that begins with these bytes is a bbolt database. */
+  static boolean isOne(byte[] head) {
+    return head.length >= PAGE_HEAD_BYTES + Integer.BYTES
+        && ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN).getInt(PAGE_HEAD_BYTES) == MAGIC;
   }
 
-  static boolean isOne(Path path) throws IOException {
-    try (FileChannel file = FileChannel.open(path)) {
-      return file.size() > PAGE_HEAD_BYTES + META_BYTES
-          && read(file, PAGE_HEAD_BYTES, Integer.BYTES).getInt(0) == MAGIC;
+  /** Verifies a snapshot's size and checksum. The caller closes the file. */
+  static EtcdSnapshot open(FileChannel file) throws IOException {
+    ByteBuffer first = read(file, PAGE_HEAD_BYTES, META_BYTES);
+    int pageBytes = first.getInt(8);
+    if (pageBytes < 512 || pageBytes > 1 << 16) {
+      throw damaged("pages of " + pageBytes + " bytes");
     }
-  }
-
-  static EtcdSnapshot open(Path path) throws IOException {
-    FileChannel file = FileChannel.open(path);
-    try {
-      ByteBuffer first = read(file, PAGE_HEAD_BYTES, META_BYTES);
-      int pageBytes = first.getInt(8);
-      if (pageBytes < 512 || pageBytes > 1 << 16) {
-        throw damaged("pages of " + pageBytes + " bytes");
-      }
-      if (file.size() % pageBytes == DIGEST_BYTES) {
-        requireDigest(file);
-      }
-      // bbolt alternates between two meta pages; use the newer valid one.
-      ByteBuffer second = read(file, pageBytes + PAGE_HEAD_BYTES, META_BYTES);
-      boolean isSecond =
-          !isValid(first) || (isValid(second) && second.getLong(48) > first.getLong(48));
-      ByteBuffer meta = isSecond ? second : first;
-      if (!isValid(meta)) {
-        throw damaged("it has no valid meta page");
-      }
-      return new EtcdSnapshot(file, pageBytes, meta.getLong(16));
-    } catch (Throwable e) {
-      file.close();
-      throw e;
+    if (file.size() % pageBytes == DIGEST_BYTES) {
+      requireDigest(file);
+    } else if (file.size() % pageBytes != 0) {
+      throw damaged("it is truncated, or has extra bytes at its end");
     }
+    // bbolt alternates between two meta pages; use the newer valid one.
+    ByteBuffer second = read(file, pageBytes + PAGE_HEAD_BYTES, META_BYTES);
+    boolean isSecond =
+        !isValid(first) || (isValid(second) && second.getLong(48) > first.getLong(48));
+    ByteBuffer meta = isSecond ? second : first;
+    if (!isValid(meta)) {
+      throw damaged("it has no valid meta page");
+    }
+    if (meta.getLong(40) > file.size() / pageBytes) {
+      throw damaged("it is truncated");
+    }
+    return new EtcdSnapshot(file, pageBytes, meta.getLong(16));
   }
 
   private static CliException damaged(String what) {
@@ -114,45 +111,91 @@ record EtcdSnapshot(FileChannel file, int pageBytes, long root) implements AutoC
   }
 
   /** Passes the live keys to the sink, the most recently written first. */
-  void forEach(Sink sink) throws IOException {
-    Set<ByteString> seen = new HashSet<>();
-    Visitor versions =
+  void forEach(ScratchFiles scratch, ForeignRecord.Sink sink) throws IOException {
+    ByteBuffer bucket = keyBucket();
+    SeenKeys seen = new SeenKeys(countVersions(bucket), scratch);
+    visit(
+        bucket,
+        0,
         (flags, revision, value) -> {
-          CodedInputStream record = CodedInputStream.newInstance(value);
-          ByteString key = ByteString.EMPTY;
-          byte[] content = new byte[0];
-          long leaseId = 0;
-          for (int tag = record.readTag(); tag != 0; tag = record.readTag()) {
-            switch (WireFormat.getTagFieldNumber(tag)) {
-              case 1 -> key = record.readBytes();
-              case 5 -> content = record.readByteArray();
-              case 6 -> leaseId = record.readInt64();
-              default -> {
-                boolean unused = record.skipField(tag);
-              }
-            }
+          ForeignRecord record = parse(value);
+          if (seen.add(record.key()) && revision.length < TOMBSTONE_KEY_BYTES) {
+            sink.accept(record);
           }
-          if (seen.add(key) && revision.length < TOMBSTONE_KEY_BYTES) {
-            sink.accept(key.toByteArray(), content, leaseId);
-          }
-        };
-    byte[] bucket = "key".getBytes(StandardCharsets.US_ASCII);
+        });
+  }
+
+  /** Returns the root page of the bucket {@code key}. */
+  private ByteBuffer keyBucket() throws IOException {
+    byte[] wanted = "key".getBytes(StandardCharsets.US_ASCII);
+    List<ByteBuffer> found = new ArrayList<>();
     visit(
         page(root),
         0,
         (flags, name, value) -> {
-          if ((flags & SUBBUCKET) != 0 && Arrays.equals(name, bucket)) {
+          if ((flags & SUBBUCKET) != 0 && Arrays.equals(name, wanted)) {
             ByteBuffer head = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
             long page = head.getLong(0);
             // A small bucket is inline: its only page follows its header.
-            visit(
+            found.add(
                 page == 0
                     ? head.position(BUCKET_HEAD_BYTES).slice().order(ByteOrder.LITTLE_ENDIAN)
-                    : page(page),
-                0,
-                versions);
+                    : page(page));
           }
         });
+    if (found.isEmpty()) {
+      throw new CliException(
+          ExitCode.ERROR,
+          "the file is a Bolt database without etcd's keys, such as Consul's raft.db; use the"
+              + " output of `etcdctl snapshot save` or `consul kv export`");
+    }
+    return found.get(0);
+  }
+
+  private long countVersions(ByteBuffer bucket) throws IOException {
+    long most = file.size() / ELEMENT_BYTES;
+    long[] versions = {0};
+    visit(
+        bucket,
+        0,
+        (flags, revision, value) -> {
+          if (++versions[0] > most) {
+            throw damaged("its pages form a cycle");
+          }
+        });
+    if (versions[0] == 0) {
+      throw new CliException(
+          ExitCode.ERROR,
+          "the etcd snapshot has no keys; a snapshot lacks the keys of etcd's v2 API, so copy"
+              + " those to v3 first");
+    }
+    return versions[0];
+  }
+
+  /** Parses etcd's {@code mvccpb.KeyValue}. */
+  private static ForeignRecord parse(byte[] version) throws IOException {
+    CodedInputStream fields = CodedInputStream.newInstance(version);
+    byte[] key = {};
+    byte[] value = {};
+    long leaseId = 0;
+    try {
+      for (int tag = fields.readTag(); tag != 0; tag = fields.readTag()) {
+        switch (WireFormat.getTagFieldNumber(tag)) {
+          case 1 -> key = fields.readByteArray();
+          case 5 -> value = fields.readByteArray();
+          case 6 -> leaseId = fields.readInt64();
+          default -> {
+            boolean unused = fields.skipField(tag);
+          }
+        }
+      }
+    } catch (InvalidProtocolBufferException e) {
+      throw damaged("a record is malformed");
+    }
+    if (key.length == 0) {
+      throw damaged("a record has no key");
+    }
+    return new ForeignRecord(key, value, leaseId, false);
   }
 
   private interface Visitor {
@@ -164,12 +207,12 @@ record EtcdSnapshot(FileChannel file, int pageBytes, long root) implements AutoC
     if (depth > MAX_DEPTH) {
       throw damaged("its pages form a cycle");
     }
-    int kind = page.getShort(8);
-    int count = page.getShort(10) & 0xffff;
-    if (kind != BRANCH && kind != LEAF) {
-      throw damaged("a page of kind " + kind);
-    }
     try {
+      int kind = page.getShort(8);
+      int count = page.getShort(10) & 0xffff;
+      if (kind != BRANCH && kind != LEAF) {
+        throw damaged("a page of kind " + kind);
+      }
       for (int i = count - 1; i >= 0; i--) {
         int element = PAGE_HEAD_BYTES + i * ELEMENT_BYTES;
         if (kind == BRANCH) {
@@ -192,15 +235,17 @@ record EtcdSnapshot(FileChannel file, int pageBytes, long root) implements AutoC
   }
 
   private ByteBuffer page(long number) throws IOException {
-    long overflow = read(file, number * pageBytes, PAGE_HEAD_BYTES).getInt(12) & 0xffffffffL;
+    if (number < 0 || number >= file.size() / pageBytes) {
+      throw damaged("a page is outside of the file");
+    }
+    ByteBuffer head = read(file, number * pageBytes, PAGE_HEAD_BYTES);
+    if (head.getLong(0) != number) {
+      throw damaged("page " + number + " has another number");
+    }
+    long overflow = head.getInt(12) & 0xffffffffL;
     if ((overflow + 1) * pageBytes > MAX_PAGE_BYTES) {
       throw damaged("a page has " + overflow + " overflow pages");
     }
     return read(file, number * pageBytes, (int) (overflow + 1) * pageBytes);
-  }
-
-  @Override
-  public void close() throws IOException {
-    file.close();
   }
 }

@@ -9,19 +9,20 @@ import io.quorate.cli.context.ResultCommand;
 import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
+import java.nio.channels.Channels;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate kv import}: writes the records of an NDJSON file in parallel batches. */
+/** {@code quorate kv import}: writes the records of a file in parallel batches. */
 @Command(
     name = "import",
-    header = "Write the records of an NDJSON file.",
+    header = "Write the records of an NDJSON file, or the keys of etcd or Consul.",
     description = {
       "Each line is {\"key\":\"…\",\"value\":\"…\"}, as `kv export` and `kv scan -o jsonl`",
       "print it; bytes that are not UTF-8 are {\"base64\":\"…\"}. Lines with the same key are",
@@ -30,13 +31,18 @@ import picocli.CommandLine.Parameters;
       "\"expires_in_ms\" becomes the key's time to live. Keys attached to a lease, such as locks",
       "and elections, are skipped.",
       "",
+      "FILE can also be the output of `etcdctl snapshot save`, `etcdctl get --prefix \"\" -w json`",
+      "or `consul kv export`. Such a file is checked as a whole before a key is written. Any",
+      "input can be compressed with gzip. Both need space for temporary files in $TMPDIR.",
+      "",
       "Progress is saved in FILE.import-state, so the same command resumes after an",
       "interruption. Batches that were in flight then are written again, with the same result."
     },
     footer = {
       "  quorate kv import records.ndjson",
       "  quorate kv import records.ndjson --keep-going --connections 8",
-      "  zcat records.ndjson.gz | quorate kv import - --state records.state",
+      "  quorate kv import etcd-snapshot.db.gz",
+      "  zstdcat records.ndjson.zst | quorate kv import - --state records.state",
       "  quorate kv import records.ndjson --dry-run"
     })
 public final class ImportCommand extends ResultCommand {
@@ -76,32 +82,57 @@ public final class ImportCommand extends ResultCommand {
   @Option(names = "--dry-run", description = "Check all lines without writing any.")
   boolean dryRun;
 
+  @Mixin ConversionOptions conversionOptions = new ConversionOptions();
+
   /** The machine-readable output of an import. */
   private record Report(
-      long imported, long skipped, long rejected, long resumedAtLine, long elapsedMs) {}
+      long imported,
+      long skipped,
+      long rejected,
+      long oversized,
+      long flagsDropped,
+      long resumedAtLine,
+      long elapsedMs) {}
 
   /** The output of a dry run. */
-  private record Checked(long records, long skipped, long rejected) {}
+  private record Checked(
+      long records, long skipped, long rejected, long oversized, long flagsDropped) {}
+
+  /**
+   * The NDJSON lines to import, and what their conversion left out.
+   *
+   * @param bytes 0 if unknown
+   */
+  private record Records(InputStream lines, long bytes, long oversized, long flagsDropped) {}
 
   @Override
   public Integer call() throws IOException, InterruptedException {
     UsageChecks.check("--connections", connections, 1, 64);
     UsageChecks.check("--retry-for", retryForSeconds, 0, Integer.MAX_VALUE);
-    boolean fromStdin = input.equals("-");
-    Path file = Path.of(input);
-    if (!fromStdin && !dryRun && !keepGoing && Files.isRegularFile(file)) {
-      LineReader.check(file);
-    }
-    try (InputStream in = fromStdin ? shell.in() : Files.newInputStream(file)) {
-      Progress progress =
-          new Progress(shell, dryRun ? "checked" : "imported", fromStdin ? 0 : Files.size(file));
-      return dryRun ? check(in, progress) : run(in, progress);
+    try (BulkInput in = BulkInput.open(input, shell)) {
+      return dryRun ? check(records(in)) : run(in);
     }
   }
 
-  private int run(InputStream in, Progress progress) throws IOException, InterruptedException {
+  private Records records(BulkInput in) throws IOException {
+    if (in.format() != InputFormat.RECORDS) {
+      Conversion converted = Conversion.of(in, conversionOptions, true, shell);
+      return new Records(
+          converted.records(), converted.size(), converted.oversized(), converted.flagged());
+    }
+    if (in.size() == 0 || dryRun || keepGoing) {
+      return new Records(in.stream(), in.size(), 0, 0);
+    }
+    LineReader.check(in.stream(), in.name());
+    return new Records(Channels.newInputStream(in.file().position(0)), in.size(), 0, 0);
+  }
+
+  private int run(BulkInput in) throws IOException, InterruptedException {
+    // A conversion can take minutes, so a missing login is reported first.
     var target = connection.open(shell, ConnectionOptions.Audience.DATA);
-    LineReader reader = new LineReader(in);
+    Records records = records(in);
+    Progress progress = new Progress(shell, "imported", records.bytes());
+    LineReader reader = new LineReader(records.lines());
     ImportCheckpoint resumption = new ImportCheckpoint(stateFile(target.label()), progress);
     InputPosition start = resumption.start(reader, restart);
     if (start.lines() > 0) {
@@ -129,6 +160,8 @@ public final class ImportCommand extends ResultCommand {
             outcome.imported(),
             outcome.skipped(),
             outcome.rejected() + start.rejected(),
+            records.oversized(),
+            records.flagsDropped(),
             start.lines(),
             progress.elapsedMs());
     output.print(shell, report, ImportCommand::text);
@@ -169,11 +202,12 @@ public final class ImportCommand extends ResultCommand {
   }
 
   /** Runs a dry run: parses all lines and discards the batches. */
-  private int check(InputStream in, Progress progress) throws IOException, InterruptedException {
+  private int check(Records records) throws IOException, InterruptedException {
+    Progress progress = new Progress(shell, "checked", records.bytes());
     Importer.Sender discard = (puts, lines, rejections) -> {};
     ImportCheckpoint unsaved = new ImportCheckpoint(null, progress);
     Importer.Outcome outcome =
-        new Importer(new LineReader(in), discard, unsaved, progress, true, 1).run();
+        new Importer(new LineReader(records.lines()), discard, unsaved, progress, true, 1).run();
     progress.clear();
     String text =
         String.format(
@@ -183,7 +217,12 @@ public final class ImportCommand extends ResultCommand {
             outcome.rejected());
     output.print(
         shell,
-        new Checked(outcome.imported(), outcome.skipped(), outcome.rejected()),
+        new Checked(
+            outcome.imported(),
+            outcome.skipped(),
+            outcome.rejected(),
+            records.oversized(),
+            records.flagsDropped()),
         checked -> text + Exporter.skippedText(checked.skipped()));
     return outcome.rejected() == 0 ? ExitCode.OK : ExitCode.ERROR;
   }

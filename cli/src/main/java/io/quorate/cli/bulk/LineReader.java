@@ -5,8 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
@@ -58,13 +56,11 @@ final class LineReader {
   }
 
   /** Fails at the first line that is not UTF-8. */
-  static void check(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
-      LineReader reader = new LineReader(in);
-      while (reader.next()) {
-        if (!TextFile.isUtf8(reader.buffer, reader.start, reader.length())) {
-          throw new IOException(file + ", line " + reader.line() + ": " + TextFile.NOT_UTF_8);
-        }
+  static void check(InputStream in, String name) throws IOException {
+    LineReader reader = new LineReader(in);
+    while (reader.next()) {
+      if (!TextFile.isUtf8(reader.buffer, reader.start, reader.length())) {
+        throw new IOException(name + ", line " + reader.line() + ": " + TextFile.NOT_UTF_8);
       }
     }
   }

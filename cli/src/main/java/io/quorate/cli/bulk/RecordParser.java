@@ -59,6 +59,8 @@ final class RecordParser {
             parser.skipChildren();
           }
           case "mod_revision", "create_revision", "version" -> parser.skipChildren();
+          case ConvertCommand.FAILED ->
+              throw new MalformedJsonException("`kv convert` failed, so this input is incomplete");
           default -> throw new MalformedJsonException("unknown member \"" + name + "\"");
         }
       }

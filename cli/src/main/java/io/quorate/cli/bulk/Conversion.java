@@ -1,0 +1,151 @@
+package io.quorate.cli.bulk;
+
+import io.quorate.cli.CliException;
+import io.quorate.cli.ExitCode;
+import io.quorate.cli.Shell;
+import io.quorate.proto.admin.ApiJson;
+import io.quorate.proto.op.Limits;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Converts an export of etcd or Consul to NDJSON records in a temporary file. The records are used
+ * only after the whole export has been checked, because the sign that an export is incomplete may
+ * be its last byte. The same export always gives the same records, so an import can resume. Not
+ * thread-safe.
+ */
+final class Conversion {
+  private static final int BUFFER_BYTES = 1 << 16;
+  private static final int MAX_NAMED_KEYS = 20;
+  private static final int MAX_SHOWN_KEY_BYTES = 100;
+
+  private final BulkInput input;
+  private final Shell shell;
+  private final FileChannel records;
+  private final ByteArrayOutputStream pending = new ByteArrayOutputStream();
+  private long leased;
+  private long flagged;
+  private long oversized;
+
+  private Conversion(BulkInput input, Shell shell) throws IOException {
+    this.input = input;
+    this.shell = shell;
+    this.records = input.scratch().create();
+  }
+
+  /**
+   * Converts the whole input, and reports what the records lack.
+   *
+   * @param requireFlags whether a JSON array is taken for Consul's only if its records have flags
+   */
+  static Conversion of(
+      BulkInput input, ConversionOptions options, boolean requireFlags, Shell shell)
+      throws IOException {
+    Conversion conversion = new Conversion(input, shell);
+    if (input.format() == InputFormat.ETCD_SNAPSHOT) {
+      EtcdSnapshot.open(input.file()).forEach(input.scratch(), conversion::add);
+    } else {
+      JsonExport.read(input, options.allowEmptyValues, requireFlags, conversion::add);
+    }
+    conversion.finish(options.skipOversized);
+    return conversion;
+  }
+
+  private void add(ForeignRecord record) throws IOException {
+    if (record.key().length > Limits.MAX_KEY_BYTES
+        || record.value().length > Limits.MAX_VALUE_BYTES) {
+      oversized++;
+      if (oversized <= MAX_NAMED_KEYS) {
+        shell.say(
+            String.format(
+                Locale.ROOT,
+                "too large: key %s has %,d bytes, and its value %,d",
+                shown(record.key()),
+                record.key().length,
+                record.value().length));
+      }
+      return;
+    }
+    Map<String, Object> line = new LinkedHashMap<>();
+    line.put("key", record.key());
+    line.put("value", record.value());
+    if (record.leaseId() != 0) {
+      line.put("lease", Long.toString(record.leaseId()));
+      leased++;
+    }
+    if (record.hasFlags()) {
+      flagged++;
+    }
+    pending.write(ApiJson.MAPPER.writeValueAsBytes(line));
+    pending.write('\n');
+    if (pending.size() >= BUFFER_BYTES) {
+      flush();
+    }
+  }
+
+  private static String shown(byte[] key) throws IOException {
+    return key.length <= MAX_SHOWN_KEY_BYTES
+        ? ApiJson.MAPPER.writeValueAsString(key)
+        : ApiJson.MAPPER.writeValueAsString(Arrays.copyOf(key, MAX_SHOWN_KEY_BYTES)) + "…";
+  }
+
+  private void flush() throws IOException {
+    input.scratch().append(records, pending.toByteArray(), pending.size());
+    pending.reset();
+  }
+
+  private void finish(boolean skipOversized) throws IOException {
+    flush();
+    String excess =
+        String.format(
+            Locale.ROOT,
+            "%,d keys that exceed the limits of %,d bytes for a key and %,d for a value",
+            oversized,
+            Limits.MAX_KEY_BYTES,
+            Limits.MAX_VALUE_BYTES);
+    if (oversized > 0 && !skipOversized) {
+      throw new CliException(
+          ExitCode.ERROR,
+          "%s has %s, so nothing was written; --skip-oversized leaves them out"
+              .formatted(input.name(), excess));
+    }
+    if (oversized > 0) {
+      shell.say("warning: left out " + excess);
+    }
+    if (flagged > 0) {
+      shell.say(
+          String.format(
+              Locale.ROOT,
+              "warning: left out the Consul flags of %,d keys; their values are kept",
+              flagged));
+    }
+  }
+
+  /** The records, until the input is closed. */
+  InputStream records() throws IOException {
+    return Channels.newInputStream(records.position(0));
+  }
+
+  long size() throws IOException {
+    return records.size();
+  }
+
+  long leased() {
+    return leased;
+  }
+
+  long flagged() {
+    return flagged;
+  }
+
+  long oversized() {
+    return oversized;
+  }
+}
