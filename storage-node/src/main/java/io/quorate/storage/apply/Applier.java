@@ -133,6 +133,7 @@ final class Applier {
       case EXPIRE -> expire((Command.Expire) command);
       case REMOVE_TENANT -> remove((Command.RemoveTenant) command);
       case ASSIGN_SHARDS -> assign((Command.AssignShards) command);
+      case RAISE_REVISION -> raise((Command.RaiseRevision) command);
       case COMPACT -> {
         long wanted = ((Command.Compact) command).revision();
         compactRevision = Math.max(compactRevision, Math.min(wanted, revision));
@@ -367,6 +368,18 @@ final class Applier {
     }
     return new CommandResult.Removed(
         ownership.removal(remove.tenantId()) == Ownership.Removal.DONE);
+  }
+
+  private CommandResult raise(Command.RaiseRevision raise) {
+    if (raise.floor() > revision) {
+      boolean hasLeases = leases.firstMs() != ExpirationIndex.NEVER;
+      revision =
+          hasLeases || raise.certainUpTo() < revision
+              ? new KeyRenumbering(store, writer).apply(raise)
+              : raise.floor();
+      compactRevision = revision;
+    }
+    return CommandResult.DONE;
   }
 
   private CommandResult assign(Command.AssignShards assign) {

@@ -71,8 +71,12 @@ public final class StoreKeys {
 
   /** Visits the internal records of one kind in ascending order; on the apply thread. */
   static void forEachOwn(MvccStore store, int kind, Consumer<KeyVersion> sink) {
-    byte[] start = of(OWN_TENANT, kind, NO_END);
-    byte[] end = endOf(OWN_TENANT, kind, NO_END);
+    forEach(store, of(OWN_TENANT, kind, NO_END), endOf(OWN_TENANT, kind, NO_END), sink);
+  }
+
+  /** Visits the live keys of a range in ascending order; on the apply thread. */
+  static void forEach(MvccStore store, byte[] first, byte[] end, Consumer<KeyVersion> sink) {
+    byte[] start = first;
     List<KeyVersion> step;
     do {
       step = store.latest(start, end, READ_STEP);

@@ -19,7 +19,8 @@ public sealed interface Command {
     CHECKPOINT(4),
     TRANSACT(5),
     EXPIRE(6),
-    REMOVE_TENANT(7);
+    REMOVE_TENANT(7),
+    RAISE_REVISION(8);
 
     private static final Kind[] ALL = values();
 
@@ -129,6 +130,37 @@ public sealed interface Command {
     @Override
     public Kind kind() {
       return Kind.REMOVE_TENANT;
+    }
+  }
+
+  /**
+   * Raises the revision to at least {@code floor} and compacts up to there, after a loss of history
+   * in which lower revisions may have been issued. Keys with a lease, which include locks, get new
+   * create and mod revisions in their old order. Idempotent: a floor that is not above the revision
+   * changes nothing.
+   *
+   * @param certainUpTo keys that were written after this revision get a new mod revision, since the
+   *     lost history may have issued theirs for other values
+   */
+  record RaiseRevision(long floor, long certainUpTo) implements Command {
+    /** Revisions are JSON numbers, which are exact up to 2^53. This leaves 2^48 for writes. */
+    public static final long MAX_FLOOR = (1L << 53) - (1L << 48);
+
+    public RaiseRevision {
+      if (floor < 1 || floor > MAX_FLOOR || certainUpTo < 0) {
+        throw new IllegalArgumentException(
+            "a revision floor of " + floor + ", certain up to " + certainUpTo);
+      }
+    }
+
+    /** For a group whose whole state is known to have been committed. */
+    public RaiseRevision(long floor) {
+      this(floor, floor);
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.RAISE_REVISION;
     }
   }
 

@@ -24,6 +24,7 @@ import java.util.List;
  *                  count:varint (0 key:bytes value:bytes | 1 key:bytes){count}
  * expire     (6) = upToMs:varint limit:varint
  * remove     (7) = tenant:varint limit:varint
+ * raise      (8) = floor:varint certainUpTo:varint
  * </pre>
  *
  * The reader is strict: an unknown format or kind, a value out of bounds or a trailing byte is a
@@ -86,6 +87,10 @@ public final class EntryCodec {
             Command.RemoveTenant remove = (Command.RemoveTenant) command;
             yield out.varint(remove.tenantId()).varint(remove.limit());
           }
+          case RAISE_REVISION -> {
+            Command.RaiseRevision raise = (Command.RaiseRevision) command;
+            yield out.varint(raise.floor()).varint(raise.certainUpTo());
+          }
         };
     return body.toByteArray();
   }
@@ -106,6 +111,7 @@ public final class EntryCodec {
                 new Command.RemoveTenant(
                     in.boundedVarint("tenant", Integer.MAX_VALUE),
                     in.boundedVarint("limit", Limits.MAX_DELETE_STEP));
+            case RAISE_REVISION -> new Command.RaiseRevision(in.varint(), in.varint());
           };
       in.end();
       return command;

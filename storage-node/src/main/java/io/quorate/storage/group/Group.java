@@ -59,6 +59,7 @@ public final class Group implements AutoCloseable {
   private final ReadService reads;
   private final Watches watches;
   private final ChangeReads changeReads;
+  private final RevisionHold hold;
   private volatile Admission admission = Admission.FREE;
   private volatile boolean marksTime;
   private final AtomicBoolean isMarking = new AtomicBoolean();
@@ -87,7 +88,8 @@ public final class Group implements AutoCloseable {
     this.proposer =
         new Proposer(replica, limits, clock, () -> marksTime || machine.lastTimeMark() != null);
     this.reader = new ReadExecutor(machine, limits, clock);
-    this.reads = new ReadService(replica, machine, limits, readExecutor, clock, reader);
+    this.hold = new RevisionHold(machine);
+    this.reads = new ReadService(replica, machine, limits, readExecutor, clock, reader, hold);
     this.watches = new Watches(machine, readExecutor, clock::nowMs, clock::nanoTime, reads::codeOf);
     this.changeReads = new ChangeReads(replica, machine, reads, watches);
     machine.listen(new Events());
@@ -226,9 +228,27 @@ public final class Group implements AutoCloseable {
     if (refused != null) {
       return CompletableFuture.failedFuture(refused.error(refused.title()));
     }
+    return proposeDespiteHold(command);
+  }
+
+  /** As {@link #propose}, for the steps of a recovery, which the {@link #hold} waits for. */
+  public CompletionStage<CommandResult> proposeDespiteHold(Command command) {
     PendingCommand pending = new PendingCommand(command, new CompletableFuture<>());
     proposer.submit(pending);
     return pending.result();
+  }
+
+  public RevisionHold hold() {
+    return hold;
+  }
+
+  /**
+   * Raises the revision, at the leader. Pending long polls fail first: they would time out at the
+   * new revision, whereas their retries learn that the history is gone.
+   */
+  public CompletionStage<CommandResult> raiseRevision(Command.RaiseRevision raise) {
+    watches.end(ErrorCode.UNAVAILABLE, ReadService.HELD);
+    return proposeDespiteHold(raise);
   }
 
   /**

@@ -35,12 +35,15 @@ final class ReadService {
   /** Scanned rows that cost as much as one get. */
   private static final int ROWS_PER_GET = 16;
 
+  static final String HELD = "the group is raising its revision; retry in a few seconds";
+
   private final RaftReplica replica;
   private final GroupStateMachine machine;
   private final GroupLimits limits;
   private final Executor executor;
   private final ReadExecutor reader;
   private final ReadRounds rounds;
+  private final RevisionHold hold;
   private volatile boolean caughtUpOnce;
 
   ReadService(
@@ -49,7 +52,9 @@ final class ReadService {
       GroupLimits limits,
       Executor executor,
       GroupClock clock,
-      ReadExecutor reader) {
+      ReadExecutor reader,
+      RevisionHold hold) {
+    this.hold = hold;
     this.replica = replica;
     this.machine = machine;
     this.limits = limits;
@@ -62,6 +67,8 @@ final class ReadService {
     Frame frame = new Frame(request.operations(), done);
     if (!request.stale()) {
       submit(frame);
+    } else if (hold.isActive() && replica.isLeader()) {
+      frame.failed(ErrorCode.UNAVAILABLE, HELD);
     } else if (hasCaughtUpOnce()) {
       runAll(List.of(frame));
     } else {
@@ -85,7 +92,11 @@ final class ReadService {
     if (machine.failure() != null) {
       return ErrorCode.REPLICA_FAILED;
     }
-    return replica.isLeader() ? null : ErrorCode.NOT_LEADER;
+    if (!replica.isLeader()) {
+      return ErrorCode.NOT_LEADER;
+    }
+    // Read after the leadership: a survivor is held before it makes itself the leader.
+    return hold.isActive() ? ErrorCode.UNAVAILABLE : null;
   }
 
   private void submit(Waiting waiting) {

@@ -73,6 +73,7 @@ class EntryCodecTest {
         "put-lifetime", data(new Operation.Put(7, 3, 2, Condition.ALWAYS, key, value, lifetime)));
     samples.put("grant", data(new Operation.GrantLease(7, 3, 2, 300, 30_000)));
     samples.put("remove-tenant", List.of(new Command.RemoveTenant(7, 1_000)));
+    samples.put("raise-revision", List.of(new Command.RaiseRevision(1L << 50, 300)));
     return samples;
   }
 

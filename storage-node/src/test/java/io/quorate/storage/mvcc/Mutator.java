@@ -56,6 +56,12 @@ public final class Mutator {
     return this;
   }
 
+  /** Jumps to a revision and compacts up to there. */
+  public Mutator raiseTo(long floor) {
+    revision = floor;
+    return compactTo(floor);
+  }
+
   public Mutator compactTo(long to) {
     compactRevision = to;
     return this;

@@ -250,6 +250,24 @@ public abstract class MvccStoreContract {
   }
 
   @Test
+  void historyContinuesAfterAJumpOfTheRevision() {
+    long floor = 1L << 52;
+    write.next();
+    write.put("a", "old").put("b", "old").publish();
+    write.raiseTo(floor).publish();
+    long next = write.next();
+    write.put("a", "new").delete("b").publish();
+
+    assertThat(get("a", floor)).isEqualTo("old@1/1/1");
+    assertThat(changes(floor, ALL_CHANGES, range("", "")))
+        .containsExactly(
+            "%s a: new@%1$s/1/2 was old@1/1/1".formatted(next),
+            next + " b: deleted was old@1/1/1",
+            "up to " + next);
+    assertThatThrownBy(() -> get("a", floor - 1)).isInstanceOf(RevisionException.class);
+  }
+
+  @Test
   void deletingAnAbsentKeyIsNothing() {
     write.next();
     write.delete("k").publish();
