@@ -12,6 +12,7 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.JobRecordOrBuilder;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -135,7 +136,7 @@ final class MemberChanges {
             .setJobId(job.getJobId())
             .setEpoch(epoch)
             .setWanted(wanted)
-            .setBefore(members(group));
+            .setBefore(Memberships.of(group));
     if (job.getKind().equals("member.repair")
         && wanted.getVotersCount() + wanted.getLearnersCount() > group.getReplicasCount()) {
       // The old replica is deleted, so a rollback would leave the group one member short.
@@ -151,17 +152,6 @@ final class MemberChanges {
   private static void recovered(ClusterRecord cluster, CatalogTransaction catalog) {
     long nowMs = Math.max(catalog.nowMs(), cluster.getRecoveredAtMs() + 1);
     catalog.put(CatalogKeys.CLUSTER, cluster.toBuilder().setRecoveredAtMs(nowMs).build());
-  }
-
-  private static WantedMembers members(GroupRecord group) {
-    return WantedMembers.newBuilder()
-        .setGroupId(group.getGroupId())
-        .addAllVoters(
-            group.getReplicasList().stream()
-                .filter(nodeId -> !group.getLearnersList().contains(nodeId))
-                .toList())
-        .addAllLearners(group.getLearnersList())
-        .build();
   }
 
   /**

@@ -2,6 +2,7 @@ package io.quorate.storage.health;
 
 import io.quorate.internal.v1.BackupStep;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeRecord;
@@ -9,6 +10,7 @@ import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.NodeState.LedGroup;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.Memberships;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,9 +73,17 @@ public final class NodeStates {
     return counts;
   }
 
-  /** The epoch of the last membership change that a group's leader reported as done; else 0. */
-  public synchronized long changedEpoch(String groupId) {
-    return led(groupId).map(led -> led.group().getChangedEpoch()).orElse(0L);
+  /**
+   * Whether a group's leader reports that it has completed this change, and has the wanted members.
+   * The epoch alone is no proof: a catalog that was recovered may have used it before.
+   */
+  public synchronized boolean isDone(String groupId, GroupChange change) {
+    return led(groupId)
+        .map(Led::group)
+        .filter(led -> led.getChangedEpoch() == change.getEpoch())
+        .filter(
+            led -> !led.hasMembers() || Memberships.areSame(led.getMembers(), change.getWanted()))
+        .isPresent();
   }
 
   /** The result of a group's backup or restore step, once its leader has reported it. */

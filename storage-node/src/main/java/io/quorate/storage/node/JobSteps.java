@@ -23,7 +23,7 @@ final class JobSteps {
   static Optional<CatalogChange.Builder> next(CatalogView view, NodeStates states, long nowMs) {
     return view.getGroupsList().stream()
         .filter(GroupRecord::hasChange)
-        .filter(group -> group.getChange().getEpoch() == states.changedEpoch(group.getGroupId()))
+        .filter(group -> states.isDone(group.getGroupId(), group.getChange()))
         .findFirst()
         .map(JobSteps::changed)
         .or(

@@ -4,6 +4,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.WantedMembers;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.storage.raft.RaftReplica;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -21,8 +22,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Applies the catalog's membership changes to the groups that this node leads, one Raft change at a
  * time. A leader that is being removed adds the new members, then transfers its leadership, and its
- * successor removes it. No progress is stored, so any leader can continue. On the reconciler
- * thread.
+ * successor removes it. No progress is stored, so any leader can continue. A group whose members
+ * differ from the catalog's without a change is brought back to them.
+ *
+ * <p>A leader acts only on a catalog that the leader of {@code meta} has confirmed during this
+ * leader's term. An older one may have a change that was cancelled, or lack one that was made,
+ * while another node led the group. On the reconciler thread.
  */
 final class MembershipSteps {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipSteps.class);
@@ -30,18 +35,35 @@ final class MembershipSteps {
   /** Ticks of the reconciler in which a waiting leader polls the leader of {@code meta}. */
   private static final int QUICK_WAITS = 25;
 
+  /**
+   * Reports, one a second, before a drift is corrected: a deposed leader of meta may confirm one.
+   */
+  private static final int DRIFT_CONFIRMATIONS = 3;
+
   private static final CompletionStage<String> DONE = CompletableFuture.completedStage("");
 
   private final String nodeId;
   private final Map<String, CompletionStage<?>> inProgress = new HashMap<>();
   private final Map<String, Integer> waits = new HashMap<>();
-  private final Map<String, Long> changedEpochs = new ConcurrentHashMap<>();
+  private final Map<String, GroupChange> completed = new ConcurrentHashMap<>();
+  private final Map<String, Confirmation> confirmations = new ConcurrentHashMap<>();
+
+  /** By group, the confirmation at which its members were first seen to differ from the catalog. */
+  private final Map<String, Confirmation> driftingSince = new HashMap<>();
+
   private volatile long catalogEpoch;
 
   /** The catalog's epoch at each node; null until the leader of {@code meta} has sent it. */
   private volatile @Nullable Map<String, Long> nodeEpochs;
 
   private volatile Runnable news = () -> {};
+
+  /**
+   * The catalog's epoch, as the leader of {@code meta} had it while this node led a group.
+   *
+   * @param count how many confirmations the group has had on this node
+   */
+  private record Confirmation(long term, long epoch, long count) {}
 
   MembershipSteps(String nodeId) {
     this.nodeId = nodeId;
@@ -77,6 +99,14 @@ final class MembershipSteps {
     nodeEpochs = epochs;
   }
 
+  /** Records the response to a report that was sent while leading in this term. Thread-safe. */
+  void confirmed(String groupId, long term, long epoch) {
+    confirmations.merge(
+        groupId,
+        new Confirmation(term, epoch, 1),
+        (last, next) -> new Confirmation(term, epoch, last.count() + 1));
+  }
+
   void tick(RaftReplica replica, GroupRecord record) {
     WantedMembers wanted = record.getChange().getWanted();
     if (wanted.getSurvivor().equals(nodeId) && replica.leaderId() == null) {
@@ -87,16 +117,75 @@ final class MembershipSteps {
       waits.remove(record.getGroupId());
     }
     CompletionStage<?> last = inProgress.get(record.getGroupId());
-    if (record.hasChange()
-        && replica.isLeader()
-        && (last == null || last.toCompletableFuture().isDone())) {
+    if (replica.isLeader() && (last == null || last.toCompletableFuture().isDone())) {
+      lead(replica, record);
+    }
+  }
+
+  private void lead(RaftReplica replica, GroupRecord record) {
+    RaftReplica.Status status = replica.status();
+    Confirmation confirmation = confirmations.get(record.getGroupId());
+    if (confirmation == null
+        || confirmation.term() != status.term()
+        || confirmation.epoch() > catalogEpoch) {
+      if (record.hasChange()) {
+        news.run();
+      }
+    } else if (record.hasChange()) {
+      driftingSince.remove(record.getGroupId());
       Set<String> late = withOldReplicas(record.getChange());
       if (late.isEmpty()) {
         inProgress.put(record.getGroupId(), next(replica, record.getChange()));
       } else {
         await(late, record);
       }
+    } else {
+      correctDrift(replica, status, Memberships.of(record), confirmation);
     }
+  }
+
+  private void correctDrift(
+      RaftReplica replica, RaftReplica.Status status, WantedMembers wanted, Confirmation now) {
+    String groupId = wanted.getGroupId();
+    WantedMembers actual = members(status);
+    if (Memberships.areSame(actual, wanted)) {
+      driftingSince.remove(groupId);
+      return;
+    }
+    Confirmation since = driftingSince.get(groupId);
+    if (since == null || since.term() != now.term()) {
+      driftingSince.put(groupId, now);
+      LOG.warn(
+          "members differ from the catalog, restoring them group={} voters={} learners={}",
+          groupId,
+          actual.getVotersList(),
+          actual.getLearnersList());
+    } else if (now.count() - since.count() >= DRIFT_CONFIRMATIONS && keepsQuorum(status, wanted)) {
+      GroupChange back = GroupChange.newBuilder().setBefore(wanted).setWanted(wanted).build();
+      inProgress.put(groupId, next(replica, back));
+    }
+  }
+
+  /** Only present members can be down: a new one gets its vote when it has caught up. */
+  private static boolean keepsQuorum(RaftReplica.Status status, WantedMembers wanted) {
+    long down =
+        status.members().stream()
+            .filter(member -> !member.alive() && wanted.getVotersList().contains(member.nodeId()))
+            .count();
+    return 2 * down < wanted.getVotersCount();
+  }
+
+  /** A replica's Raft configuration. */
+  static WantedMembers members(RaftReplica.Status status) {
+    WantedMembers.Builder members = WantedMembers.newBuilder();
+    for (RaftReplica.Member member : status.members()) {
+      if (member.learner()) {
+        members.addLearners(member.nodeId());
+      } else {
+        members.addVoters(member.nodeId());
+      }
+    }
+    return members.build();
   }
 
   /**
@@ -163,13 +252,19 @@ final class MembershipSteps {
           .map(replica::transferLeadership)
           .orElse(DONE);
     }
-    changedEpochs.put(replica.groupId(), change.getEpoch());
+    completed.put(replica.groupId(), change);
     news.run();
     return DONE;
   }
 
-  /** The epoch of the last change that this node completed as leader; 0: none. Thread-safe. */
-  long changedEpoch(String groupId) {
-    return changedEpochs.getOrDefault(groupId, 0L);
+  /**
+   * The epoch of the last change that this node completed as leader; 0 if there is none, or the
+   * group has had other members since. Thread-safe.
+   */
+  long changedEpoch(String groupId, WantedMembers actual) {
+    GroupChange change = completed.get(groupId);
+    return change != null && Memberships.areSame(change.getWanted(), actual)
+        ? change.getEpoch()
+        : 0;
   }
 }

@@ -10,6 +10,7 @@ import io.quorate.internal.v1.CreateSnapshotRequest;
 import io.quorate.internal.v1.ListSnapshotsRequest;
 import io.quorate.internal.v1.ListSnapshotsResponse;
 import io.quorate.internal.v1.NodeStatus;
+import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.internal.v1.SnapshotInfo;
 import io.quorate.internal.v1.SnapshotPiece;
 import io.quorate.internal.v1.SnapshotRequest;
@@ -48,6 +49,7 @@ record NodeOperator(
     Archives archives,
     DiskSpace disk,
     NodeFindings findings,
+    ReadProbes probes,
     CatalogFeed feed,
     BackupStore backups,
     BackupSteps copies,
@@ -92,7 +94,10 @@ record NodeOperator(
             .setDiskFreeBytes(disk.freeBytes())
             .setDiskTotalBytes(disk.totalBytes());
     for (Replica replica : replicas.all()) {
-      status.addReplicas(NodeReport.replica(replica, findings.replacedDirectory()));
+      ReplicaStatus.Builder report =
+          NodeReport.replica(replica, findings.replacedDirectory()).toBuilder();
+      probes.finding(replica.groupId()).ifPresent(report::addFindings);
+      status.addReplicas(report);
     }
     if (request.getConfiguration()) {
       status.putAllConfiguration(config.settings());

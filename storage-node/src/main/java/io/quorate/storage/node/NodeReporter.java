@@ -5,6 +5,7 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.NodeState.LedGroup;
 import io.quorate.internal.v1.UsageTotals;
+import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.storage.apply.Usage;
 import io.quorate.storage.backup.Archiver;
@@ -60,19 +61,26 @@ record NodeReporter(
   }
 
   @Override
-  public void answered(UsageTotals totals) {
+  public void answered(NodeState reported, UsageTotals totals) {
+    reported
+        .getGroupsList()
+        .forEach(led -> members.confirmed(led.getGroupId(), led.getTerm(), totals.getEpoch()));
     members.nodesAreAt(totals.getCatalogEpochsMap());
     spreader.setLeaderCounts(totals.getLeaderCountsMap());
   }
 
   private LedGroup state(Group group, CatalogView view) {
+    RaftReplica.Status status = group.replica().status();
+    WantedMembers actual = MembershipSteps.members(status);
     LedGroup.Builder state =
         LedGroup.newBuilder()
             .setGroupId(group.groupId())
-            .setChangedEpoch(members.changedEpoch(group.groupId()))
+            .setTerm(status.term())
+            .setMembers(actual)
+            .setChangedEpoch(members.changedEpoch(group.groupId(), actual))
             .addAllBackupSteps(backups.ended(group.groupId()))
             .setArchiveGapAtMs(archiver.gapAtMs(group.groupId()))
-            .addAllBehind(behind(group.replica().status()));
+            .addAllBehind(behind(status));
     if (view.getRemovedTenantsCount() > 0 && !group.groupId().equals(CatalogKeys.GROUP)) {
       state.addAllRemovedTenants(DataRemover.removed(group, view));
     }

@@ -256,6 +256,7 @@ public final class StorageNode {
     NodeFindings findings = new NodeFindings(directory::identity, feed, disk, tls);
     MetricsHistory history =
         NodeHistory.of(registry, log::onSync, () -> replicas.led().count(), report::mostBehind);
+    ReadProbes probes = new ReadProbes(System::nanoTime);
     NodeOperator operator =
         new NodeOperator(
             config,
@@ -265,6 +266,7 @@ public final class StorageNode {
             archives,
             disk,
             findings,
+            probes,
             feed,
             store,
             backups,
@@ -276,6 +278,15 @@ public final class StorageNode {
             MetricsHistory.STEP_MS,
             TimeUnit.MILLISECONDS);
     everySecond("checking free disk space", 1, disk::look);
+    everySecond(
+        "probing reads",
+        1,
+        () ->
+            probes.probe(
+                replicas.all().stream()
+                    .flatMap(replica -> replica.serving().stream())
+                    .map(Group::replica)
+                    .toList()));
     everySecond("reporting to the leader of meta", 1, usageReporter::tick);
     config.join().ifPresent(join -> join(config, join, network));
     bind(config, feed, operator, registry);

@@ -52,7 +52,8 @@ public final class UsageReporter {
     /** The state of the node and of the groups that it leads. */
     NodeState state();
 
-    void answered(UsageTotals totals);
+    /** Receives the response to the report that had this state. */
+    void answered(NodeState reported, UsageTotals totals);
   }
 
   public UsageReporter(
@@ -101,7 +102,8 @@ public final class UsageReporter {
       to = listeners.get(turn % listeners.size());
       report = ledger.report(nodeId, to.toString(), usages).toBuilder().setState(state).build();
     }
-    send(to, report).onComplete(totals -> answered(usages, totals), error -> failed(to, error));
+    send(to, report)
+        .onComplete(totals -> answered(state, usages, totals), error -> failed(to, error));
   }
 
   private synchronized void ended() {
@@ -122,8 +124,9 @@ public final class UsageReporter {
             });
   }
 
-  private void answered(Map<String, SortedMap<Integer, Usage>> told, UsageTotals totals) {
-    node.answered(totals);
+  private void answered(
+      NodeState state, Map<String, SortedMap<Integer, Usage>> told, UsageTotals totals) {
+    node.answered(state, totals);
     synchronized (this) {
       ledger.answered(told, totals);
       underWay = false;

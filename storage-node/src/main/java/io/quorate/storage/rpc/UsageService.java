@@ -35,6 +35,7 @@ public record UsageService(CatalogFeed feed, Groups groups, ClusterUsage usage, 
     }
     UsageTotals totals = usage.report(term, report, view, nowMs);
     return totals.toBuilder()
+        .setEpoch(view.getEpoch())
         .putAllCatalogEpochs(states.catalogEpochs())
         .putAllLeaderCounts(states.leaderCounts())
         .build();

@@ -34,6 +34,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -139,6 +140,35 @@ class ClusterMembersTest {
     assertThat(ended(job).getResult()).isEqualTo("cancelled");
     assertThat(group("g1").getReplicasList())
         .containsExactlyInAnyOrderElementsOf(group.getReplicasList());
+  }
+
+  /** As a leader of an earlier version leaves it, which applied a change that was cancelled. */
+  @Test
+  void aGroupReturnsToTheMembersOfTheCatalog() throws Exception {
+    put("before");
+    GroupRecord group = group("g1");
+    Set<String> voters = Set.copyOf(group.getReplicasList());
+    boolean added =
+        TestCluster.eventually(
+            20_000,
+            "a learner",
+            () ->
+                cluster
+                    .group(cluster.leaderOf("g1"), "g1")
+                    .orElseThrow()
+                    .replica()
+                    .changeMembers(voters, Set.of(spare(group)))
+                    .toCompletableFuture()
+                    .get());
+    assertThat(added).isTrue();
+
+    TestCluster.eventually(
+        30_000,
+        "its removal",
+        () ->
+            assertThat(cluster.replica(cluster.leaderOf("g1"), "g1").getMembersList())
+                .extracting(member -> member.getNodeId())
+                .containsExactlyInAnyOrderElementsOf(voters));
   }
 
   @Test
