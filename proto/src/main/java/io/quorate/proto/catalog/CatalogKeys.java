@@ -52,6 +52,9 @@ public final class CatalogKeys {
 
   public static final String JOIN_TOKENS = "join-token/";
 
+  /** The latest periodic cut of the data groups. It changes up to twice a second. */
+  public static final String CUT = "cut";
+
   public static final String AUDIT_SETTINGS = "audit/settings";
   public static final String AUDIT_HEADS = "audit/head/";
   public static final String AUDIT_LINES = "audit/line/";

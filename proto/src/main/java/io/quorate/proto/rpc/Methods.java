@@ -11,7 +11,9 @@ import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CompactRequest;
 import io.quorate.internal.v1.CompactResponse;
+import io.quorate.internal.v1.ConfirmRequest;
 import io.quorate.internal.v1.CreateSnapshotRequest;
+import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.ListCatalogRequest;
 import io.quorate.internal.v1.ListCatalogResponse;
 import io.quorate.internal.v1.ListSnapshotsRequest;
@@ -20,12 +22,15 @@ import io.quorate.internal.v1.LookupUserRequest;
 import io.quorate.internal.v1.MetricsReply;
 import io.quorate.internal.v1.MetricsRequest;
 import io.quorate.internal.v1.NodeStatus;
+import io.quorate.internal.v1.ObserveRequest;
+import io.quorate.internal.v1.RoundReply;
 import io.quorate.internal.v1.ShareReply;
 import io.quorate.internal.v1.ShareRequest;
 import io.quorate.internal.v1.SnapshotInfo;
 import io.quorate.internal.v1.SnapshotPiece;
 import io.quorate.internal.v1.SnapshotRequest;
 import io.quorate.internal.v1.StatusRequest;
+import io.quorate.internal.v1.TakeCutRequest;
 import io.quorate.internal.v1.TenantUsageRequest;
 import io.quorate.internal.v1.TrafficReply;
 import io.quorate.internal.v1.TrafficRequest;
@@ -98,6 +103,7 @@ public final class Methods {
   private static final ServiceName CATALOG = ServiceName.create("quorate.internal.v1.Catalog");
   private static final ServiceName USAGE = ServiceName.create("quorate.internal.v1.Usage");
   private static final ServiceName RATES = ServiceName.create("quorate.internal.v1.Rates");
+  private static final ServiceName CUTS = ServiceName.create("quorate.internal.v1.Cuts");
   private static final ServiceName HEALTH = ServiceName.create("grpc.health.v1.Health");
   private static final ServiceName NODE = ServiceName.create("quorate.internal.v1.Node");
 
@@ -177,6 +183,13 @@ public final class Methods {
       protobuf(RATES, "Share", ShareRequest.parser(), ShareReply.parser());
   public static final Method<TrafficRequest, TrafficReply> RATES_TRAFFIC =
       protobuf(RATES, "Traffic", TrafficRequest.parser(), TrafficReply.parser());
+
+  public static final Method<TakeCutRequest, Cut> CUTS_TAKE =
+      protobuf(CUTS, "Take", TakeCutRequest.parser(), Cut.parser());
+  public static final Method<ObserveRequest, RoundReply> CUTS_OBSERVE =
+      protobuf(CUTS, "Observe", ObserveRequest.parser(), RoundReply.parser());
+  public static final Method<ConfirmRequest, RoundReply> CUTS_CONFIRM =
+      protobuf(CUTS, "Confirm", ConfirmRequest.parser(), RoundReply.parser());
 
   public static final Method<StatusRequest, NodeStatus> NODE_STATUS =
       protobuf(NODE, "Status", StatusRequest.parser(), NodeStatus.parser());

@@ -6,6 +6,7 @@ import io.quorate.storage.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.mvcc.Position;
+import io.quorate.storage.mvcc.RevisionException;
 import io.quorate.storage.mvcc.Version;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,19 @@ public record StateView(StoreHandle handle, Position position, Ownership ownersh
   /** As {@link io.quorate.storage.mvcc.MvccStore#changes}. */
   public ChangePage changes(List<KeyRange> ranges, long after, ChangeBudget budget) {
     return handle.store().changes(ranges, after, budget);
+  }
+
+  /**
+   * Whether a key in some ranges has changed after a revision; also true if the history no longer
+   * shows it. Changes that were published after this view was opened may count.
+   */
+  public boolean mayHaveChanged(List<KeyRange> ranges, long after) {
+    try {
+      return after != position.revision()
+          && !changes(ranges, after, new ChangeBudget(1, 1, 0)).changes().isEmpty();
+    } catch (RevisionException e) {
+      return true;
+    }
   }
 
   /**

@@ -58,6 +58,11 @@ public final class StoreKeys {
     return prefix;
   }
 
+  /** The range of all store keys of a tenant. */
+  public static MvccStore.KeyRange rangeOf(int tenantId) {
+    return new MvccStore.KeyRange(of(tenantId), KeyPrefix.end(of(tenantId)));
+  }
+
   /**
    * The exclusive end of a key range in a shard; the end of the shard when {@code end} is empty.
    */

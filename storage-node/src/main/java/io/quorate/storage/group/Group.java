@@ -273,6 +273,11 @@ public final class Group implements AutoCloseable {
     }
   }
 
+  /** Holds back this replica's new log entries until the caller releases the hold. */
+  public Hold holdProposals() {
+    return proposer.hold();
+  }
+
   /**
    * Compacts the history below a revision, at the leader; fails with a {@link QuorateException},
    * such as REVISION_IN_FUTURE.

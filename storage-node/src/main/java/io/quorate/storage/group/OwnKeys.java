@@ -1,12 +1,15 @@
 package io.quorate.storage.group;
 
+import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Entry;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
+import io.quorate.storage.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.mvcc.Version;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,6 +27,17 @@ public record OwnKeys(StateView view) {
   public Optional<Entry> get(byte[] key) {
     Version version = view.get(StoreKeys.ownKey(key), revision());
     return Optional.ofNullable(version).map(found -> found.entry(key, 0));
+  }
+
+  /** Whether any key but one may have changed after a revision. */
+  public boolean mayHaveChangedBesides(byte[] key, long after) {
+    byte[] ignored = StoreKeys.ownKey(key);
+    byte[] first = StoreKeys.ownKey(new byte[0]);
+    return view.mayHaveChanged(
+        List.of(
+            new KeyRange(first, ignored),
+            new KeyRange(Arrays.copyOf(ignored, ignored.length + 1), KeyPrefix.end(first))),
+        after);
   }
 
   /**

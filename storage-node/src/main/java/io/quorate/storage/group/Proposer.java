@@ -39,6 +39,7 @@ final class Proposer {
   private final WriteQueue queue;
   private final Set<EntryInFlight> underWay = new LinkedHashSet<>();
   private int entries; // dequeued and not yet completed; underWay lags behind it
+  private final Set<Hold> holds = new LinkedHashSet<>();
   private @Nullable ErrorCode ended;
 
   /**
@@ -90,13 +91,36 @@ final class Proposer {
     lost.forEach(entry -> entry.lost(detail));
   }
 
+  /** Holds back new entries until the hold is released; writes are queued meanwhile. */
+  Hold hold() {
+    Hold hold = new Hold(this::release);
+    boolean isDrained;
+    synchronized (this) {
+      holds.add(hold);
+      isDrained = entries == 0;
+    }
+    if (isDrained) {
+      hold.markDrained();
+    }
+    return hold;
+  }
+
+  private void release(Hold hold) {
+    List<QueuedCommands> next;
+    synchronized (this) {
+      holds.remove(hold);
+      next = takeNext();
+    }
+    send(next);
+  }
+
   synchronized int queuedOperations() {
     return queue.operations();
   }
 
   /** Dequeues the batch for the next entry, empty when none may be sent; under the lock. */
   private List<QueuedCommands> takeNext() {
-    if (queue.isEmpty() || !mayPropose()) {
+    if (queue.isEmpty() || !holds.isEmpty() || !mayPropose()) {
       return List.of();
     }
     entries++;
@@ -146,11 +170,14 @@ final class Proposer {
 
   private void answered(EntryInFlight entry) {
     List<QueuedCommands> next;
+    List<Hold> drained;
     synchronized (this) {
       underWay.remove(entry);
       entries--;
+      drained = entries == 0 && !holds.isEmpty() ? List.copyOf(holds) : List.of();
       next = takeNext();
     }
     send(next);
+    drained.forEach(Hold::markDrained);
   }
 }

@@ -19,6 +19,8 @@ final class LocalCatalog {
   private boolean caughtUp;
   private long publishedRevision = -1;
   private @Nullable CatalogContent latest;
+  // The latest content has all changes up to this revision.
+  private long checkedRevision;
 
   LocalCatalog(Replicas replicas, CatalogFeed feed) {
     this.replicas = replicas;
@@ -34,24 +36,34 @@ final class LocalCatalog {
     if (!caughtUp) {
       caughtUp = meta.replica().status().isCaughtUp();
     }
-    if (caughtUp && meta.machine().position().revision() != publishedRevision) {
+    if (caughtUp) {
       CatalogView view = read(meta).view();
-      publishedRevision = view.getRevision();
-      feed.publish(view);
+      if (view.getRevision() != publishedRevision) {
+        publishedRevision = view.getRevision();
+        feed.publish(view);
+      }
     }
   }
 
   /**
    * Reads the local catalog, without users and other bulk records. Cached until the group's next
-   * write, since it is read several times a second and may be large.
+   * write, since it is read several times a second and may be large. The frequent writes of the
+   * periodic cut do not count.
    */
   CatalogContent read(Group meta) {
     CatalogContent known = latest;
-    if (known == null || known.view().getRevision() != meta.machine().position().revision()) {
+    long revision = meta.machine().position().revision();
+    if (known == null || (revision != checkedRevision && hasChanged(meta))) {
       known = readAnew(meta);
       latest = known;
     }
+    checkedRevision = revision;
     return known;
+  }
+
+  private boolean hasChanged(Group meta) {
+    byte[] cut = CatalogKeys.bytes(CatalogKeys.CUT);
+    return meta.readOwnLocally(keys -> keys.mayHaveChangedBesides(cut, checkedRevision));
   }
 
   private static CatalogContent readAnew(Group meta) {

@@ -20,6 +20,11 @@ import io.quorate.storage.backup.Archiver;
 import io.quorate.storage.backup.BackupStore;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.config.NodeConfig;
+import io.quorate.storage.cut.CutCoordinator;
+import io.quorate.storage.cut.CutParticipant;
+import io.quorate.storage.cut.CutRecorder;
+import io.quorate.storage.cut.CutRounds;
+import io.quorate.storage.cut.CutService;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.group.Housekeeping;
 import io.quorate.storage.health.NodeStates;
@@ -47,6 +52,7 @@ import io.quorate.storage.rpc.ClusterJoin;
 import io.quorate.storage.rpc.DataService;
 import io.quorate.storage.rpc.HealthService;
 import io.quorate.storage.rpc.KvService;
+import io.quorate.storage.rpc.PeerCalls;
 import io.quorate.storage.rpc.RatesService;
 import io.quorate.storage.rpc.RpcServer;
 import io.quorate.storage.rpc.UsageReporter;
@@ -109,6 +115,7 @@ public final class StorageNode {
   private final Archiver archiver;
   private final Reconciler reconciler;
   private final CatalogService catalogService;
+  private final CutService cutService;
   private final ClusterUsage clusterUsage = new ClusterUsage();
   private final NodeStates nodeStates = new NodeStates();
   private final CatalogFollower follower;
@@ -177,6 +184,15 @@ public final class StorageNode {
                 config.raft().historyMs(),
                 config.cluster().masterKeys(),
                 config.backup().ownerRestores()));
+    PeerCalls peerCalls = new PeerCalls(vertx, network.clientOptions(), secret, network::addresses);
+    CutParticipant cutParticipant = new CutParticipant(replicas);
+    CutCoordinator cuts =
+        new CutCoordinator(
+            feed, CutRounds.of(nodeId, cutParticipant, peerCalls), System::currentTimeMillis);
+    this.cutService = new CutService(cuts, cutParticipant);
+    CutRecorder cutRecorder =
+        new CutRecorder(
+            cuts, feed, replicas, () -> config.backup().archiveMs() > 0 && !disk.getAsBoolean());
     MembershipSteps members = new MembershipSteps(nodeId);
     BackupStore store = new BackupStore(config.backup());
     BackgroundThrottle backupThrottle =
@@ -277,6 +293,12 @@ public final class StorageNode {
             0,
             MetricsHistory.STEP_MS,
             TimeUnit.MILLISECONDS);
+    var unusedCuts =
+        scheduler.scheduleWithFixedDelay(
+            new RepeatedTask("recording a cut", cutRecorder::tick),
+            0,
+            CutRecorder.INTERVAL_MS,
+            TimeUnit.MILLISECONDS);
     everySecond("checking free disk space", 1, disk::look);
     everySecond(
         "probing reads",
@@ -371,6 +393,7 @@ public final class StorageNode {
                     catalogService,
                     new UsageService(feed, replicas, clusterUsage, nodeStates),
                     new RatesService(feed, replicas, new RateShares(System::nanoTime)),
+                    cutService,
                     operator,
                     raft.transport()::bind),
                 List.of(

@@ -40,7 +40,14 @@ public final class LocalReplica implements RaftReplica {
   private volatile long term;
 
   /** Replays what the log has beyond the state machine's position, as after a restart. */
+  private final String groupId;
+
   public LocalReplica(LocalLog log, StateMachine machine) {
+    this("g1", log, machine);
+  }
+
+  public LocalReplica(String groupId, LocalLog log, StateMachine machine) {
+    this.groupId = groupId;
     this.log = log;
     this.machine = machine;
     this.appliedIndex = 0;
@@ -66,7 +73,7 @@ public final class LocalReplica implements RaftReplica {
 
   @Override
   public String groupId() {
-    return "g1";
+    return groupId;
   }
 
   @Override

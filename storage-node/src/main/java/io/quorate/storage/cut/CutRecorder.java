@@ -1,0 +1,166 @@
+package io.quorate.storage.cut;
+
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.Cut;
+import io.quorate.internal.v1.CutRecord;
+import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.HistoryPoint;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.op.Entry;
+import io.quorate.storage.catalog.CatalogFeed;
+import io.quorate.storage.command.Command;
+import io.quorate.storage.command.CommandResult;
+import io.quorate.storage.group.Group;
+import io.quorate.storage.rpc.Groups;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes periodic cuts of the data groups at the leader of {@code meta}, and writes them to {@link
+ * CatalogKeys#CUT}, whose history is thereby a timeline of the cluster. A cut that equals the last
+ * record is written only now and then. Each write is guarded by the key's revision from before the
+ * cut, so the records are in the order of their instants.
+ *
+ * <p>Thread-safe. One cut is in flight at a time.
+ */
+public final class CutRecorder {
+  /** How often {@link #tick} is to be called. */
+  public static final long INTERVAL_MS = 500;
+
+  private static final Logger LOG = LoggerFactory.getLogger(CutRecorder.class);
+  private static final long UNCHANGED_INTERVAL_MS = 10_000;
+
+  private final CutCoordinator cuts;
+  private final CatalogFeed feed;
+  private final Groups groups;
+  private final BooleanSupplier isEnabled;
+  private final AtomicBoolean inFlight = new AtomicBoolean();
+  private final AtomicBoolean isRequested = new AtomicBoolean();
+  private volatile @Nullable Written written;
+
+  /**
+   * This recorder's last record.
+   *
+   * @param untilMs the last time at which the groups were seen at the cut's points
+   */
+  private record Written(long term, long modRevision, Cut cut, long untilMs) {}
+
+  /**
+   * Creates a recorder that does nothing until it is ticked.
+   *
+   * @param isEnabled while false, no cuts are taken
+   */
+  public CutRecorder(
+      CutCoordinator cuts, CatalogFeed feed, Groups groups, BooleanSupplier isEnabled) {
+    this.cuts = cuts;
+    this.feed = feed;
+    this.groups = groups;
+    this.isEnabled = isEnabled;
+  }
+
+  /** Makes the next cut that begins be recorded, even if no group has changed. */
+  public void recordSoon() {
+    isRequested.set(true);
+  }
+
+  /**
+   * Takes a cut and records it if needed, if this node leads {@code meta} and no cut is in flight.
+   *
+   * @return completes when that has ended; a failure is logged, and the next tick retries
+   */
+  public CompletionStage<?> tick() {
+    CatalogView view = feed.current().filter(FormatLevel.RECOVERY::isActiveIn).orElse(null);
+    Group meta =
+        groups.serving(CatalogKeys.GROUP).filter(group -> group.replica().isLeader()).orElse(null);
+    if (view == null
+        || meta == null
+        || !isEnabled.getAsBoolean()
+        || !inFlight.compareAndSet(false, true)) {
+      return CompletableFuture.completedStage(false);
+    }
+    boolean isForced = isRequested.getAndSet(false);
+    return CompletableFuture.completedStage(meta)
+        .thenCompose(leader -> record(leader, view, isForced))
+        .handle(
+            (isRecorded, error) -> {
+              if (error != null) {
+                LOG.debug("cut not recorded, retrying at the next tick", error);
+              }
+              if (isForced && !Boolean.TRUE.equals(isRecorded)) {
+                isRequested.set(true);
+              }
+              inFlight.set(false);
+              return true;
+            });
+  }
+
+  /** Completes with whether a record was written. */
+  private CompletionStage<Boolean> record(Group meta, CatalogView view, boolean isForced) {
+    long term = meta.replica().status().term();
+    long modRevision =
+        meta.readOwnLocally(keys -> keys.get(key()).map(Entry::modRevision).orElse(0L));
+    Written last = written;
+    Written own =
+        last != null && last.term() == term && last.modRevision() == modRevision ? last : null;
+    // While the cluster is idle, one round per cut is enough.
+    Map<String, HistoryPoint> expected =
+        own != null && own.untilMs() > own.cut().getAtMs() ? own.cut().getGroupsMap() : Map.of();
+    return cuts.takePartial(dataGroups(view), expected)
+        .thenCompose(
+            cut -> {
+              if (cut.getGroupsCount() == 0) {
+                return CompletableFuture.completedStage(false);
+              }
+              if (own == null || !own.cut().getGroupsMap().equals(cut.getGroupsMap())) {
+                return write(meta, term, modRevision, cut, own == null ? 0 : own.untilMs());
+              }
+              if (isForced
+                  || Math.abs(cut.getAtMs() - own.cut().getAtMs()) >= UNCHANGED_INTERVAL_MS) {
+                return write(meta, term, modRevision, cut, cut.getAtMs());
+              }
+              written = new Written(term, modRevision, own.cut(), cut.getAtMs());
+              return CompletableFuture.completedStage(false);
+            });
+  }
+
+  private CompletionStage<Boolean> write(
+      Group meta, long term, long modRevision, Cut cut, long previousUntilMs) {
+    byte[] value =
+        CutRecord.newBuilder()
+            .setCut(cut)
+            .setPreviousUntilMs(previousUntilMs)
+            .build()
+            .toByteArray();
+    return meta.propose(
+            new Command.Transact(
+                List.of(new Command.Guard(key(), modRevision)),
+                List.of(new Command.Mutation(key(), false, value))))
+        .thenApply(
+            result -> {
+              if (result instanceof CommandResult.Committed committed) {
+                written = new Written(term, committed.revision(), cut, cut.getAtMs());
+                return true;
+              }
+              return false;
+            });
+  }
+
+  private static List<String> dataGroups(CatalogView view) {
+    return view.getGroupsList().stream()
+        .map(GroupRecord::getGroupId)
+        .filter(groupId -> !groupId.equals(CatalogKeys.GROUP))
+        .toList();
+  }
+
+  private static byte[] key() {
+    return CatalogKeys.bytes(CatalogKeys.CUT);
+  }
+}
