@@ -106,6 +106,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
       if (GrpcRequests.rejectsCompressed(request)) {
         exchange.dropBody();
       } else {
+        GrpcRequests.cancelOnDisconnect(request);
         grpc.handle(request);
       }
     } else if (dataRoute != null) {

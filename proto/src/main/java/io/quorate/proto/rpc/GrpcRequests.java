@@ -3,14 +3,17 @@ package io.quorate.proto.rpc;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.StreamResetException;
+import io.vertx.core.http.impl.Http2ServerRequest;
+import io.vertx.grpc.common.GrpcError;
 import io.vertx.grpc.common.GrpcWriteStream;
 import io.vertx.grpc.common.impl.Utils;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What Vert.x gRPC lacks: checks of a call's headers before its messages are read, and a timeout
- * for opening a call.
+ * What Vert.x gRPC lacks: checks of a call's headers before its messages are read, a timeout for
+ * opening a call, and notice of a caller that has disconnected.
  */
 public final class GrpcRequests {
   /** The compression flag and the length that precede each message. */
@@ -73,6 +76,25 @@ public final class GrpcRequests {
     request.response().putHeader("grpc-accept-encoding", IDENTITY);
     reject(request, UNIMPLEMENTED, "invalid_argument", "compressed messages are not supported");
     return true;
+  }
+
+  /**
+   * Cancels a call when its connection closes, as if the caller had reset it. Vert.x does not
+   * notify a call whose request is complete, and then throws a NullPointerException at its
+   * response.
+   */
+  public static void cancelOnDisconnect(HttpServerRequest request) {
+    if (request instanceof Http2ServerRequest stream) {
+      request
+          .response()
+          .closeHandler(
+              closed -> {
+                if (!stream.response().ended()) {
+                  stream.handleException(
+                      new StreamResetException(GrpcError.CANCELLED.http2ResetCode));
+                }
+              });
+    }
   }
 
   /**

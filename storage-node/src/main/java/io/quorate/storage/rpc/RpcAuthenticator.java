@@ -32,6 +32,7 @@ record RpcAuthenticator(
 
   @Override
   public void handle(HttpServerRequest request) {
+    GrpcRequests.cancelOnDisconnect(request);
     if (!GrpcRequests.isCall(request)
         || !MEDIA_TYPES.contains(request.getHeader(HttpHeaders.CONTENT_TYPE))) {
       request.response().setStatusCode(415).end();
