@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
@@ -161,6 +162,15 @@ public final class MasterKeys {
         "a master key must be "
             + KEY_BYTES
             + " bytes in base64; create one with: openssl rand -base64 32");
+  }
+
+  /**
+   * The ids of the keys, which reveal nothing about them: the one that encrypts, then the others
+   * sorted.
+   */
+  public List<String> keyIds() {
+    return Stream.concat(keys.keySet().stream().limit(1), keys.keySet().stream().skip(1).sorted())
+        .toList();
   }
 
   /** Shows only the key ids, which reveal nothing about the keys. */

@@ -10,6 +10,7 @@ import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.JobRecordOrBuilder;
+import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
@@ -129,6 +130,7 @@ final class MemberChanges {
       catalog
           .get(CatalogKeys.CLUSTER, ClusterRecord.parser())
           .ifPresent(cluster -> recovered(cluster, catalog));
+      markLost(group, wanted.getSurvivor(), catalog);
     }
     long epoch = CatalogNumbers.nextEpoch(catalog);
     GroupChange.Builder change =
@@ -147,6 +149,15 @@ final class MemberChanges {
         .filter(nodeId -> !group.getReplicasList().contains(nodeId))
         .forEach(nodeId -> next.addReplicas(nodeId).putJoined(nodeId, epoch));
     catalog.put(CatalogKeys.group(group.getGroupId()), next.build());
+  }
+
+  /** Marks the other members of {@code meta}, so that health never advises to start them. */
+  private static void markLost(GroupRecord meta, String survivor, CatalogTransaction catalog) {
+    for (NodeRecord node : catalog.nodes()) {
+      if (meta.getReplicasList().contains(node.getNodeId()) && !node.getNodeId().equals(survivor)) {
+        catalog.put(CatalogKeys.node(node.getNodeId()), node.toBuilder().setLost(true).build());
+      }
+    }
   }
 
   private static void recovered(ClusterRecord cluster, CatalogTransaction catalog) {

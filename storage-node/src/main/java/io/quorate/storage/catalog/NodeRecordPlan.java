@@ -41,6 +41,7 @@ public final class NodeRecordPlan {
                   next.setAddress(self.getAddress())
                       .setMetricsAddress(self.getMetricsAddress())
                       .setZone(self.getZone())
+                      .clearLost()
                       .setFormatLevel(self.getFormatLevel()));
       if (!next.build().equals(node)) {
         String key = CatalogKeys.node(node.getNodeId());

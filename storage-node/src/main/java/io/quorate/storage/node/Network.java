@@ -1,5 +1,7 @@
 package io.quorate.storage.node;
 
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.RaftHello;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.config.HostPort;
@@ -10,24 +12,30 @@ import io.quorate.storage.config.NodeConfig;
 import io.quorate.storage.identity.ClusterKey;
 import io.quorate.storage.identity.NodeIdentity;
 import io.quorate.storage.identity.PeerIdentities;
+import io.quorate.storage.raft.transport.RaftTransport;
 import io.quorate.storage.raft.transport.RaftTransportOptions;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.net.SocketAddress;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Addresses and connection options of other nodes. Addresses come from the catalog once it is
  * known, and until then from the configuration and from the catalog of the previous run.
  * Thread-safe.
+ *
+ * @param processId tells this process from another one with the same data directory
  */
 record Network(
     NodeConfig config,
+    String processId,
     CatalogFeed feed,
     Supplier<NodeIdentity> identity,
     Optional<LiveCredentials> tls,
@@ -38,6 +46,10 @@ record Network(
    * nodes moved while the catalog had no leader.
    */
   List<SocketAddress> addresses(String nodeId) {
+    if (nodeId.equals(config.node().id())) {
+      // The catalog of a copied cluster still has the original's address.
+      return List.of(config.node().advertise().socketAddress());
+    }
     Stream<HostPort> recorded =
         feed.current().stream()
             .flatMap(view -> view.getNodesList().stream())
@@ -82,6 +94,28 @@ record Network(
         : known;
   }
 
+  /**
+   * Closes the streams of removed nodes. A node with a replica of {@code meta} keeps a stream to
+   * each other node, so that as leader it can tell a node that has moved from a copy of one.
+   */
+  void followCatalog(RaftTransport transport) {
+    CatalogView view = feed.current().orElse(null);
+    if (view == null) {
+      return;
+    }
+    Set<String> others =
+        view.getNodesList().stream()
+            .map(NodeRecord::getNodeId)
+            .collect(Collectors.toCollection(HashSet::new));
+    if (!others.remove(config.node().id())) {
+      others.clear();
+    }
+    transport.retain(others);
+    if (identity.get().replicas().containsKey(CatalogKeys.GROUP)) {
+      others.forEach(transport::connect);
+    }
+  }
+
   RaftTransportOptions transportOptions(Vertx vertx, PeerIdentities peers) {
     return new RaftTransportOptions(
         vertx,
@@ -92,12 +126,14 @@ record Network(
         clientOptions());
   }
 
-  private static RaftHello self(NodeIdentity identity) {
+  private RaftHello self(NodeIdentity identity) {
     return RaftHello.newBuilder()
         .setClusterName(identity.clusterName())
         .setClusterId(identity.clusterId())
         .setNodeId(identity.nodeId())
         .setNodeIncarnation(identity.incarnation())
+        .setProcessId(processId)
+        .setAddress(config.node().advertise().toString())
         .build();
   }
 

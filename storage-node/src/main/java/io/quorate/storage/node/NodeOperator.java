@@ -26,8 +26,10 @@ import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.backup.BackupStore;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.config.NodeConfig;
+import io.quorate.storage.config.SharedSettings;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.identity.DataDirectory;
+import io.quorate.storage.raft.transport.RaftTransport;
 import io.quorate.storage.rpc.InboundCall;
 import io.quorate.storage.rpc.Service;
 import io.vertx.grpc.server.GrpcServer;
@@ -50,6 +52,7 @@ record NodeOperator(
     DiskSpace disk,
     NodeFindings findings,
     ReadProbes probes,
+    RaftTransport transport,
     CatalogFeed feed,
     BackupStore backups,
     BackupSteps copies,
@@ -90,6 +93,8 @@ record NodeOperator(
             .setVersion(SoftwareVersion.current())
             .setUptimeMs(ManagementFactory.getRuntimeMXBean().getUptime())
             .setStartedAtMs(startedAtMs)
+            .setTimeMs(System.currentTimeMillis())
+            .putAllSharedSettings(SharedSettings.of(config))
             .setClusterId(directory.identity().clusterId())
             .setDiskFreeBytes(disk.freeBytes())
             .setDiskTotalBytes(disk.totalBytes());
@@ -104,6 +109,7 @@ record NodeOperator(
     }
     return status
         .addAllFindings(findings.current())
+        .addAllDuplicates(transport.duplicates())
         .addAllCopies(copies.progress())
         .setCertificateExpiresAtMs(
             findings.tls().map(tls -> tls.state().expiresAt().toEpochMilli()).orElse(0L))

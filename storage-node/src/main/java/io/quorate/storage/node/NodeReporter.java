@@ -55,6 +55,7 @@ record NodeReporter(
     return NodeState.newBuilder()
         .setNode(self.get())
         .setNodeStartedAtMs(startedAtMs)
+        .setProcessId(network.processId())
         .setCatalogEpoch(members.catalogEpoch())
         .addAllGroups(replicas.led().map(group -> state(group, view)).toList())
         .build();

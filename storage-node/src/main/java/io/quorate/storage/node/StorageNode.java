@@ -65,6 +65,7 @@ import io.vertx.core.VertxOptions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -145,7 +146,13 @@ public final class StorageNode {
     PeerIdentities peers = new PeerIdentities(directory.identity(), config.peers().keySet());
     Optional<LiveCredentials> tls = config.tls().map(files -> credentials(vertx, files));
     Network network =
-        new Network(config, feed, directory::identity, tls, new ServiceRecords(vertx));
+        new Network(
+            config,
+            UUID.randomUUID().toString(),
+            feed,
+            directory::identity,
+            tls,
+            new ServiceRecords(vertx));
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     BackgroundThrottle throttle = throttle(SNAPSHOT_BYTES_PER_SECOND, registry, log);
     this.raft =
@@ -283,6 +290,7 @@ public final class StorageNode {
             disk,
             findings,
             probes,
+            raft.transport(),
             feed,
             store,
             backups,
@@ -300,6 +308,7 @@ public final class StorageNode {
             CutRecorder.INTERVAL_MS,
             TimeUnit.MILLISECONDS);
     everySecond("checking free disk space", 1, disk::look);
+    everySecond("connecting to nodes", 1, () -> network.followCatalog(raft.transport()));
     everySecond(
         "probing reads",
         1,
@@ -391,7 +400,7 @@ public final class StorageNode {
                 List.of(
                     new DataService(replicas, registry),
                     catalogService,
-                    new UsageService(feed, replicas, clusterUsage, nodeStates),
+                    new UsageService(feed, replicas, clusterUsage, nodeStates, raft.transport()),
                     new RatesService(feed, replicas, new RateShares(System::nanoTime)),
                     cutService,
                     operator,

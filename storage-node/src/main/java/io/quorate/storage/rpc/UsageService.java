@@ -1,14 +1,18 @@
 package io.quorate.storage.rpc;
 
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.NodeRecord;
+import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.TenantUsageRequest;
 import io.quorate.internal.v1.UsageReport;
 import io.quorate.internal.v1.UsageTotals;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.health.NodeStates;
 import io.quorate.storage.quota.ClusterUsage;
+import io.quorate.storage.raft.transport.RaftTransport;
 import io.vertx.grpc.server.GrpcServer;
 import java.util.concurrent.TimeUnit;
 
@@ -16,8 +20,10 @@ import java.util.concurrent.TimeUnit;
  * {@code quorate.internal.v1.Usage}, at the leader of {@code meta}.
  *
  * @param states receives the node states in the reports
+ * @param transport knows which process is a node
  */
-public record UsageService(CatalogFeed feed, Groups groups, ClusterUsage usage, NodeStates states)
+public record UsageService(
+    CatalogFeed feed, Groups groups, ClusterUsage usage, NodeStates states, RaftTransport transport)
     implements Service {
 
   @Override
@@ -31,6 +37,7 @@ public record UsageService(CatalogFeed feed, Groups groups, ClusterUsage usage, 
     long term = leaderTerm(view);
     long nowMs = nowMs();
     if (report.hasState()) {
+      requireOnlyProcess(report.getState());
       states.report(term, report.getState(), nowMs);
     }
     UsageTotals totals = usage.report(term, report, view, nowMs);
@@ -39,6 +46,17 @@ public record UsageService(CatalogFeed feed, Groups groups, ClusterUsage usage, 
         .putAllCatalogEpochs(states.catalogEpochs())
         .putAllLeaderCounts(states.leaderCounts())
         .build();
+  }
+
+  /** A second process must not replace the node's address in the catalog, nor its reports. */
+  private void requireOnlyProcess(NodeState state) {
+    NodeRecord node = state.getNode();
+    transport
+        .refusalAsDuplicate(node.getNodeId(), state.getProcessId(), node.getAddress())
+        .ifPresent(
+            refusal -> {
+              throw ErrorCode.CONFLICT.error(refusal);
+            });
   }
 
   private UsageTotals get(TenantUsageRequest request) {

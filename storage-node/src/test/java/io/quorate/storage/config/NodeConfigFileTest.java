@@ -75,6 +75,25 @@ class NodeConfigFileTest {
   }
 
   @Test
+  void sharedSettingsHaveFingerprintsOfKeysAndNoPaths() throws IOException {
+    String key = MasterKeys.newKey();
+    Files.writeString(directory.resolve("a.key"), key);
+    Files.writeString(directory.resolve("b.key"), MasterKeys.newKey());
+
+    Map<String, String> shared = shared("{directory: here, key_file: a.key}");
+
+    assertThat(shared.toString()).doesNotContain(key);
+    assertThat(shared("{directory: there, key_file: a.key}")).isEqualTo(shared);
+    assertThat(shared("{directory: here, key_file: b.key}")).isNotEqualTo(shared);
+    assertThat(shared("{key_file: a.key}")).containsEntry("backup store", "none");
+    assertThat(shared("{s3: {bucket: b, prefix: p/}}")).containsEntry("backup store", "s3://b/p");
+  }
+
+  private Map<String, String> shared(String backup) throws IOException {
+    return SharedSettings.of(read(GOOD + "backup: " + backup, Map.of()));
+  }
+
+  @Test
   void warnsWithoutAMasterKey() throws IOException {
     ListAppender<ILoggingEvent> lines = new ListAppender<>();
     lines.start();
@@ -225,7 +244,8 @@ class NodeConfigFileTest {
 
   @Test
   void takesTheNamesOfPeersAsWritten() throws IOException {
-    assertThat(read(GOOD.replace("n2:", "no:"), Map.of()).peers()).containsOnlyKeys("n1", "no", "n3");
+    assertThat(read(GOOD.replace("n2:", "no:"), Map.of()).peers())
+        .containsOnlyKeys("n1", "no", "n3");
   }
 
   @ParameterizedTest

@@ -1,6 +1,7 @@
 package io.quorate.storage.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.Actor;
@@ -12,11 +13,14 @@ import io.quorate.internal.v1.ListCatalogRequest;
 import io.quorate.internal.v1.ListCatalogResponse;
 import io.quorate.internal.v1.ListSnapshotsRequest;
 import io.quorate.internal.v1.LookupUserRequest;
+import io.quorate.internal.v1.NodeRecord;
+import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.SnapshotInfo;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.internal.v1.TransferLeaderRequest;
 import io.quorate.internal.v1.UpdateTenantRequest;
+import io.quorate.internal.v1.UsageReport;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.internal.v1.health.HealthCheckRequest;
 import io.quorate.internal.v1.health.HealthCheckResponse.ServingStatus;
@@ -102,6 +106,42 @@ class ClusterLifeTest {
       assertThat(cluster.catalog(node).getCluster().getClusterId()).isEqualTo(clusterId);
       assertThat(cluster.status(node).getClusterId()).isEqualTo(clusterId);
     }
+  }
+
+  @Test
+  void theReportOfASecondProcessOfANodeIsRejectedAndNamed() {
+    String leader = cluster.leaderOf("meta");
+    for (NodeRecord node : cluster.catalog(leader).getNodesList()) {
+      NodeState copy =
+          NodeState.newBuilder()
+              .setNode(node.toBuilder().setAddress("127.0.0.1:1"))
+              .setProcessId("a copy of " + node.getNodeId())
+              .build();
+      UsageReport report =
+          UsageReport.newBuilder().setNodeId(node.getNodeId()).setState(copy).build();
+
+      assertThatThrownBy(
+              () ->
+                  cluster
+                      .calls()
+                      .call(cluster.addressOf(leader), Methods.USAGE_REPORT, report, Map.of()))
+          .hasMessageContaining("another process has been running as node " + node.getNodeId());
+    }
+    TestCluster.eventually(
+        10_000,
+        "all duplicates",
+        () -> assertThat(cluster.status(leader).getDuplicatesList()).hasSize(3));
+  }
+
+  @Test
+  void nodesReportTheirSharedSettingsAndTheirClocks() {
+    long before = System.currentTimeMillis();
+    NodeStatus status = cluster.status("n1");
+
+    assertThat(status.getTimeMs()).isBetween(before, System.currentTimeMillis());
+    assertThat(status.getSharedSettingsMap())
+        .containsEntry("backup store", "a directory")
+        .isEqualTo(cluster.status("n2").getSharedSettingsMap());
   }
 
   @Test

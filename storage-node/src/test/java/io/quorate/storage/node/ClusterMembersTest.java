@@ -241,6 +241,7 @@ class ClusterMembersTest {
         60_000,
         "recovery of meta",
         () -> assertThat(group("meta").getReplicasList()).containsExactly(survivor));
+    assertThat(lostNodes()).hasSize(2).isSubsetOf(meta).doesNotContain(survivor);
     JobRecord job =
         change(group, WantedMembers.newBuilder().addVoters(survivor).setSurvivor(survivor));
     assertThat(ended(job).getResult()).isEqualTo("ok");
@@ -253,6 +254,8 @@ class ClusterMembersTest {
     cluster.start(back);
     Path replica = cluster.directoryOf(back).resolve("groups").resolve("g1");
     TestCluster.eventually(30_000, "deletion", () -> assertThat(replica).doesNotExist());
+    TestCluster.eventually(
+        20_000, "its report", () -> assertThat(lostNodes()).doesNotContain(back));
     assertThat(get()).isEqualTo("after");
     cluster.stop(survivor);
     cluster.start(survivor);
@@ -267,6 +270,13 @@ class ClusterMembersTest {
             .ask(cluster.config(nodeId));
     assertThat(confirmed).isEqualTo(typed.equals("recover meta"));
     return out.toString(StandardCharsets.UTF_8);
+  }
+
+  private List<String> lostNodes() {
+    return cluster.catalog(cluster.leaderOf("meta")).getNodesList().stream()
+        .filter(NodeRecord::getLost)
+        .map(NodeRecord::getNodeId)
+        .toList();
   }
 
   private List<String> nodes() {

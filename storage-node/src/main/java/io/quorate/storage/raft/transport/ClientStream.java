@@ -1,6 +1,7 @@
 package io.quorate.storage.raft.transport;
 
 import com.google.protobuf.Message;
+import io.quorate.internal.v1.RaftHello;
 import io.quorate.storage.stream.FrameWriter;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
@@ -34,6 +35,7 @@ final class ClientStream {
   private record PendingCall(ReplyHandler handler, long deadlineNanos) {}
 
   private final String peer;
+  private final RaftHello hello;
   private final Context context;
   private final GrpcClientRequest<Buffer, Buffer> request;
   private final HttpConnection connection;
@@ -47,17 +49,29 @@ final class ClientStream {
   private long tickedNanos = System.nanoTime();
 
   ClientStream(
-      String peer,
+      RaftHello hello,
       Context context,
       GrpcClientRequest<Buffer, Buffer> request,
       Consumer<String> onClosed) {
-    this.peer = peer;
+    this.peer = hello.getNodeId();
+    this.hello = hello;
     this.context = context;
     this.request = request;
     this.connection = request.connection();
     this.onClosed = onClosed;
     this.writer =
         new FrameWriter(context, request, MAX_QUEUED_BYTES, e -> close("writing failed: " + e));
+  }
+
+  /** The hello of the process at the other end. */
+  RaftHello hello() {
+    return hello;
+  }
+
+  /** Runs an action if the peer replies to a ping that is sent from now on. */
+  void ifAlive(Runnable action) {
+    context.runOnContext(
+        ignored -> connection.ping(Buffer.buffer(new byte[8])).onSuccess(pong -> action.run()));
   }
 
   /** True even when the send queue is full, which rejects non-urgent calls by itself. */

@@ -96,9 +96,9 @@ final class PeerLink {
     this.listener = listener;
   }
 
-  boolean isReady() {
+  @Nullable ClientStream openStream() {
     ClientStream current = stream;
-    return current != null && current.isOpen();
+    return current != null && current.isOpen() ? current : null;
   }
 
   /** See {@link RaftTransport#call}. */
@@ -126,8 +126,16 @@ final class PeerLink {
     }
   }
 
-  /** Closes the current stream; the link then reconnects. */
-  void disconnect(String reason) {
+  /** Closes the current stream; the link then reconnects, to the peer's likeliest address first. */
+  void reconnect(String reason) {
+    context.runOnContext(
+        ignored -> {
+          misses = 0;
+          disconnect(reason);
+        });
+  }
+
+  private void disconnect(String reason) {
     ClientStream current = stream;
     if (current != null) {
       current.close(reason);
@@ -141,12 +149,13 @@ final class PeerLink {
     }
   }
 
-  void close() {
+  void close(String reason) {
     context.runOnContext(
         ignored -> {
           state = State.CLOSED;
           attempt++;
-          disconnect("this node is shutting down");
+          cancelGreeting();
+          disconnect(reason);
         });
   }
 
@@ -209,13 +218,17 @@ final class PeerLink {
 
   private void failed(long mine, String reason) {
     if (mine == attempt && state == State.CONNECTING) {
-      GrpcClientRequest<Buffer, Buffer> unanswered = greeting;
-      greeting = null;
-      if (unanswered != null) {
-        unanswered.cancel();
-      }
+      cancelGreeting();
       misses++;
       pause(nextPause(), reason);
+    }
+  }
+
+  private void cancelGreeting() {
+    GrpcClientRequest<Buffer, Buffer> unanswered = greeting;
+    greeting = null;
+    if (unanswered != null) {
+      unanswered.cancel();
     }
   }
 
@@ -299,14 +312,14 @@ final class PeerLink {
         if (refusal != null) {
           refused(refusal);
         } else {
-          ready();
+          ready(hello);
         }
       }
     }
 
-    private void ready() {
+    private void ready(RaftHello hello) {
       ClientStream ready =
-          new ClientStream(peer, context, request, reason -> streamClosed(mine, reason));
+          new ClientStream(hello, context, request, reason -> streamClosed(mine, reason));
       opened = ready;
       greeting = null;
       state = State.READY;

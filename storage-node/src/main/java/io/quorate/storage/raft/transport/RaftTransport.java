@@ -2,6 +2,7 @@ package io.quorate.storage.raft.transport;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.quorate.internal.v1.DuplicateProcess;
 import io.quorate.internal.v1.RaftHello;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.tls.ClusterCertificate;
@@ -15,6 +16,9 @@ import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerRequest;
 import io.vertx.grpc.server.GrpcServerResponse;
 import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
@@ -29,12 +33,16 @@ import org.slf4j.LoggerFactory;
  * arbitrary objects, and accepts membership change requests. This one carries Raft messages only,
  * between mutually authenticated nodes.
  *
+ * <p>A node is the process that this node's outbound stream leads to. While that stream is open,
+ * any other process with the node's identity is rejected.
+ *
  * <p>Thread-safe.
  */
 public final class RaftTransport implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftTransport.class);
 
   private static final long TICK_MS = 100;
+  private static final String SHUTTING_DOWN = "this node is shutting down";
 
   private final RaftTransportOptions options;
   private final GrpcClient client;
@@ -45,6 +53,7 @@ public final class RaftTransport implements AutoCloseable {
   /** Why each node's last stream was rejected. */
   private final ConcurrentMap<String, String> refusals = new ConcurrentHashMap<>();
 
+  private final DuplicateProcesses duplicates = new DuplicateProcesses();
   private final long ticker;
   private volatile boolean closed;
 
@@ -62,8 +71,7 @@ public final class RaftTransport implements AutoCloseable {
 
   /** Whether the stream to a node is ready for calls. */
   public boolean isConnected(String nodeId) {
-    PeerLink link = links.get(nodeId);
-    return link != null && link.isReady();
+    return openStream(nodeId) != null;
   }
 
   /** Starts connecting to a node and keeps the stream open from then on. */
@@ -88,6 +96,72 @@ public final class RaftTransport implements AutoCloseable {
     link(nodeId).call(kind, request, urgent, handler, timeoutMs);
   }
 
+  /** Closes the streams of all nodes but these, and stops reconnecting to them. */
+  public void retain(Set<String> nodeIds) {
+    String reason = "one of the two nodes is not in the cluster";
+    links.forEach(
+        (nodeId, link) -> {
+          if (!nodeIds.contains(nodeId) && links.remove(nodeId, link)) {
+            link.close(reason);
+          }
+        });
+    accepted.values().stream()
+        .filter(stream -> !nodeIds.contains(stream.peer()))
+        .forEach(stream -> stream.close(reason));
+  }
+
+  /**
+   * Returns why a process can't act as a node: another process does. Never blocks.
+   *
+   * @param processId empty from a node of an earlier version, which is accepted
+   * @param address as the process advertises it
+   */
+  public Optional<String> refusalAsDuplicate(String nodeId, String processId, String address) {
+    ClientStream stream = openStream(nodeId);
+    RaftHello self = options.self().get();
+    boolean isSelf = nodeId.equals(self.getNodeId());
+    RaftHello known = isSelf ? self : stream == null ? null : stream.hello();
+    if (processId.isEmpty() || (known != null && known.getProcessId().equals(processId))) {
+      duplicates.remove(processId);
+      return Optional.empty();
+    }
+    DuplicateProcess process =
+        DuplicateProcess.newBuilder().setNodeId(nodeId).setAddress(address).build();
+    if (isSelf || duplicates.contains(processId)) {
+      duplicates.add(processId, process);
+    } else if (stream != null) {
+      // Without a reply, the stream is about to time out, and this process is the node's next one.
+      stream.ifAlive(() -> duplicates.add(processId, process));
+    } else {
+      return Optional.empty();
+    }
+    if (stream != null
+        && isLikeliest(nodeId, address)
+        && !address.equals(stream.hello().getAddress())) {
+      // All nodes must choose the same process: the one at the address that the catalog has.
+      link(nodeId).reconnect("another process is at the node's address " + address);
+    }
+    return Optional.of(
+        "another process has been running as node %s; if this one was started on a copy of its data directory, stop it and delete the copy"
+            .formatted(nodeId));
+  }
+
+  private boolean isLikeliest(String nodeId, String address) {
+    return options.addressBook().apply(nodeId).stream()
+        .limit(1)
+        .anyMatch(first -> address.equals(first.host() + ":" + first.port()));
+  }
+
+  /** The second processes of other nodes that were rejected lately. */
+  public List<DuplicateProcess> duplicates() {
+    return duplicates.running();
+  }
+
+  private @Nullable ClientStream openStream(String nodeId) {
+    PeerLink link = links.get(nodeId);
+    return link == null ? null : link.openStream();
+  }
+
   private PeerLink link(String nodeId) {
     return links.computeIfAbsent(
         nodeId,
@@ -95,7 +169,7 @@ public final class RaftTransport implements AutoCloseable {
           Context context = ((VertxInternal) options.vertx()).createEventLoopContext();
           PeerLink link = new PeerLink(peer, options, client, context, listener);
           if (closed) {
-            link.close();
+            link.close(SHUTTING_DOWN);
           }
           return link;
         });
@@ -104,6 +178,15 @@ public final class RaftTransport implements AutoCloseable {
   private void tick() {
     long now = System.nanoTime();
     links.values().forEach(link -> link.tick(now));
+    // An inbound stream may have been accepted before the outbound one was open.
+    for (ServerStream inbound : accepted.values()) {
+      ClientStream outbound = openStream(inbound.peer());
+      if (outbound != null
+          && !inbound.processId().isEmpty()
+          && !inbound.processId().equals(outbound.hello().getProcessId())) {
+        inbound.close("another process is at the node's address");
+      }
+    }
   }
 
   private void accept(GrpcServerRequest<Buffer, Buffer> request) {
@@ -162,7 +245,7 @@ public final class RaftTransport implements AutoCloseable {
       Context context = options.vertx().getOrCreateContext();
       ServerStream opened =
           new ServerStream(
-              peer, context, request, listener, over -> accepted.remove(over.peer(), over));
+              hello, context, request, listener, over -> accepted.remove(over.peer(), over));
       // The old stream's end is reported before the new stream's first request.
       ServerStream previous = accepted.put(peer, opened);
       if (previous != null) {
@@ -176,7 +259,11 @@ public final class RaftTransport implements AutoCloseable {
     /** The holder of a gateway's or another node's key must not vote as the node in the hello. */
     private @Nullable String refusal(RaftHello hello) {
       String impostor = ClusterCertificate.refusalAsNode(request.connection(), hello.getNodeId());
-      return impostor != null ? impostor : options.refusal(hello);
+      String refusal = impostor != null ? impostor : options.refusal(hello);
+      return refusal != null
+          ? refusal
+          : refusalAsDuplicate(hello.getNodeId(), hello.getProcessId(), hello.getAddress())
+              .orElse(null);
     }
 
     void ended(String reason) {
@@ -195,8 +282,8 @@ public final class RaftTransport implements AutoCloseable {
   public void close() {
     closed = true;
     options.vertx().cancelTimer(ticker);
-    links.values().forEach(PeerLink::close);
-    accepted.values().forEach(stream -> stream.close("this node is shutting down"));
+    links.values().forEach(link -> link.close(SHUTTING_DOWN));
+    accepted.values().forEach(stream -> stream.close(SHUTTING_DOWN));
     var unused = client.close();
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.storage.raft.transport;
 
 import com.google.protobuf.Message;
+import io.quorate.internal.v1.RaftHello;
 import io.quorate.storage.stream.FrameWriter;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
@@ -25,6 +26,7 @@ public final class ServerStream {
   private static final int MAX_UNANSWERED = 32_768;
 
   private final String peer;
+  private final String processId;
   private final Context context;
   private final GrpcServerRequest<Buffer, Buffer> request;
   private final RequestHandler handler;
@@ -35,12 +37,13 @@ public final class ServerStream {
   private final AtomicBoolean closed = new AtomicBoolean();
 
   ServerStream(
-      String peer,
+      RaftHello hello,
       Context context,
       GrpcServerRequest<Buffer, Buffer> request,
       PeerListener listener,
       Consumer<ServerStream> onClosed) {
-    this.peer = peer;
+    this.peer = hello.getNodeId();
+    this.processId = hello.getProcessId();
     this.context = context;
     this.request = request;
     this.onClosed = onClosed;
@@ -53,6 +56,10 @@ public final class ServerStream {
   /** The node at the other end. */
   public String peer() {
     return peer;
+  }
+
+  String processId() {
+    return processId;
   }
 
   /** Handles a batch of frames from the peer. Runs on the event loop. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
+import io.quorate.internal.v1.DuplicateProcess;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.Await;
 import io.quorate.storage.identity.ClusterKey;
@@ -23,11 +24,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,6 +44,7 @@ class TransportTest {
   private final Map<String, String> refusals = new ConcurrentHashMap<>();
   private final Map<String, RaftTransport> transports = new HashMap<>();
   private final List<HttpServer> servers = new ArrayList<>();
+  private final AtomicInteger hellos = new AtomicInteger();
   private Vertx vertx;
 
   @BeforeEach
@@ -55,20 +59,29 @@ class TransportTest {
   }
 
   private RaftTransport node(String id, String key) {
+    return process(id, id, key);
+  }
+
+  /** A process of a node; its address is known under the process's name. */
+  private RaftTransport process(String id, String name, String key) {
     RaftTransport transport =
         new RaftTransport(
             new RaftTransportOptions(
                 vertx,
-                () -> Hellos.of(id),
+                () ->
+                    Hellos.of(id).toBuilder()
+                        .setProcessId(name)
+                        .setAddress("127.0.0.1:" + addresses.get(name).port())
+                        .build(),
                 new ClusterKey(key),
                 peer -> Optional.ofNullable(refusals.get(id + "<" + peer.getNodeId())),
                 peer -> Stream.ofNullable(addresses.get(peer)).toList(),
                 RaftTransportOptions.httpClientOptions()),
             new EchoListener());
-    transports.put(id, transport);
+    transports.put(name, transport);
     GrpcServer grpc = server();
     transport.bind(grpc);
-    listen(id, grpc);
+    listen(name, grpc);
     return transport;
   }
 
@@ -214,6 +227,64 @@ class TransportTest {
   }
 
   @Test
+  void aSecondProcessOfANodeIsRejectedAlsoAfterTheFirstHasEnded() {
+    RaftTransport a = node("a", "key");
+    RaftTransport b = node("b", "key");
+    connected(a, "b");
+    RaftTransport copy = process("b", "copy", "key");
+
+    copy.connect("a");
+
+    Await.until(() -> !a.duplicates().isEmpty());
+    String address = "127.0.0.1:" + addresses.get("copy").port();
+    assertThat(a.duplicates())
+        .containsExactly(DuplicateProcess.newBuilder().setNodeId("b").setAddress(address).build());
+    assertThat(copy.isConnected("a")).isFalse();
+    b.close();
+    Await.until(() -> !a.isConnected("b"));
+    assertThat(a.refusalAsDuplicate("b", "copy", address)).isPresent();
+  }
+
+  @Test
+  void theNextProcessOfANodeIsAcceptedAtAnotherAddress() {
+    RaftTransport a = node("a", "key");
+    RaftTransport b = node("b", "key");
+    connected(a, "b");
+    b.close();
+    Await.until(() -> !a.isConnected("b"));
+
+    connected(process("b", "moved", "key"), "a");
+
+    assertThat(a.duplicates()).isEmpty();
+  }
+
+  @Test
+  void ofTwoProcessesTheOneAtTheKnownAddressIsTheNode() {
+    RaftTransport a = node("a", "key");
+    RaftTransport first = node("b", "key");
+    connected(a, "b");
+    connected(first, "a");
+    RaftTransport second = process("b", "second", "key");
+    SocketAddress old = addresses.put("b", addresses.get("second"));
+
+    connected(second, "a");
+
+    assertThat(a.refusalAsDuplicate("b", "b", "127.0.0.1:" + old.port())).isPresent();
+  }
+
+  @Test
+  void aRemovedNodeIsNotCalledAgain() {
+    RaftTransport a = node("a", "key");
+    mute("b");
+    connected(a, "b");
+
+    a.retain(Set.of());
+
+    assertNeverConnected(a, "b");
+    assertThat(hellos).hasValue(1);
+  }
+
+  @Test
   void aClientRefusesAServer() {
     refusals.put("a<b", "incarnation of b is unknown");
     RaftTransport a = node("a", "key");
@@ -311,6 +382,7 @@ class TransportTest {
               message -> {
                 if (!greeted[0]) {
                   greeted[0] = true;
+                  hellos.incrementAndGet();
                   request.response().write(hello(id));
                 }
               });
