@@ -39,7 +39,13 @@ record ClusterObservation(
   /** The result of one node's status request. */
   sealed interface NodeAnswer {
 
-    record Answered(NodeStatus status) implements NodeAnswer {}
+    /**
+     * The node's status.
+     *
+     * @param sentAtMs when the request was sent, by the gateway's wall clock
+     * @param roundTripMs how long the response took
+     */
+    record Answered(NodeStatus status, long sentAtMs, long roundTripMs) implements NodeAnswer {}
 
     /**
      * The request failed or timed out.

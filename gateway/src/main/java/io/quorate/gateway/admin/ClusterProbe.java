@@ -170,11 +170,16 @@ public final class ClusterProbe {
         .map(all -> new ClusterObservation(clock.instant(), catalog, answers));
   }
 
-  private static Future<NodeAnswer> ask(NodeClient nodes, String nodeId) {
+  private Future<NodeAnswer> ask(NodeClient nodes, String nodeId) {
+    long sentAtMs = clock.millis();
+    long sentNanos = System.nanoTime();
     return nodes
         .call(nodeId, Methods.NODE_STATUS, StatusRequest.getDefaultInstance(), DEADLINE_MS)
         .timeout(DEADLINE_MS + GRACE_MS, TimeUnit.MILLISECONDS)
-        .<NodeAnswer>map(NodeAnswer.Answered::new)
+        .<NodeAnswer>map(
+            status ->
+                new NodeAnswer.Answered(
+                    status, sentAtMs, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentNanos)))
         .otherwise(failure -> new NodeAnswer.Silent(reason(nodeId, failure)));
   }
 

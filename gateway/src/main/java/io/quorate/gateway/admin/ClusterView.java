@@ -51,7 +51,7 @@ record ClusterView(
     List<JobInfo> jobs = catalog.getJobsList().stream().map(assessment::running).toList();
     TreeSet<String> versions = new TreeSet<>(OLDEST_FIRST);
     nodes.stream().map(NodeInfo::version).filter(v -> !v.isEmpty()).forEach(versions::add);
-    List<Finding> findings = findings(nodes, groups, versions);
+    List<Finding> findings = findings(observation, nodes, groups, versions);
     String state = state(nodes, groups, findings).id();
     String checkedAt = observation.at().toString();
     ClusterInfo cluster =
@@ -76,7 +76,10 @@ record ClusterView(
   }
 
   private static boolean isServing(GroupInfo group) {
-    return group.leader() != null && !HealthState.isWithoutQuorum(group);
+    return group.leader() != null
+        && !HealthState.isWithoutQuorum(group)
+        && group.findings().stream()
+            .noneMatch(finding -> finding.code().equals(GroupAssessment.NOT_SERVING));
   }
 
   Optional<NodeInfo> node(String nodeId) {
@@ -105,7 +108,10 @@ record ClusterView(
   }
 
   private static List<Finding> findings(
-      List<NodeInfo> nodes, List<GroupInfo> groups, TreeSet<String> versions) {
+      ClusterObservation observation,
+      List<NodeInfo> nodes,
+      List<GroupInfo> groups,
+      TreeSet<String> versions) {
     FindingCollector findings = new FindingCollector();
     nodes.forEach(node -> findings.addAll(node.findings()));
     if (versions.size() > 1) {
@@ -122,6 +128,7 @@ record ClusterView(
           "Upgrade %s too: quorate cluster roll %s"
               .formatted(String.join(", ", outdated), String.join(" ", outdated)));
     }
+    findings.addAll(AgreementAssessment.assess(observation));
     findings.addAll(merged(groups));
     return findings.worstFirst();
   }
@@ -163,7 +170,7 @@ record ClusterView(
         finding.remedy());
   }
 
-  private static String named(List<String> names) {
+  static String named(List<String> names) {
     return names.size() <= MAX_NAMED
         ? String.join(", ", names)
         : String.join(", ", names.subList(0, MAX_NAMED))

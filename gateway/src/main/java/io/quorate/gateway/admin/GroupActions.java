@@ -118,7 +118,9 @@ record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
     return group.members().stream()
         .filter(member -> !member.learner() && GroupMembers.isUp(member))
         .filter(member -> !member.nodeId().equals(group.leader()))
-        .max(Comparator.comparingLong(MemberInfo::matchIndex))
+        .max(
+            Comparator.comparing(GroupMembers::isFollowing)
+                .thenComparingLong(MemberInfo::appliedIndex))
         .orElseThrow(
             () -> ErrorCode.CONFLICT.error("no other voter of " + group.groupId() + " is up"))
         .nodeId();

@@ -6,7 +6,9 @@ import io.quorate.client.admin.MemberInfo;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ReplicaStatus;
+import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.Memberships;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -24,7 +26,8 @@ import java.util.stream.Collectors;
  * consistency. Pure; {@link #check} lists the rules.
  */
 final class GroupAssessment {
-  static final String PEER_UNREACHABLE = "peer_unreachable";
+  /** Reported by a leader that has completed no read for a while. */
+  static final String NOT_SERVING = "not_serving";
 
   /** With fewer voters a group tolerates no failure. */
   static final int LEAST_VOTERS = 3;
@@ -32,10 +35,8 @@ final class GroupAssessment {
   /** Lag that raises a warning: about the entries that a busy group appends in a second. */
   static final long LAG_WARNING_ENTRIES = 10_000;
 
-  static final String RECOVER_META =
-      "stop a node that has a replica of meta, run quorate node --config FILE --recover-meta there,"
-          + " and start it";
-
+  private final GroupRecord group;
+  private final Remedies remedies;
   private final String groupId;
   private final ClusterObservation observation;
   private final GroupMembers merged;
@@ -47,6 +48,8 @@ final class GroupAssessment {
   private final FindingCollector findings = new FindingCollector();
 
   private GroupAssessment(GroupRecord group, ClusterObservation observation) {
+    this.group = group;
+    this.remedies = new Remedies(observation);
     this.groupId = group.getGroupId();
     this.observation = observation;
     this.merged = new GroupMembers(group, observation);
@@ -55,18 +58,10 @@ final class GroupAssessment {
     this.quorum = voters.size() / 2 + 1;
     this.isChanging = group.hasChange();
     int running = (int) voters.stream().filter(GroupMembers::isUp).count();
-    int following = (int) voters.stream().filter(this::isFollowing).count();
+    int following = (int) voters.stream().filter(GroupMembers::isFollowing).count();
     // A new leader was elected by a quorum, but has had no response from it yet.
     this.votersUp =
         merged.leader().isEmpty() ? running : Math.max(following, Math.min(running, quorum));
-  }
-
-  /**
-   * Whether a replica counts for the quorum: one that runs but is out of contact with the leader,
-   * or is rejected by its peers, acknowledges nothing.
-   */
-  private boolean isFollowing(MemberInfo member) {
-    return GroupMembers.isUp(member) && !merged.isUnheard(member.nodeId());
   }
 
   static GroupInfo assess(GroupRecord group, ClusterObservation observation) {
@@ -114,13 +109,14 @@ final class GroupAssessment {
     checksums();
     zones();
     missingVoters();
+    drift();
     return findings.worstFirst();
   }
 
   private void quorum() {
     String down =
         voters.stream()
-            .filter(voter -> !isFollowing(voter))
+            .filter(voter -> !GroupMembers.isFollowing(voter))
             .map(voter -> voter.nodeId() + " (" + stateOf(voter) + ")")
             .collect(Collectors.joining(", "));
     if (votersUp < quorum) {
@@ -135,8 +131,13 @@ final class GroupAssessment {
                   voters.size(),
                   quorum,
                   down),
-          "Start any %s of them, with their data. Only if these are lost permanently: %s"
-              .formatted(quorum - votersUp, recovery(groupId)));
+          remedies.noQuorum(
+              group,
+              voters.stream()
+                  .filter(voter -> !GroupMembers.isFollowing(voter))
+                  .map(MemberInfo::nodeId)
+                  .toList(),
+              quorum - votersUp));
     } else if (votersUp < voters.size() && votersUp == quorum) {
       findings.error(
           "quorum_at_risk",
@@ -157,17 +158,12 @@ final class GroupAssessment {
     return groupId.equals(CatalogKeys.GROUP);
   }
 
-  /** How to recover a group that has permanently lost its quorum. */
-  static String recovery(String groupId) {
-    return groupId.equals(CatalogKeys.GROUP) ? RECOVER_META : "quorate cluster recover " + groupId;
-  }
-
   private String startOrReplace() {
     return voters.stream()
         .filter(voter -> voter.state().equals(NodeAssessment.UNREACHABLE))
         .map(MemberInfo::nodeId)
         .findFirst()
-        .map(NodeAssessment::startOrReplace)
+        .map(remedies::unreachable)
         .orElse("The findings of its replicas say how to repair them.");
   }
 
@@ -189,9 +185,9 @@ final class GroupAssessment {
       return;
     }
     for (MemberInfo member : members) {
-      if (GroupMembers.isUp(member) && !isFollowing(member)) {
+      if (GroupMembers.isUp(member) && member.cutOff()) {
         findings.warning(
-            PEER_UNREACHABLE,
+            "peer_unreachable",
             groupId + "@" + member.nodeId(),
             "the leader of %s does not hear from %s, which the gateway can reach"
                 .formatted(groupId, member.nodeId()),
@@ -202,8 +198,7 @@ final class GroupAssessment {
   }
 
   private String repair(String nodeId) {
-    return "Copy it anew from the other replicas: quorate cluster repair %s %s"
-        .formatted(nodeId, groupId);
+    return remedies.repair(nodeId, group);
   }
 
   /** The remedy for a node that peers reject because its data directory was replaced. */
@@ -228,7 +223,9 @@ final class GroupAssessment {
           "Its node's log says why; restart the node. If it fails again: "
               + repair(member.nodeId()));
     }
-    if (member.state().equals(GroupMembers.MISSING)) {
+    // A member that the catalog lacks can't be repaired; it is reported as members_differ.
+    if (member.state().equals(GroupMembers.MISSING)
+        && group.getReplicasList().contains(member.nodeId())) {
       findings.error(
           "replica_missing",
           subject,
@@ -246,7 +243,7 @@ final class GroupAssessment {
           "the replica of %s on %s is starting".formatted(groupId, member.nodeId()),
           "Wait; it loads its snapshot and replays its log.");
     }
-    if (GroupMembers.isUp(member) && member.lagEntries() > LAG_WARNING_ENTRIES) {
+    if (GroupMembers.isUp(member) && GroupMembers.missingEntries(member) > LAG_WARNING_ENTRIES) {
       findings.warning(
           "replica_lagging",
           subject,
@@ -254,12 +251,11 @@ final class GroupAssessment {
               Locale.ROOT,
               "%s is %,d entries behind in %s",
               member.nodeId(),
-              member.lagEntries(),
+              GroupMembers.missingEntries(member),
               groupId),
           "It catches up by itself unless its disk or network is too slow.");
     }
-    if (GroupMembers.isUp(member)
-        && member.committedIndex() - member.appliedIndex() > LAG_WARNING_ENTRIES) {
+    if (GroupMembers.isUp(member) && GroupMembers.unappliedEntries(member) > LAG_WARNING_ENTRIES) {
       findings.warning(
           "apply_lagging",
           subject,
@@ -267,7 +263,7 @@ final class GroupAssessment {
               Locale.ROOT,
               "%s has %,d committed entries of %s to apply",
               member.nodeId(),
-              member.committedIndex() - member.appliedIndex(),
+              GroupMembers.unappliedEntries(member),
               groupId),
           "Look at the node's CPU and disk.");
     }
@@ -314,14 +310,44 @@ final class GroupAssessment {
         });
   }
 
-  /** A node that replies, and could take a replica. */
+  /** A node that could take a replica. */
   private Optional<String> spare(Predicate<NodeRecord> fits) {
-    return observation.catalog().getNodesList().stream()
-        .filter(node -> !node.getMaintenance() && fits.test(node))
+    return remedies
+        .usableNodes()
+        .filter(fits)
         .map(NodeRecord::getNodeId)
-        .filter(node -> observation.statusOf(node).isPresent())
         .filter(node -> members.stream().noneMatch(member -> member.nodeId().equals(node)))
         .findFirst();
+  }
+
+  /** Warns if the leader's Raft configuration is not the catalog's, although no job changes it. */
+  private void drift() {
+    WantedMembers.Builder actual = WantedMembers.newBuilder();
+    members.forEach(
+        member -> {
+          if (member.learner()) {
+            actual.addLearners(member.nodeId());
+          } else {
+            actual.addVoters(member.nodeId());
+          }
+        });
+    WantedMembers wanted = Memberships.of(group);
+    if (!isChanging
+        && merged.leader().isPresent()
+        && !Memberships.areSame(actual.build(), wanted)) {
+      findings.warning(
+          "members_differ",
+          groupId,
+          "%s has the voters %s and the learners %s, but the catalog has %s and %s"
+              .formatted(
+                  groupId,
+                  actual.getVotersList(),
+                  actual.getLearnersList(),
+                  wanted.getVotersList(),
+                  wanted.getLearnersList()),
+          "Its leader restores the catalog's members within seconds, if their nodes and meta are"
+              + " up. If this stays, start those nodes, or replace the ones that are lost.");
+    }
   }
 
   /**

@@ -57,6 +57,24 @@ final class GroupMembers {
     return member.state().equals(NodeAssessment.UP);
   }
 
+  /**
+   * Whether a replica counts for the quorum: one that runs but is cut off from the leader, or is
+   * rejected by its peers, acknowledges nothing.
+   */
+  static boolean isFollowing(MemberInfo member) {
+    return isUp(member) && !member.cutOff();
+  }
+
+  /** The part of its lag that it has stored and not applied. */
+  static long unappliedEntries(MemberInfo member) {
+    return Math.max(0, member.committedIndex() - member.appliedIndex());
+  }
+
+  /** The part of its lag that its log lacks. */
+  static long missingEntries(MemberInfo member) {
+    return member.lagEntries() - unappliedEntries(member);
+  }
+
   /** Whether its state can be compared with that of others. */
   static boolean hasChecksum(MemberInfo member) {
     return !member.checksum().equals(NO_CHECKSUM);
@@ -71,7 +89,7 @@ final class GroupMembers {
   }
 
   /** Whether there is a leader and this member has not replied to it for an election timeout. */
-  boolean isUnheard(String nodeId) {
+  private boolean isCutOff(String nodeId) {
     return leader != null
         && best != null
         && !nodeId.equals(leader)
@@ -129,13 +147,15 @@ final class GroupMembers {
           lagBytes(member.getLagEntries(), member.getMatchIndex()),
           null,
           lastContactMs(member),
-          null);
+          null,
+          isCutOff(nodeId));
     }
     String subject = group.getGroupId() + "@" + nodeId;
     List<Finding> findings =
         replica.getFindingsList().stream().map(f -> FindingCollector.of(f, subject)).toList();
     long match = nodeId.equals(leader) ? replica.getLogLastIndex() : member.getMatchIndex();
-    long lag = lag(member, replica);
+    long missing = missing(member, replica);
+    long lag = missing + Math.max(0, replica.getCommittedIndex() - replica.getAppliedIndex());
     return new MemberInfo(
         nodeId,
         replica.getRole(),
@@ -150,10 +170,11 @@ final class GroupMembers {
         replica.getVerifiedRevision(),
         replica.getSnapshotIndex(),
         findings,
-        lagBytes(lag, match),
+        lagBytes(missing, match),
         lag == 0 ? Long.valueOf(0) : lagMs(replica),
         lastContactMs(member),
-        copiedBytes(replica));
+        copiedBytes(replica),
+        isCutOff(nodeId));
   }
 
   /** Snapshot bytes received, while the log no longer has the replica's next entry; else null. */
@@ -191,11 +212,11 @@ final class GroupMembers {
   }
 
   /**
-   * Lag in entries as the leader reports it, or without a leader against the most advanced known
+   * Missing entries as the leader reports them, or without a leader against the most advanced known
    * log. If the replica's log ends in an earlier term, only its committed entries count: the rest
    * may never have been acknowledged.
    */
-  private long lag(MemberStatus member, ReplicaStatus replica) {
+  private long missing(MemberStatus member, ReplicaStatus replica) {
     if (leader != null) {
       if (member.getNodeId().equals(leader)) {
         return 0;

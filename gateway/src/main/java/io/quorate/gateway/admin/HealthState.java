@@ -6,7 +6,7 @@ import java.util.Locale;
 /** Health of a group or of the cluster, from best to worst. */
 enum HealthState {
   HEALTHY,
-  /** Available, or will be after an election, but something needs an operator's attention. */
+  /** A quorum is up, but something needs an operator's attention. */
   DEGRADED,
   /** Too few voters are up to elect a leader or to commit anything. */
   NO_QUORUM,

@@ -187,7 +187,8 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
         .filter(group -> voters(group).anyMatch(voter -> voter.nodeId().equals(nodeId)))
         .anyMatch(
             group ->
-                isChanging(group) || voters(group).anyMatch(voter -> !isFollowing(voter, group)));
+                isChanging(group)
+                    || voters(group).anyMatch(voter -> !GroupMembers.isFollowing(voter)));
   }
 
   private boolean isChanging(GroupInfo group) {
@@ -197,14 +198,6 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
 
   private static Stream<MemberInfo> voters(GroupInfo group) {
     return group.members().stream().filter(member -> !member.learner());
-  }
-
-  private static boolean isFollowing(MemberInfo member, GroupInfo group) {
-    String subject = group.groupId() + "@" + member.nodeId();
-    return GroupMembers.isUp(member)
-        && group.findings().stream()
-            .filter(finding -> finding.code().equals(GroupAssessment.PEER_UNREACHABLE))
-            .noneMatch(finding -> finding.subject().equals(subject));
   }
 
   /**

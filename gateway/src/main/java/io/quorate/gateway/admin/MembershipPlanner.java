@@ -1,6 +1,5 @@
 package io.quorate.gateway.admin;
 
-import io.quorate.client.admin.Finding;
 import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.GroupPlan;
 import io.quorate.client.admin.MemberInfo;
@@ -152,7 +151,7 @@ record MembershipPlanner(
     }
     if (cluster.group(CatalogKeys.GROUP).filter(HealthState::isWithoutQuorum).isPresent()) {
       throw ErrorCode.UNAVAILABLE.error(
-          "group meta has no quorum and must be recovered first: " + GroupAssessment.RECOVER_META);
+          "group meta has no quorum and must be recovered first: " + Remedies.RECOVER_META);
     }
     String starting =
         state.members().stream()
@@ -167,7 +166,7 @@ record MembershipPlanner(
     String survivor =
         state.members().stream()
             .filter(GroupMembers::isUp)
-            .min(Comparator.comparingLong(MemberInfo::lagEntries))
+            .min(Comparator.comparingLong(GroupMembers::missingEntries))
             .map(MemberInfo::nodeId)
             .orElseThrow(
                 () ->
@@ -303,12 +302,11 @@ record MembershipPlanner(
    */
   private boolean isUnheard(String node) {
     List<String> unheard =
-        state.findings().stream()
-            .filter(finding -> finding.code().equals(GroupAssessment.PEER_UNREACHABLE))
-            .map(Finding::subject)
+        state.members().stream()
+            .filter(member -> GroupMembers.isUp(member) && member.cutOff())
+            .map(MemberInfo::nodeId)
             .toList();
-    return unheard.size() < voters().size() - 1
-        && unheard.contains(group.getGroupId() + "@" + node);
+    return unheard.size() < voters().size() - 1 && unheard.contains(node);
   }
 
   private WantedMembers step(List<String> voters, List<String> learners) {
@@ -328,7 +326,7 @@ record MembershipPlanner(
     if (HealthState.isWithoutQuorum(state)) {
       throw ErrorCode.UNAVAILABLE.error(
           "%s has no quorum, and can't change its members without one: start its nodes, or if they are lost: %s"
-              .formatted(groupId, GroupAssessment.recovery(groupId)));
+              .formatted(groupId, Remedies.recovery(groupId)));
     }
     List<String> down = down(voters);
     if (tolerated(voters, down) < 0) {

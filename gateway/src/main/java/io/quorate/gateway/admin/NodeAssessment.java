@@ -93,11 +93,6 @@ final class NodeAssessment {
     }
   }
 
-  static String startOrReplace(String nodeId) {
-    return "Start %s, or fix its network. If it is lost, move its replicas to other nodes: quorate cluster drain %s"
-        .formatted(nodeId, nodeId);
-  }
-
   private static NodeInfo silent(NodeRecord record, ClusterObservation observation) {
     String nodeId = record.getNodeId();
     String reason =
@@ -115,9 +110,7 @@ final class NodeAssessment {
             "node_unreachable",
             nodeId,
             nodeId + " does not respond at " + record.getAddress() + ": " + reason,
-            replicas == 0
-                ? "Start %s, or remove it: quorate cluster remove-node %s".formatted(nodeId, nodeId)
-                : startOrReplace(nodeId));
+            new Remedies(observation).unreachable(nodeId));
     return new NodeInfo(
         nodeId,
         record.getAddress(),

@@ -20,6 +20,7 @@ import io.quorate.internal.v1.IdentityChange;
 import io.quorate.internal.v1.ListCatalogRequest;
 import io.quorate.internal.v1.ListCatalogResponse;
 import io.quorate.internal.v1.LookupUserRequest;
+import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.RecordEventsRequest;
 import io.quorate.internal.v1.ShareReply;
 import io.quorate.internal.v1.ShareRequest;
@@ -39,6 +40,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -183,7 +185,7 @@ public final class CatalogClient {
   }
 
   /**
-   * Lists, verifies or deletes backups, at a node that hosts the catalog: all share one store.
+   * Lists, verifies or deletes backups, at a node that has the store that all should share.
    *
    * @param method one of {@link Methods}
    * @param backupId empty for all backups
@@ -204,8 +206,28 @@ public final class CatalogClient {
         BackupRequest.newBuilder().setBackupId(backupId).setTenant(tenant).build();
     // Verifying a large backup continues past the deadline, so it must not be retried elsewhere.
     boolean repeatable = !method.equals(Methods.NODE_VERIFY_BACKUP);
-    return ask(new Asked<>(method, request, BACKUP_TIMEOUT_MS, repeatable))
+    Asked<BackupRequest, BackupList> asked =
+        new Asked<>(method, request, BACKUP_TIMEOUT_MS, repeatable);
+    return ask(asked)
+        .recover(
+            failure -> atOtherNodes(asked, failure, catalogs.current().getNodesList().iterator()))
         .map(CatalogClient::parse);
+  }
+
+  /** Repeats a request at the next node while it fails because nodes have no backup store. */
+  private Future<BackupList> atOtherNodes(
+      Asked<BackupRequest, BackupList> asked, Throwable failure, Iterator<NodeRecord> others) {
+    if (Problems.codeOf(failure) != ErrorCode.BACKUP_STORE_MISSING || !others.hasNext()) {
+      return Future.failedFuture(failure);
+    }
+    return nodes
+        .call(others.next().getNodeId(), asked.method(), asked.request(), asked.timeoutMs())
+        .recover(
+            next ->
+                atOtherNodes(
+                    asked,
+                    Problems.codeOf(next) == ErrorCode.UNAVAILABLE ? failure : next,
+                    others));
   }
 
   private static List<BackupInfo> parse(BackupList list) {

@@ -283,6 +283,62 @@ final class ClusterViewTest {
   }
 
   @Test
+  void aGroupWhoseLeaderCompletesNoReadDoesNotServe() {
+    ClusterView view =
+        new TestCluster(3)
+            .replica("g1", "n2", r -> r.addFindings(finding("not_serving", "error")))
+            .view();
+
+    assertThat(view.cluster().state()).isEqualTo("degraded");
+    assertThat(view.cluster().groupsServing()).isEqualTo(1);
+  }
+
+  @Test
+  void lagCountsEntriesThatAreStoredButNotApplied() {
+    GroupInfo group =
+        new TestCluster(3)
+            .replica("g1", "n2", leader -> leader.setAppliedIndex(40))
+            .replica("g1", "n3", r -> r.setCommittedIndex(90).setAppliedIndex(70))
+            .member("g1", "n2", 2, m -> m.setMatchIndex(90).setLagEntries(10))
+            .view()
+            .group("g1")
+            .orElseThrow();
+
+    assertThat(group.members()).extracting(MemberInfo::lagEntries).containsExactly(0L, 60L, 30L);
+  }
+
+  @Test
+  void aMemberSaysThatItIsCutOff() {
+    GroupInfo group =
+        new TestCluster(3)
+            .member("g1", "n2", 0, m -> m.setAlive(false))
+            .view()
+            .group("g1")
+            .orElseThrow();
+
+    assertThat(group.members()).extracting(MemberInfo::cutOff).containsExactly(true, false, false);
+  }
+
+  @Test
+  void aMemberThatTheCatalogLacksIsNotToBeRepaired() {
+    ClusterView view =
+        new TestCluster(4)
+            .member("g1", "n2", 3, n4 -> n4.setLearner(true))
+            .node("n4", n4 -> n4.removeReplicas(1))
+            .view(
+                catalog ->
+                    catalog
+                        .getGroupsBuilder(1)
+                        .clearLearners()
+                        .clearReplicas()
+                        .addAllReplicas(List.of("n1", "n2", "n3")));
+
+    assertThat(view.health().findings())
+        .extracting(finding -> finding.code() + " " + finding.subject())
+        .containsExactly("members_differ g1");
+  }
+
+  @Test
   void theLeaderAtTheHighestTermCounts() {
     ClusterView view =
         new TestCluster(3).replica("g1", "n1", r -> r.setRole("leader").setTerm(1)).view();

@@ -19,6 +19,7 @@ import java.util.function.Consumer;
 /** A healthy cluster, to which a test does one thing: nodes n1..n3 or n5, groups meta and g1. */
 final class TestCluster {
   static final String ID = "c-1";
+  static final long NOW_MS = 1_000_000;
   static final TenantRecord TENANT =
       TenantRecord.newBuilder()
           .setTenantId(2)
@@ -30,7 +31,9 @@ final class TestCluster {
   final Map<String, NodeStatus.Builder> nodes = new LinkedHashMap<>();
   final List<String> groups = List.of("meta", "g1");
 
+  long roundTripMs;
   private final Map<String, String> zones;
+  private final Map<String, NodeStatus.Builder> created = new LinkedHashMap<>();
 
   TestCluster(int size) {
     this(size, Map.of());
@@ -55,6 +58,7 @@ final class TestCluster {
       String leader = group.equals("meta") ? "n1" : "n2";
       nodes.keySet().forEach(id -> nodes.get(id).addReplicas(replica(group, id, leader)));
     }
+    created.putAll(nodes);
   }
 
   private ReplicaStatus.Builder replica(String group, String node, String leader) {
@@ -122,9 +126,34 @@ final class TestCluster {
               .setZone(zones.getOrDefault(id, "")));
     }
     for (String group : groups) {
-      catalog.addGroups(GroupRecord.newBuilder().setGroupId(group).addAllReplicas(nodes.keySet()));
+      catalog.addGroups(record(group));
     }
     return catalog.build();
+  }
+
+  /** The catalog agrees with the first leader about the members. */
+  private GroupRecord record(String group) {
+    GroupRecord.Builder record = GroupRecord.newBuilder().setGroupId(group);
+    created.get(group.equals("meta") ? "n1" : "n2").getReplicasList().stream()
+        .filter(replica -> replica.getGroupId().equals(group))
+        .flatMap(replica -> replica.getMembersList().stream())
+        .forEach(
+            member -> {
+              record.addReplicas(member.getNodeId());
+              if (member.getLearner()) {
+                record.addLearners(member.getNodeId());
+              }
+            });
+    return (record.getReplicasCount() == 0 ? record.addAllReplicas(nodes.keySet()) : record)
+        .build();
+  }
+
+  /** The view with a catalog that a test has changed. */
+  ClusterView view(Consumer<CatalogView.Builder> change) {
+    ClusterObservation seen = observe();
+    CatalogView.Builder catalog = seen.catalog().toBuilder();
+    change.accept(catalog);
+    return ClusterView.assess(new ClusterObservation(seen.at(), catalog.build(), seen.nodes()));
   }
 
   ClusterObservation observe() {
@@ -135,7 +164,7 @@ final class TestCluster {
                 id,
                 status == null
                     ? new NodeAnswer.Silent("no response within 700 ms")
-                    : new NodeAnswer.Answered(status.build())));
+                    : new NodeAnswer.Answered(status.build(), NOW_MS, roundTripMs)));
     return new ClusterObservation(Instant.EPOCH, catalog(), answers);
   }
 

@@ -24,7 +24,8 @@ public record MemberInfo(
     long nextIndex,
     long committedIndex,
     long appliedIndex,
-    @Schema("How far the leader's log is ahead of `match_index`") long lagEntries,
+    @Schema("Entries of the leader's log that it lacks, and committed ones that it has not applied")
+        long lagEntries,
     @Schema("Checksum of the state at the applied index, 16 hex digits; all 0: unknown")
         String checksum,
     @Schema(
@@ -39,9 +40,51 @@ public record MemberInfo(
     @Schema("Time since its last reply to the leader; null: no reply since the election")
         @Nullable Long lastContactMs,
     @Schema("Bytes received so far while the group's state is copied to it; otherwise null")
-        @Nullable Long copiedBytes) {
+        @Nullable Long copiedBytes,
+    @Schema("Whether the group has a leader that has had no reply from it for an election timeout")
+        boolean cutOff) {
   public MemberInfo {
     findings = Lists.copyOrEmpty(findings);
+  }
+
+  /** Creates a member that is not cut off. */
+  public MemberInfo(
+      String nodeId,
+      String role,
+      boolean learner,
+      String state,
+      long matchIndex,
+      long nextIndex,
+      long committedIndex,
+      long appliedIndex,
+      long lagEntries,
+      String checksum,
+      long verifiedRevision,
+      long snapshotIndex,
+      List<Finding> findings,
+      long lagBytes,
+      @Nullable Long lagMs,
+      @Nullable Long lastContactMs,
+      @Nullable Long copiedBytes) {
+    this(
+        nodeId,
+        role,
+        learner,
+        state,
+        matchIndex,
+        nextIndex,
+        committedIndex,
+        appliedIndex,
+        lagEntries,
+        checksum,
+        verifiedRevision,
+        snapshotIndex,
+        findings,
+        lagBytes,
+        lagMs,
+        lastContactMs,
+        copiedBytes,
+        false);
   }
 
   /** Creates a member without byte lag and time lag. */
