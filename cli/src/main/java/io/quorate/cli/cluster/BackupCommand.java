@@ -13,6 +13,7 @@ import io.quorate.cli.output.Units;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.AdminRequest;
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.client.admin.BackupRequests.AdoptBackupStore;
 import io.quorate.client.admin.BackupRequests.CreateBackup;
 import io.quorate.client.admin.BackupRequests.CreateGroupBackup;
 import io.quorate.client.admin.BackupRequests.DeleteBackup;
@@ -178,6 +179,23 @@ public final class BackupCommand extends CommandGroup {
         intact ->
             "%s is intact: %s keys, %s"
                 .formatted(intact.backupId(), intact.keys(), Units.bytes(intact.sizeBytes())));
+  }
+
+  @Command(
+      name = "adopt-store",
+      header = "Accept the configured backup store as the cluster's, after the old one was lost.",
+      description = {
+        "Nodes reject a store that lacks the cluster's marker file, since it may be an empty mount",
+        "point. Check that the store is mounted on all nodes before you run this."
+      },
+      footer = "  quorate backup adopt-store")
+  void adoptStore(@Mixin ResultOptions options, @Mixin Confirmation confirmation) {
+    Admin admin = options.admin();
+    confirmation.ask(
+        shell, "The cluster stops using the store that has its backups so far.", "adopt");
+    options.print(
+        admin.call(new AdoptBackupStore()),
+        store -> "The backup store is %s. Make new backups now.".formatted(store.location()));
   }
 
   @Command(

@@ -35,6 +35,9 @@ record JobWait(Shell shell, Admin admin, Consumer<String> restart) {
   int report(ResultOptions options, Table<JobInfo> table, JobInfo begun, boolean waits) {
     JobInfo job = waits ? untilEnded(begun) : begun;
     options.print(table, List.of(job));
+    if (job.warning() != null) {
+      shell.say("warning: " + job.warning());
+    }
     return !waits || job.state().equals("ok") ? ExitCode.OK : ExitCode.CONFLICT;
   }
 

@@ -90,9 +90,12 @@ public final class RestoreCommand extends CommandGroup {
     options.print(result, unused -> text(plan, found));
   }
 
-  /** Adds a tenant column: when an owner restores, the new tenant's name is generated. */
+  /**
+   * Adds the time that was reached, and a tenant column: when an owner restores, the new tenant's
+   * name is generated.
+   */
   private static Table<JobInfo> table() {
-    return JobCommand.table().text("TENANT", JobInfo::tenant);
+    return JobCommand.table().text("TENANT", JobInfo::tenant).text("STATE OF", JobInfo::reachedAt);
   }
 
   private static String text(RestorePlan plan, BackupInfo backup) {

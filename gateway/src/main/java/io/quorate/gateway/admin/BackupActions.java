@@ -1,6 +1,7 @@
 package io.quorate.gateway.admin;
 
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.client.admin.BackupRequests.AdoptBackupStore;
 import io.quorate.client.admin.BackupRequests.CreateBackup;
 import io.quorate.client.admin.BackupRequests.CreateGroupBackup;
 import io.quorate.client.admin.BackupRequests.DeleteBackup;
@@ -11,13 +12,16 @@ import io.quorate.client.admin.BackupRequests.ScheduleBackups;
 import io.quorate.client.admin.BackupRequests.UnscheduleBackups;
 import io.quorate.client.admin.BackupRequests.VerifyBackup;
 import io.quorate.client.admin.BackupScheduleInfo;
+import io.quorate.client.admin.BackupStoreInfo;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.gateway.admin.ActionRoutes.Call;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.json.Timestamps;
 import io.quorate.gateway.routing.CatalogSource;
+import io.quorate.internal.v1.AdoptBackupStoreRequest;
 import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.ScheduleBackupsRequest;
 import io.quorate.internal.v1.TenantRecord;
@@ -51,6 +55,7 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
                 .compose(found -> client.backups(Methods.NODE_VERIFY_BACKUP, found.backupId()))
                 .map(found -> found.get(0)));
     routes.serve(DeleteBackup.class, this::delete);
+    routes.serve(AdoptBackupStore.class, this::adoptStore);
     routes.serve(
         ListBackupSchedules.class, call -> Future.succeededFuture(schedules(call.caller())));
     routes.serve(ScheduleBackups.class, this::putSchedule);
@@ -71,6 +76,16 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
     return mayDelete
         .compose(may -> client.backups(Methods.NODE_DELETE_BACKUP, backupId))
         .map(found -> found.get(0));
+  }
+
+  private Future<BackupStoreInfo> adoptStore(Call<AdoptBackupStore> call) {
+    return client
+        .change(
+            call.actor(),
+            CatalogChange.newBuilder()
+                .setAdoptBackupStore(AdoptBackupStoreRequest.getDefaultInstance()))
+        .map(CatalogChanged::getBackupStore)
+        .map(store -> new BackupStoreInfo(store.getStoreId(), store.getLocation()));
   }
 
   private List<BackupScheduleInfo> schedules(Principal caller) {

@@ -62,7 +62,11 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
         restart,
         error.isEmpty() ? null : error,
         work.getRestore() ? work.getTenant().getName() : null,
-        job.hasOverwrite() ? job.getBackup().getBackupId() : null);
+        job.hasOverwrite() ? job.getBackup().getBackupId() : null,
+        work.getRestore() && work.hasCut() ? Timestamps.of(work.getCut().getAtMs()) : null,
+        work.getByClocks()
+            ? "an earlier version wrote these files, so each group is restored to a time of its own"
+            : null);
   }
 
   /** Whether the job failed. A successful backup may still carry an error from its test restore. */

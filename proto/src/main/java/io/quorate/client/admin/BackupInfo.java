@@ -22,7 +22,14 @@ public record BackupInfo(
     @Schema(
             "The group of a group backup, which has the keys of all tenants in that group"
                 + " only")
-        @Nullable String group) {
+        @Nullable String group,
+    @Schema(
+            value =
+                "The instant at which all groups had the state in the backup; absent if an earlier version made it, with each group at its own time",
+            format = "date-time")
+        @Nullable String stateAt,
+    @Schema("Which history of the cluster the backup belongs to; empty from an earlier version")
+        List<History> history) {
   /**
    * The format that this version writes. In format 1, keys began with the shard instead of the
    * tenant, and a backup held one tenant.
@@ -47,10 +54,37 @@ public record BackupInfo(
         tenants, null);
   }
 
+  /** Creates a backup without a consistent cut. */
+  public BackupInfo(
+      int format,
+      String backupId,
+      String clusterId,
+      String tenant,
+      int shards,
+      String createdAt,
+      long keys,
+      long sizeBytes,
+      boolean scheduled,
+      List<Part> parts,
+      List<Tenant> tenants,
+      @Nullable String group) {
+    this(
+        format, backupId, clusterId, tenant, shards, createdAt, keys, sizeBytes, scheduled, parts,
+        tenants, group, null, List.of());
+  }
+
   public BackupInfo {
     parts = Lists.copyOrEmpty(parts);
     tenants = Lists.copyOrEmpty(tenants);
+    history = Lists.copyOrEmpty(history);
   }
+
+  /** The point in one group's history at which the backup was taken. */
+  public record History(
+      String groupId,
+      long revision,
+      @Schema("Differs between copies of the group that have diverged; 16 hexadecimal digits")
+          String historyId) {}
 
   /** A tenant as of the backup. */
   public record Tenant(

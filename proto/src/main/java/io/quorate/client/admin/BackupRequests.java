@@ -12,8 +12,8 @@ public interface BackupRequests {
       value = "POST /admin/v1/backups",
       summary = "Start a backup of a tenant or of the cluster",
       description =
-          "The tenant is served meanwhile. Each Raft group writes its keys as of one revision, so no"
-              + " transaction is backed up in part. The job's `target` names the backup, which is"
+          "The tenant is served meanwhile. The backup has the state of all groups at one instant"
+              + " during this request. The job's `target` names the backup, which is"
               + " listed once it is complete. A backup of the tenant `system` has all tenants with"
               + " their keys, users, roles and API keys.",
       status = 201)
@@ -64,6 +64,15 @@ public interface BackupRequests {
       audit = "backup.delete")
   record DeleteBackup(@Schema(example = "default-20261231-0-1") String backup)
       implements AdminRequest<BackupInfo> {}
+
+  @RequiredPermission(Permission.TENANT_MANAGE)
+  @AdminRoute(
+      value = "POST /admin/v1/backup-store:adopt",
+      summary = "Accept the configured backup store as the cluster's",
+      description =
+          "For a store that was lost or replaced. Nodes reject a store without the marker file that"
+              + " the cluster knows, since it may be an empty mount point. An empty store gets a new marker.")
+  record AdoptBackupStore() implements AdminRequest<BackupStoreInfo> {}
 
   @RequiredPermission(Permission.BACKUP_VIEW)
   @AdminRoute(value = "GET /admin/v1/backup-schedules", summary = "List the backup schedules")

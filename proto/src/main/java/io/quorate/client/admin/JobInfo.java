@@ -20,7 +20,12 @@ public record JobInfo(
     @Schema("Why it failed") @Nullable String error,
     @Schema("The tenant that it restores") @Nullable String tenant,
     @Schema("The safety backup of the keys that an in-place restore replaces")
-        @Nullable String savedAs) {
+        @Nullable String savedAs,
+    @Schema(
+            value = "The instant whose state a restore writes, once it is found",
+            format = "date-time")
+        @Nullable String reachedAt,
+    @Schema("A limit of the result") @Nullable String warning) {
   /** Orders jobs by descending id. */
   public static final Comparator<JobInfo> NEWEST_FIRST =
       Comparator.comparingLong((JobInfo job) -> Long.parseUnsignedLong(job.jobId())).reversed();
@@ -41,6 +46,25 @@ public record JobInfo(
     this(
         jobId, kind, target, state, subject, startedAt, endedAt, progress, restart, error, tenant,
         null);
+  }
+
+  /** Creates a job without the result of a restore. */
+  public JobInfo(
+      String jobId,
+      String kind,
+      String target,
+      String state,
+      String subject,
+      String startedAt,
+      @Nullable String endedAt,
+      @Nullable String progress,
+      @Nullable String restart,
+      @Nullable String error,
+      @Nullable String tenant,
+      @Nullable String savedAs) {
+    this(
+        jobId, kind, target, state, subject, startedAt, endedAt, progress, restart, error, tenant,
+        savedAs, null, null);
   }
 
   public boolean isSame(JobInfo other) {

@@ -50,6 +50,8 @@ public final class CatalogKeys {
 
   public static final String ENDED_JOBS = "job/";
 
+  private static final String SCHEDULED_BACKUPS = "scheduled-backup/";
+
   public static final String JOIN_TOKENS = "join-token/";
 
   /** The latest periodic cut of the data groups. It changes up to twice a second. */
@@ -168,6 +170,11 @@ public final class CatalogKeys {
     return apiKeys(tenantId) + keyId;
   }
 
+  /** The prefix of the backups that a tenant's schedule has made. */
+  public static String scheduledBackups(int tenantId) {
+    return SCHEDULED_BACKUPS + padded(10, tenantId) + "/";
+  }
+
   /**
    * The prefixes of all records that are purged with a tenant. A new kind of per-tenant record must
    * be added here.
@@ -179,6 +186,7 @@ public final class CatalogKeys {
         sessions(tenantId),
         apiKeys(tenantId),
         auditLines(tenantId),
+        scheduledBackups(tenantId),
         auditHead(tenantId));
   }
 

@@ -135,7 +135,9 @@ public enum ErrorCode {
   /** A replica's snapshot is modified or truncated. */
   SNAPSHOT_DAMAGED(120, 422, GrpcStatus.DATA_LOSS, "Snapshot damaged"),
   /** The configured directory or bucket does not exist. */
-  BACKUP_STORE_NOT_FOUND(121, 503, GrpcStatus.UNAVAILABLE, "Backup store not found");
+  BACKUP_STORE_NOT_FOUND(121, 503, GrpcStatus.UNAVAILABLE, "Backup store not found"),
+  /** A node's directory or bucket is not the cluster's backup store, as when it is not mounted. */
+  BACKUP_STORE_MISMATCH(122, 409, GrpcStatus.FAILED_PRECONDITION, "Not the cluster's backup store");
 
   /** Whether a write that failed with a code may have taken effect. */
   public enum Fate {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.quorate.internal.v1.BackupFilesRequest;
 import io.quorate.internal.v1.BackupList;
 import io.quorate.internal.v1.BackupRequest;
 import io.quorate.internal.v1.CatalogChange;
@@ -217,6 +218,8 @@ public final class Methods {
       protobuf(NODE, "VerifyBackup", BackupRequest.parser(), BackupList.parser());
   public static final Method<BackupRequest, BackupList> NODE_DELETE_BACKUP =
       protobuf(NODE, "DeleteBackup", BackupRequest.parser(), BackupList.parser());
+  public static final Method<BackupFilesRequest, BackupList> NODE_FIND_BACKUP_FILES =
+      protobuf(NODE, "FindBackupFiles", BackupFilesRequest.parser(), BackupList.parser());
 
   public static final Method<HealthCheckRequest, HealthCheckResponse> HEALTH_CHECK =
       protobuf(HEALTH, "Check", HealthCheckRequest.parser(), HealthCheckResponse.parser());

@@ -137,7 +137,8 @@ class ErrorCodeTest {
             "118 backup_key_unknown",
             "119 archive_incomplete",
             "120 snapshot_damaged",
-            "121 backup_store_not_found");
+            "121 backup_store_not_found",
+            "122 backup_store_mismatch");
   }
 
   @Test

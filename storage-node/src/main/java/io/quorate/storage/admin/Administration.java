@@ -111,6 +111,10 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
           answer.setJob(Backups.restore(change.getRestoreBackup(), catalog, this));
       case RESTORE_IN_PLACE ->
           answer.setJob(Backups.restoreInPlace(change.getRestoreInPlace(), catalog));
+      case ADOPT_BACKUP_STORE ->
+          answer.setBackupStore(BackupStores.adopt(change.getAdoptBackupStore(), catalog));
+      case RECORD_ARCHIVE_GAP ->
+          answer.setBackupStore(BackupStores.recordGap(change.getRecordArchiveGap(), catalog));
       case RESTORE_CATALOG ->
           answer.setJob(CatalogRestore.apply(change.getRestoreCatalog(), catalog));
       case ADVANCE_JOB -> {

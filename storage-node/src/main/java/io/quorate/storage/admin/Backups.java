@@ -6,9 +6,9 @@ import static io.quorate.storage.admin.AdminErrors.notFound;
 import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.BackupStep;
 import io.quorate.internal.v1.BackupWork;
-import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.CreateTenantRequest;
+import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.RestoreInPlaceRequest;
@@ -19,11 +19,9 @@ import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
+import io.quorate.storage.backup.BackupId;
 import java.util.List;
-import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -33,10 +31,6 @@ import java.util.stream.Stream;
  * {@code system} stands for the whole cluster. Pure.
  */
 final class Backups {
-  private static final DateTimeFormatter DAY =
-      DateTimeFormatter.ofPattern("yyyyMMdd", Locale.ROOT).withZone(ZoneOffset.UTC);
-
-  private static final int CLUSTER_DIGITS = 6;
   private static final long RESTORED_FOR_MS = TimeUnit.DAYS.toMillis(7);
 
   private Backups() {}
@@ -51,7 +45,12 @@ final class Backups {
     }
     JobRecord.Builder job = Jobs.create(catalog);
     BackupWork.Builder work =
-        backup(tenant, request.getGroup(), job.getJobId(), catalog)
+        backup(
+                tenant,
+                request.getGroup(),
+                job.getJobId(),
+                request.hasCut() ? Optional.of(request.getCut()) : Optional.empty(),
+                catalog)
             .setKeep(request.getScheduled() ? tenant.getBackupSchedule().getKeep() : 0);
     if (!request.getGroup().isEmpty()) {
       work.addGroups(BackupWorks.NEWER);
@@ -69,11 +68,28 @@ final class Backups {
     return tenant;
   }
 
+  /**
+   * Builds the work item of a backup.
+   *
+   * @param cut the state to copy; empty until all nodes can take part in a cut
+   */
   private static BackupWork.Builder backup(
-      TenantRecord tenant, String group, long jobId, CatalogTransaction catalog) {
-    return work(tenant, group, catalog)
-        .setBackupId(backupId(group.isEmpty() ? tenant.getName() : group, jobId, catalog))
-        .addGroups(CatalogKeys.GROUP);
+      TenantRecord tenant,
+      String group,
+      long jobId,
+      Optional<Cut> cut,
+      CatalogTransaction catalog) {
+    String clusterId = BackupStores.cluster(catalog).getClusterId();
+    String name = group.isEmpty() ? tenant.getName() : group;
+    BackupWork.Builder work =
+        work(tenant, group, catalog)
+            .setBackupId(BackupId.of(name, catalog.nowMs(), clusterId, jobId, cut))
+            .addGroups(CatalogKeys.GROUP);
+    cut.ifPresent(work::setCut);
+    if (work.hasCut() && !work.getGroupsList().stream().allMatch(work.getCut()::containsGroups)) {
+      throw ErrorCode.UNAVAILABLE.error("the catalog changed while the backup began; retry");
+    }
+    return work;
   }
 
   /**
@@ -85,7 +101,8 @@ final class Backups {
     TenantRecord tenant =
         idleTenant("backup.restore_in_place", request.getTenant(), group, catalog);
     JobRecord.Builder job = Jobs.create(catalog);
-    job.setBackup(backup(tenant, group, job.getJobId(), catalog).addGroups(BackupWorks.NEWER))
+    Optional<Cut> cut = request.hasCut() ? Optional.of(request.getCut()) : Optional.empty();
+    job.setBackup(backup(tenant, group, job.getJobId(), cut, catalog).addGroups(BackupWorks.NEWER))
         .setOverwrite(
             work(tenant, group, catalog)
                 .setBackupId(request.getBackupId())
@@ -243,20 +260,6 @@ final class Backups {
   }
 
   /**
-   * Returns an id such as {@code acme-20261231-3f9a1c-12}, unique among clusters sharing a store.
-   */
-  private static String backupId(String name, long jobId, CatalogTransaction catalog) {
-    String cluster =
-        catalog
-            .get(CatalogKeys.CLUSTER, ClusterRecord.parser())
-            .orElseThrow()
-            .getClusterId()
-            .substring(0, CLUSTER_DIGITS);
-    return "%s-%s-%s-%s"
-        .formatted(name, DAY.format(Instant.ofEpochMilli(catalog.nowMs())), cluster, jobId);
-  }
-
-  /**
    * Fails while a job copies the tenant's keys; for {@code system}, also while any tenant is being
    * restored.
    *
@@ -310,6 +313,12 @@ final class Backups {
       work.addParts(step.getPart());
     }
     work.putAllRevisions(step.getRevisionsMap());
+    if (step.hasCut()) {
+      work.setCut(step.getCut()).setByClocks(step.getByClocks());
+    }
+    if (!work.getRestore() && step.getGroupId().equals(CatalogKeys.GROUP)) {
+      BackupStores.completed(work, job.getStartedAtMs(), step.getDeletedBackupsList(), catalog);
+    }
     if (work.getTrial() && others.isEmpty()) {
       remove(work, catalog);
     } else if (work.getRestore() && !work.getOverwrite() && others.isEmpty()) {

@@ -2,12 +2,14 @@ package io.quorate.storage.apply;
 
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.storage.mvcc.MvccStore;
+import io.quorate.storage.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /**
@@ -114,6 +116,22 @@ public final class StoreKeys {
   /** The exclusive end of the key range of all tenants. */
   public static byte[] endOfTenants() {
     return of(-1);
+  }
+
+  /** The records of the shards that the group owns, and of the tenants that it has removed. */
+  public static KeyRange ownershipRecords() {
+    return new KeyRange(of(OWN_TENANT, OWNERSHIP, NO_END), endOf(OWN_TENANT, OWNERSHIP, NO_END));
+  }
+
+  /** The tenant whose removal from the group a record marks; empty for any other store key. */
+  public static OptionalInt removedTenantOf(byte[] storeKey) {
+    if (storeKey.length != PREFIX_BYTES + Integer.BYTES) {
+      return OptionalInt.empty();
+    }
+    int tenantId = (int) INT.get(storeKey, PREFIX_BYTES);
+    return Arrays.equals(storeKey, OwnershipRecords.removalKey(tenantId))
+        ? OptionalInt.of(tenantId)
+        : OptionalInt.empty();
   }
 
   /** The key without the prefix. */

@@ -1,27 +1,20 @@
 package io.quorate.storage.backup;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.internal.v1.BackupWork;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.ClusterRecord;
+import io.quorate.internal.v1.HistoryPoint;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.storage.apply.StateView;
-import io.quorate.storage.apply.StoreKeys;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.group.Group;
-import io.quorate.storage.group.OwnKeys;
-import io.quorate.storage.mvcc.MvccStore.Change;
-import io.quorate.storage.mvcc.MvccStore.ChangeBudget;
-import io.quorate.storage.mvcc.MvccStore.ChangePage;
-import io.quorate.storage.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.mvcc.Position;
-import io.quorate.storage.mvcc.Version;
 import io.quorate.storage.snapshot.BackgroundThrottle;
-import io.quorate.storage.snapshot.SnapshotMetadata;
-import io.quorate.storage.snapshot.SnapshotWriter;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.util.List;
+import java.util.Comparator;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -32,18 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Periodically writes the changes of the groups that this node leads to their {@link Archive}s.
- * Progress is derived from the existing files, so the next leader can resume. One thread calls
- * {@link #tick}; the other methods are thread-safe. Files are written on a dedicated thread.
+ * Decides when the groups that this node leads archive their changes, and bounds the history that
+ * they retain for it. One thread calls {@link #tick}; the other methods are thread-safe. Files are
+ * written on a dedicated thread.
  */
 public final class Archiver {
   private static final Logger LOG = LoggerFactory.getLogger(Archiver.class);
-
-  private static final long MARK_MS = 500;
-  private static final int MAX_MARKS = 10_000;
-
-  /** Generous estimate of the time it takes to write one file. */
-  private static final long LONGEST_FILE_MS = TimeUnit.MINUTES.toMillis(1);
 
   /**
    * How long history is retained while the backup store is unavailable; after that the archive has
@@ -58,276 +45,177 @@ public final class Archiver {
 
   private static final long LEAST_INTERVAL_MS = 1_000;
 
-  /** Older changes are deleted, however old the backups are. */
-  private static final long KEPT_MS = TimeUnit.DAYS.toMillis(31);
-
-  private static final long PRUNED_EVERY_MS = TimeUnit.HOURS.toMillis(6);
-
-  private static final List<KeyRange> TENANTS =
-      List.of(new KeyRange(StoreKeys.startOfTenants(), StoreKeys.endOfTenants()));
-  private static final ChangeBudget PAGE = new ChangeBudget(1_000, 1 << 20, 0);
-  private static final String READER = "archive";
-
   private final BackupStore store;
-  private final String nodeId;
   private final long intervalMs;
   private final BackgroundThrottle throttle;
   private final BooleanSupplier stopping;
-  private final Map<String, Stream> streams = new ConcurrentHashMap<>();
-
-  /** Time marks of all local groups: a new leader needs those from before its election. */
-  private final Map<String, Marks> marks = new ConcurrentHashMap<>();
-
+  private final Map<String, LedGroup> led = new ConcurrentHashMap<>();
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(new DefaultThreadFactory("archive", true));
 
-  /** The archiving state of a group while this node is its leader. */
-  private static final class Stream {
-    final Marks marks;
+  /** A group while this node leads it, and the cluster keeps its backup store. */
+  private final class LedGroup {
+    final Group group;
+    final String storeId;
+    final long firstRevision;
+    final ArchiveWriter writer;
     volatile boolean isBusy;
+    volatile boolean hasEnded;
+    volatile String failure = "";
     // Confined to the thread that calls tick.
-    long nextMs;
-    // Confined to the archive thread.
-    long prunedMs;
-    volatile long archivedMs;
-    volatile long keptRevision;
-    volatile long gapAtMs;
-    // Confined to the archive thread; -1: not known yet.
-    long archived = -1;
-    // When this node became the group's leader, and the revision then; -1: not known yet.
-    final long startMs;
-    long firstRevision = -1;
-    // The last file, if it has no changes: the next one replaces it.
-    String empty = "";
+    long startedMs;
 
-    Stream(Marks marks, long nowMs, long revision) {
-      this.marks = marks;
-      startMs = nowMs;
-      archivedMs = nowMs;
-      keptRevision = revision;
+    LedGroup(Group group, ClusterRecord cluster, long nowMs) {
+      this.group = group;
+      this.storeId = cluster.getBackupStore().getStoreId();
+      this.firstRevision = group.machine().position().revision();
+      Archive archive = new Archive(store, cluster.getClusterId(), group.groupId());
+      this.writer =
+          new ArchiveWriter(
+              archive, group, throttle, () -> hasEnded || stopping.getAsBoolean(), nowMs);
     }
 
-    /**
-     * Whether an earlier leader archived changes that the group lacks, because it was recovered
-     * without a quorum.
-     */
-    boolean lacks(Archive.Segment segment) {
-      return segment.endMs() < startMs && segment.to() > firstRevision;
-    }
-  }
-
-  /** Time marks: a group's revision by wall-clock time. */
-  private static final class Marks {
-    private final TreeMap<Long, Long> marks = new TreeMap<>();
-
-    synchronized void mark(long nowMs, long revision) {
-      if (marks.isEmpty() || nowMs - marks.lastKey() >= MARK_MS) {
-        marks.put(nowMs, revision);
-      }
-      if (marks.size() > MAX_MARKS) {
-        var unused = marks.pollFirstEntry();
-      }
-    }
-
-    /** The earliest recorded time of each revision in a range, inclusive. */
-    synchronized Map<Long, Long> timesOf(long from, long upTo) {
-      Map<Long, Long> times = new TreeMap<>();
-      marks.forEach(
-          (ms, revision) -> {
-            if (revision >= from && revision <= upTo) {
-              times.putIfAbsent(revision, ms);
-            }
-          });
-      return times;
-    }
-
-    synchronized void forgetUntil(long ms) {
-      marks.headMap(ms, true).clear();
+    /** The number of revisions that wait. Compacted ones don't, which includes a raised range. */
+    long backlog() {
+      Position position = group.machine().position();
+      long archived = writer.archived().map(HistoryPoint::getRevision).orElse(firstRevision);
+      return position.revision() - Math.max(archived, position.compactRevision());
     }
   }
 
   /**
+   * How far a group's archive is behind.
+   *
+   * @param failure why the last attempt failed; empty if it did not
+   */
+  public record ArchiveLag(String groupId, long lagMs, String failure) {}
+
+  /**
+   * Creates the archiver of a node.
+   *
    * @param intervalMs the time between two files of a group; 0 disables archiving
    */
   public Archiver(
-      BackupStore store,
-      String nodeId,
-      long intervalMs,
-      BackgroundThrottle throttle,
-      BooleanSupplier stopping) {
+      BackupStore store, long intervalMs, BackgroundThrottle throttle, BooleanSupplier stopping) {
     this.store = store;
-    this.nodeId = nodeId;
     this.intervalMs = intervalMs;
     this.throttle = throttle;
     this.stopping = stopping;
   }
 
-  /** Records a local group's revision and, on its leader, archives changes when that is due. */
-  public void tick(Group group, String clusterId) {
-    if (intervalMs == 0 || group.groupId().equals(CatalogKeys.GROUP)) {
+  /** The time between two files of a group; 0 if this node does not archive. */
+  public long intervalMs() {
+    return intervalMs;
+  }
+
+  /** Archives the changes of a local group, if this node leads it and that is due. */
+  public void tick(Group group, CatalogView view) {
+    String groupId = group.groupId();
+    LedGroup known = led.get(groupId);
+    boolean leads = intervalMs > 0 && group.replica().isLeader();
+    String storeId = view.getCluster().getBackupStore().getStoreId();
+    if (known != null && (!leads || known.group != group || !known.storeId.equals(storeId))) {
+      remove(groupId);
+    }
+    if (!leads) {
       return;
     }
-    // On the leader, the revision read next includes all writes acknowledged before this time;
-    // followers lag slightly.
     long nowMs = System.currentTimeMillis();
-    Position position = group.machine().position();
-    Marks times = marks.computeIfAbsent(group.groupId(), unused -> new Marks());
-    times.mark(nowMs, position.revision());
-    if (!group.replica().isLeader()) {
-      times.forgetUntil(nowMs - 2 * intervalMs - LONGEST_FILE_MS);
-      if (streams.remove(group.groupId()) != null) {
-        group.releaseHistory(READER);
-      }
-      return;
-    }
-    Stream stream =
-        streams.computeIfAbsent(
-            group.groupId(),
+    LedGroup current =
+        led.computeIfAbsent(
+            groupId,
             unused -> {
               // Changes that the previous leader has not archived must not be compacted yet.
-              group.keepHistoryFrom(READER, position.compactRevision());
-              return new Stream(times, nowMs, position.revision());
+              long oldest = group.machine().position().compactRevision();
+              group.keepHistoryFrom(ArchiveWriter.READER, oldest);
+              return new LedGroup(group, view.getCluster(), nowMs);
             });
-    if (nowMs - stream.archivedMs > LONGEST_LAG_MS
-        || position.revision() - stream.keptRevision > LONGEST_LAG_REVISIONS) {
-      group.releaseHistory(READER);
+    if (nowMs - current.writer.archivedMs() > intervalMs + LONGEST_LAG_MS
+        || current.backlog() > LONGEST_LAG_REVISIONS) {
+      group.releaseHistory(ArchiveWriter.READER);
     }
-    boolean isMuch =
-        position.revision() - stream.keptRevision > MANY_REVISIONS
-            && nowMs - stream.archivedMs > LEAST_INTERVAL_MS;
-    if ((nowMs >= stream.nextMs || isMuch) && !stream.isBusy) {
-      stream.isBusy = true;
-      stream.nextMs = nowMs + intervalMs;
-      thread.execute(() -> run(group, clusterId, stream));
+    boolean isUrgent =
+        current.backlog() > MANY_REVISIONS
+            || current.writer.archived().isEmpty()
+            || view.getJobsList().stream().anyMatch(Archiver::waitsForArchive);
+    long waitMs = isUrgent ? Math.min(intervalMs, LEAST_INTERVAL_MS) : intervalMs;
+    // The absolute value keeps the archive going when the clock is set back.
+    if (Math.abs(nowMs - current.startedMs) >= waitMs && !current.isBusy) {
+      current.isBusy = true;
+      current.startedMs = nowMs;
+      thread.execute(() -> run(current));
     }
   }
 
-  /** Drops the state of a group that this node does not serve, and that gets no more ticks. */
+  /** Whether a restore is looking for its point in time, which may not be archived yet. */
+  private static boolean waitsForArchive(JobRecord job) {
+    BackupWork work = BackupWorks.last(job);
+    return work.getUntilMs() != 0 && work.getGroupsList().contains(CatalogKeys.GROUP);
+  }
+
+  /** Drops the state of a group that this node does not lead or serve. */
   public void remove(String groupId) {
-    streams.remove(groupId);
-    marks.remove(groupId);
+    LedGroup ended = led.remove(groupId);
+    if (ended != null) {
+      ended.hasEnded = true;
+      ended.group.releaseHistory(ArchiveWriter.READER);
+    }
   }
 
-  private void run(Group group, String clusterId, Stream stream) {
+  private void run(LedGroup current) {
     try {
-      // Only a leader knows which changes are committed.
-      long revision = group.readOwn(OwnKeys::revision).toCompletableFuture().join();
-      if (stream.firstRevision < 0) {
-        stream.firstRevision = revision;
-      }
-      Archive archive = new Archive(store, clusterId, group.groupId());
-      store.run(() -> write(group, archive, stream));
+      store.run(() -> current.writer.archive(System.currentTimeMillis()));
+      current.failure = "";
     } catch (RuntimeException e) {
-      if (!stopping.getAsBoolean()) {
-        Throwable cause = e instanceof CompletionException ? e.getCause() : e;
+      Throwable cause = e instanceof CompletionException ? e.getCause() : e;
+      String failure =
+          cause instanceof QuorateException known ? known.detail() : String.valueOf(cause);
+      if (!stopping.getAsBoolean() && !current.hasEnded && !failure.equals(current.failure)) {
         LOG.warn(
-            "changes not archived, retrying group={} error={}",
-            group.groupId(),
-            String.valueOf(cause));
+            "changes not archived, retrying group={} error={}", current.group.groupId(), failure);
         LOG.debug("changes not archived", e);
       }
+      current.failure = failure;
     } finally {
-      stream.isBusy = false;
+      if (current.hasEnded && !led.containsKey(current.group.groupId())) {
+        current.group.releaseHistory(ArchiveWriter.READER);
+      }
+      current.isBusy = false;
     }
   }
 
-  private void write(Group group, Archive archive, Stream stream) throws IOException {
-    long nowMs = System.currentTimeMillis();
-    try (StateView view = group.machine().view()) {
-      Position position = view.position();
-      if (stream.archived < 0) {
-        List<Archive.Segment> segments = archive.timeline(Archive.LATEST).segments();
-        if (segments.stream().anyMatch(stream::lacks)) {
-          archive.beginTimeline(stream.startMs);
-        } else {
-          stream.archived = segments.stream().mapToLong(Archive.Segment::to).max().orElse(-1);
-        }
-      }
-      if (stream.archived < position.compactRevision() || stream.archived > position.revision()) {
-        LOG.warn(
-            "archive restarted, restores to later moments need a later backup group={}"
-                + " revision={}",
-            group.groupId(),
-            position.revision());
-        stream.archived = position.revision();
-        stream.gapAtMs = nowMs;
-      }
-      long from = stream.archived;
-      group.keepHistoryFrom(READER, from);
-      Archive.Segment segment = Archive.Segment.of(from, position.revision(), nowMs, nodeId);
-      long clockLagMs = System.currentTimeMillis() - group.nowMs();
-      write(view, archive, segment, stream.marks.timesOf(from, position.revision()), clockLagMs);
-      if (!stream.empty.isEmpty()) {
-        store.files().delete(archive.directory(), stream.empty);
-      }
-      stream.empty = segment.from() == segment.to() ? segment.name() : "";
-      stream.archived = position.revision();
-      stream.archivedMs = nowMs;
-      stream.keptRevision = stream.archived;
-      stream.marks.forgetUntil(nowMs - MARK_MS);
-      group.keepHistoryFrom(READER, stream.archived);
-      if (nowMs - stream.prunedMs > PRUNED_EVERY_MS) {
-        archive.deleteBefore(nowMs - KEPT_MS);
-        stream.prunedMs = nowMs;
-      }
-    }
-  }
-
-  /** Writes a segment. As in a backup, expiry times are converted from group time to Unix time. */
-  private void write(
-      StateView view,
-      Archive archive,
-      Archive.Segment segment,
-      Map<Long, Long> marks,
-      long clockLagMs)
-      throws IOException {
-    SnapshotMetadata info =
-        new SnapshotMetadata(
-            archive.clusterId(), archive.groupId(), segment.endMs(), view.position());
-    try (BackupFile file = store.createFile(archive.directory(), segment.name());
-        SnapshotWriter out = SnapshotWriter.create(file, info, true, throttle, stopping)) {
-      NavigableMap<Long, Long> left = new TreeMap<>(marks);
-      long after = segment.from();
-      while (after < segment.to()) {
-        ChangePage page = view.changes(TENANTS, after, PAGE);
-        for (Change change : page.changes()) {
-          mark(left, change.revision(), out);
-          Version next =
-              Optional.ofNullable(change.next()).orElse(Version.tombstone(change.revision()));
-          out.add(
-              Archive.key(change.revision(), change.key()),
-              List.of(next.expiringLater(clockLagMs)));
-        }
-        after = page.upTo();
-      }
-      mark(left, segment.to(), out);
-      var unused = out.finish();
-    }
-  }
-
-  /** Writes the time marks up to a revision. */
-  private static void mark(NavigableMap<Long, Long> marks, long upTo, SnapshotWriter out)
-      throws IOException {
-    while (!marks.isEmpty() && marks.firstKey() <= upTo) {
-      Map.Entry<Long, Long> mark = marks.pollFirstEntry();
-      byte[] time = ByteBuffer.allocate(Long.BYTES).putLong(mark.getValue()).array();
-      out.add(
-          Archive.key(mark.getKey(), new byte[0]),
-          List.of(new Version(mark.getKey(), mark.getKey(), 1, 0, 0, time)));
-    }
+  private Optional<ArchiveWriter> writer(String groupId) {
+    return Optional.ofNullable(led.get(groupId)).map(current -> current.writer);
   }
 
   /** The time of the last gap in a group's archive; 0 if there was none while this node led it. */
   public long gapAtMs(String groupId) {
-    Stream stream = streams.get(groupId);
-    return stream == null ? 0 : stream.gapAtMs;
+    return writer(groupId).map(ArchiveWriter::gapAtMs).orElse(0L);
+  }
+
+  /** The point of {@code meta} that was archived last, if this node leads it. */
+  public Optional<HistoryPoint> ownHistory() {
+    return writer(CatalogKeys.GROUP).flatMap(ArchiveWriter::archived);
+  }
+
+  /** When another copy of the cluster last wrote to the archive; 0 if this node has seen none. */
+  public long rivalAtMs() {
+    return writer(CatalogKeys.GROUP).map(ArchiveWriter::rivalAtMs).orElse(0L);
+  }
+
+  /** The group that lags most among those that this node leads. */
+  public Optional<ArchiveLag> largestLag() {
+    long nowMs = System.currentTimeMillis();
+    return led.values().stream()
+        .map(
+            one ->
+                new ArchiveLag(one.group.groupId(), nowMs - one.writer.archivedMs(), one.failure))
+        .max(Comparator.comparingLong(ArchiveLag::lagMs));
   }
 
   /** The largest archiving lag among the groups that this node leads. */
   public double lagSeconds() {
-    long nowMs = System.currentTimeMillis();
-    return streams.values().stream().mapToLong(stream -> nowMs - stream.archivedMs).max().orElse(0)
-        / 1e3;
+    return largestLag().map(ArchiveLag::lagMs).orElse(0L) / 1e3;
   }
 
   public void stop() {

@@ -4,6 +4,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
@@ -55,6 +56,7 @@ public final class BackupReader {
   final WriteBatch batch;
   final LongAdder copied;
   private final long savedRevision;
+  private final BooleanSupplier cancelled;
 
   /** Keyed by the tenant's id in the backup. */
   private final Map<Integer, Target> targets = new HashMap<>();
@@ -88,6 +90,7 @@ public final class BackupReader {
       LongAdder copied,
       long savedRevision) {
     this.savedRevision = savedRevision;
+    this.cancelled = cancelled;
     this.store = store;
     this.group = group;
     this.work = work;
@@ -133,9 +136,10 @@ public final class BackupReader {
       throws IOException {
     Long until = work.getRevisionsMap().get(part.groupId());
     if (until != null) {
-      long savedMs = store.savedMs(backup, part);
-      new Archive(store, backup.clusterId(), part.groupId())
-          .forEachChange(part.revision(), savedMs, until, work.getUntilMs(), sink);
+      // A job that an earlier version began has no cut, and its files have no history ids.
+      HistoryPoint point =
+          work.getCut().getGroupsOrDefault(part.groupId(), Segment.point(until, 0));
+      new ArchivedChanges(store, backup, part).forEach(point, cancelled, sink);
     }
   }
 
@@ -224,7 +228,7 @@ public final class BackupReader {
    *
    * @param name may be empty when the backup has one tenant
    */
-  static BackupInfo.Tenant source(BackupInfo backup, String name) {
+  public static BackupInfo.Tenant source(BackupInfo backup, String name) {
     if (backup.format() == 1) {
       return new BackupInfo.Tenant(backup.tenant(), 0, backup.shards());
     }

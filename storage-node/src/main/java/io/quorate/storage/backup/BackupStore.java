@@ -10,10 +10,7 @@ import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.config.BackupConfig;
-import io.quorate.storage.mvcc.MvccStores.Row;
-import io.quorate.storage.mvcc.Version;
 import io.quorate.storage.snapshot.BackgroundThrottle;
 import io.quorate.storage.snapshot.SnapshotDamagedException;
 import io.quorate.storage.snapshot.SnapshotReader;
@@ -31,17 +28,12 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +62,9 @@ public final class BackupStore implements StoredBackups {
 
   private final @Nullable BackupFiles files;
   private final Encryption encryption;
+
+  /** The id that the store's marker must have; empty while the cluster has adopted no store. */
+  private volatile String expectedId = "";
 
   /** Cache of manifests: they never change, and a listing reads them all. */
   private final Cache<String, BackupInfo> listed =
@@ -105,6 +100,58 @@ public final class BackupStore implements StoredBackups {
     return files;
   }
 
+  /** The configured directory or bucket; empty if there is none. */
+  public String location() {
+    return files == null ? "" : files.toString();
+  }
+
+  /** Sets the id that the cluster has recorded for its store. */
+  public void expect(String storeId) {
+    expectedId = storeId;
+  }
+
+  /**
+   * Fails unless the store has the marker that the cluster has recorded, if it has recorded one.
+   *
+   * @throws QuorateException BACKUP_STORE_MISMATCH, or a failure of the store
+   */
+  public void requireIdentity() {
+    String expected = expectedId;
+    if (!expected.isEmpty()) {
+      run(() -> new StoreMarker(files()).require(expected));
+    }
+  }
+
+  /** Returns the id in the store's marker, which is written first if the store has none. */
+  public String identify() {
+    return access(() -> new StoreMarker(files()).readOrCreate());
+  }
+
+  /**
+   * Fails unless this node finds a backup's files in the cluster's store.
+   *
+   * @param sizes in bytes, by file name
+   */
+  public void requireFiles(String backupId, Map<String, Long> sizes) {
+    requireIdentity();
+    run(
+        () -> {
+          for (Map.Entry<String, Long> file : sizes.entrySet()) {
+            String name = requirePart(backupId, file.getKey());
+            try {
+              if (files().size(requireId(backupId), name) != file.getValue()) {
+                throw damaged(backupId, name + " has the wrong size");
+              }
+            } catch (NoSuchFileException e) {
+              throw ErrorCode.BACKUP_STORE_MISMATCH.error(
+                  "%s lacks %s/%s: check that all nodes have the same store, and that it is mounted"
+                      .formatted(files(), backupId, name),
+                  e);
+            }
+          }
+        });
+  }
+
   /** Creates a file of a backup. */
   BackupFile create(String backupId, String name) throws IOException {
     return createFile(requireId(backupId), name);
@@ -125,7 +172,12 @@ public final class BackupStore implements StoredBackups {
         () -> {
           String backupId = requireId(manifest.backupId());
           if (isComplete(backupId)) {
-            // Another leader of meta has completed it already.
+            // Another leader of meta has completed it already, unless the id is reused.
+            if (!read(backupId).createdAt().equals(manifest.createdAt())) {
+              throw ErrorCode.CONFLICT.error(
+                  "the store has another backup %s, from a copy of this cluster or from before a rollback of its disks: back up again"
+                      .formatted(backupId));
+            }
             return;
           }
           byte[] json = ApiJson.MAPPER.writeValueAsBytes(manifest);
@@ -141,6 +193,7 @@ public final class BackupStore implements StoredBackups {
           }
           var unused = read(backupId, sums(backupId));
           cleanUp(() -> deleteOtherParts(backupId, sums.keySet()));
+          cleanUp(() -> files().deleteUncommitted(backupId));
         });
   }
 
@@ -158,12 +211,12 @@ public final class BackupStore implements StoredBackups {
     }
   }
 
-  /** Runs a cleanup after a backup. A failure is only logged, since the backup is complete. */
+  /** Runs a cleanup. A failure is only logged, since it loses nothing. */
   void cleanUp(FileAction action) {
     try {
       run(action);
     } catch (QuorateException e) {
-      LOG.warn("files not deleted after a backup error={}", e.getMessage());
+      LOG.warn("unneeded files not deleted from the backup store error={}", e.getMessage());
     }
   }
 
@@ -191,18 +244,16 @@ public final class BackupStore implements StoredBackups {
     return HexFormat.of().formatHex(sha256) + "  " + file + "\n";
   }
 
-  /** Deletes the remains of abandoned, incomplete backups. */
-  void deleteIncomplete(Predicate<String> isAbandoned) {
-    for (String backupId : directories()) {
-      if (isAbandoned.test(backupId) && !access(() -> files().list(backupId)).contains(MANIFEST)) {
-        LOG.info("deleting what is left of an incomplete backup backup={}", backupId);
-        delete(backupId);
-      }
+  /** Deletes what an abandoned backup has left, unless it was completed after all. */
+  void deleteIfIncomplete(String backupId) throws IOException {
+    if (!files().list(backupId).contains(MANIFEST)) {
+      LOG.info("deleting what is left of an incomplete backup backup={}", backupId);
+      delete(backupId);
     }
   }
 
   /** The directories of all backups, complete or not. */
-  private List<String> directories() {
+  List<String> backupIds() {
     return access(
         () -> files().directories().stream().filter(id -> ID.matcher(id).matches()).toList());
   }
@@ -213,7 +264,7 @@ public final class BackupStore implements StoredBackups {
    */
   @Override
   public List<BackupInfo> list() {
-    return directories().stream()
+    return backupIds().stream()
         .flatMap(backupId -> find(backupId).stream())
         .sorted(
             Comparator.comparing((BackupInfo backup) -> Instant.parse(backup.createdAt()))
@@ -222,7 +273,8 @@ public final class BackupStore implements StoredBackups {
         .toList();
   }
 
-  private Optional<BackupInfo> find(String backupId) {
+  /** A backup's manifest, from the cache if possible; empty if it is missing or damaged. */
+  Optional<BackupInfo> find(String backupId) {
     BackupInfo known = listed.getIfPresent(backupId);
     if (known != null) {
       return Optional.of(known);
@@ -308,7 +360,11 @@ public final class BackupStore implements StoredBackups {
           Map<String, String> sums = sums(backupId);
           BackupInfo manifest = read(backupId, sums);
           for (BackupInfo.Part part : manifest.parts()) {
-            requireSum(backupId, part.file(), sums, () -> throttle.pass(0, cancelled));
+            requireSum(
+                backupId,
+                requirePart(backupId, part.file()),
+                sums,
+                () -> throttle.pass(0, cancelled));
             // Also check that the file's encryption key is available.
             decrypt(backupId, part.file()).close();
           }
@@ -324,9 +380,6 @@ public final class BackupStore implements StoredBackups {
 
   private void requireSum(String backupId, String name, Map<String, String> sums, Runnable pause)
       throws IOException {
-    if (!PART.matcher(name).matches()) {
-      throw damaged(backupId, "the manifest lists an invalid file name: " + name);
-    }
     MessageDigest digest = Sha256.digest();
     byte[] buffer = new byte[BUFFER_BYTES];
     try (InputStream in = Channels.newInputStream(files().open(backupId, name))) {
@@ -351,28 +404,6 @@ public final class BackupStore implements StoredBackups {
     return encryption.decrypt(files().open(directory, name), directory + "/" + name);
   }
 
-  /**
-   * Returns the revision of each of a backup's groups at a later time, from the archive, whose
-   * files are verified.
-   *
-   * @param cancelled as for {@link #verify(String, BackgroundThrottle, BooleanSupplier)}
-   */
-  public Map<String, Long> revisionsAt(BackupInfo backup, long ms, BooleanSupplier cancelled) {
-    return access(
-        () -> {
-          Map<String, Long> revisions = new TreeMap<>();
-          for (BackupInfo.Part part : backup.parts()) {
-            if (!part.groupId().equals(CatalogKeys.GROUP)) {
-              Archive archive = new Archive(this, backup.clusterId(), part.groupId());
-              long savedMs = savedMs(backup, part);
-              revisions.put(
-                  part.groupId(), archive.revisionAt(part.revision(), savedMs, ms, cancelled));
-            }
-          }
-          return revisions;
-        });
-  }
-
   /** The time at which the group was at a part's revision. */
   long savedMs(BackupInfo backup, BackupInfo.Part part) throws IOException {
     try (SnapshotReader saved = open(backup.backupId(), part.file())) {
@@ -380,58 +411,9 @@ public final class BackupStore implements StoredBackups {
     }
   }
 
-  /** Passes the name and bytes of each catalog record in a cluster backup to the sink. */
-  public void forEachCatalogRecord(String backupId, BiConsumer<String, byte[]> sink) {
-    run(
-        () -> {
-          for (BackupInfo.Part part : read(backupId).parts()) {
-            if (part.groupId().equals(CatalogKeys.GROUP)) {
-              try (SnapshotReader reader = open(backupId, part.file())) {
-                for (Iterator<Row> rows = reader.rows(); rows.hasNext(); ) {
-                  Row row = rows.next();
-                  String name = new String(StoreKeys.keyOf(row.key()), StandardCharsets.UTF_8);
-                  sink.accept(name, row.versions().get(0).value());
-                }
-              }
-            }
-          }
-        });
-  }
-
   @Override
   public long extract(String backupId, String tenant, OutputStream lines) {
-    BackupInfo backup = verify(backupId);
-    BackupInfo.Tenant source = BackupReader.source(backup, tenant);
-    long nowMs = System.currentTimeMillis();
-    return access(
-        () -> {
-          long keys = 0;
-          for (BackupInfo.Part part : backup.parts()) {
-            try (SnapshotReader reader = open(backupId, part.file())) {
-              Iterator<Row> rows = reader.rows();
-              while (rows.hasNext() && !part.groupId().equals(CatalogKeys.GROUP)) {
-                Row row = rows.next();
-                byte[] storeKey = BackupReader.storeKey(backup, part, source, row);
-                Version version = row.versions().get(0);
-                long endsMs = version.expiresAtMs();
-                if (StoreKeys.tenantOf(storeKey) == source.tenantId()
-                    && version.leaseId() == 0
-                    && (endsMs == 0 || endsMs > nowMs)) {
-                  Map<String, Object> record = new LinkedHashMap<>();
-                  record.put("key", StoreKeys.keyOf(storeKey));
-                  record.put("value", version.value());
-                  if (endsMs > 0) {
-                    record.put("expires_in_ms", endsMs - nowMs);
-                  }
-                  lines.write(ApiJson.MAPPER.writeValueAsBytes(record));
-                  lines.write('\n');
-                  keys++;
-                }
-              }
-            }
-          }
-          return keys;
-        });
+    return new BackupContents(this, verify(backupId)).extract(tenant, lines);
   }
 
   private Map<String, String> sums(String backupId) throws IOException {
@@ -470,8 +452,20 @@ public final class BackupStore implements StoredBackups {
     return backupId;
   }
 
+  private static String requirePart(String backupId, String name) {
+    if (!PART.matcher(name).matches()) {
+      throw damaged(backupId, "the manifest lists an invalid file name: " + name);
+    }
+    return name;
+  }
+
   private static QuorateException damaged(String backupId, String what) {
     return ErrorCode.BACKUP_DAMAGED.error("backup " + backupId + " can't be used: " + what);
+  }
+
+  /** Whether an error is about a node's access to the store, not about one backup. */
+  public static boolean isOfStore(QuorateException failure) {
+    return failure.code().name().startsWith("BACKUP_STORE_");
   }
 
   /** Runs a file operation, and maps its failures to error codes. */

@@ -1,7 +1,7 @@
 package io.quorate.storage.backup;
 
-import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.BackupSchedule;
+import io.quorate.internal.v1.ScheduledBackup;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.YearMonth;
@@ -26,15 +26,16 @@ final class Retention {
    * @param backups the schedule's backups, newest first
    * @param now the reference time for ages
    */
-  static List<BackupInfo> expired(List<BackupInfo> backups, BackupSchedule rules, Instant now) {
+  static List<ScheduledBackup> expired(
+      List<ScheduledBackup> backups, BackupSchedule rules, Instant now) {
     ZoneId zone = ZoneId.of(rules.getTimeZone().isEmpty() ? "UTC" : rules.getTimeZone());
-    Function<BackupInfo, LocalDate> day =
-        backup -> LocalDate.ofInstant(Instant.parse(backup.createdAt()), zone);
-    Set<BackupInfo> kept =
+    Function<ScheduledBackup, LocalDate> day =
+        backup -> LocalDate.ofInstant(Instant.ofEpochMilli(backup.getCreatedAtMs()), zone);
+    Set<ScheduledBackup> kept =
         new HashSet<>(backups.subList(0, Math.min(backups.size(), rules.getKeep())));
     Instant youngSince = now.minusMillis(rules.getKeepWithinMs());
     backups.stream()
-        .filter(backup -> Instant.parse(backup.createdAt()).isAfter(youngSince))
+        .filter(backup -> Instant.ofEpochMilli(backup.getCreatedAtMs()).isAfter(youngSince))
         .forEach(kept::add);
     keep(backups, rules.getKeepDays(), day, kept);
     keep(backups, rules.getKeepWeeks(), day.andThen(Retention::week), kept);
@@ -48,12 +49,12 @@ final class Retention {
 
   /** Keeps the newest backup of each of the newest periods. */
   private static <T> void keep(
-      List<BackupInfo> backups,
+      List<ScheduledBackup> backups,
       int periods,
-      Function<BackupInfo, T> periodOf,
-      Set<BackupInfo> kept) {
+      Function<ScheduledBackup, T> periodOf,
+      Set<ScheduledBackup> kept) {
     Set<T> seen = new HashSet<>();
-    for (BackupInfo backup : backups) {
+    for (ScheduledBackup backup : backups) {
       if (seen.size() < periods && seen.add(periodOf.apply(backup))) {
         kept.add(backup);
       }

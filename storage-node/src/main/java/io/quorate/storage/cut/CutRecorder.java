@@ -36,7 +36,9 @@ public final class CutRecorder {
   public static final long INTERVAL_MS = 500;
 
   private static final Logger LOG = LoggerFactory.getLogger(CutRecorder.class);
-  private static final long UNCHANGED_INTERVAL_MS = 10_000;
+
+  /** How often a cut is recorded while no group changes. */
+  public static final long UNCHANGED_INTERVAL_MS = 10_000;
 
   private final CutCoordinator cuts;
   private final CatalogFeed feed;

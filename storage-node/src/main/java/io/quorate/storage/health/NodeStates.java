@@ -95,6 +95,16 @@ public final class NodeStates {
         .findFirst();
   }
 
+  /** A node's configured backup store; empty if it has none or has not reported. */
+  public synchronized String backupLocation(String nodeId) {
+    return nodes.getOrDefault(nodeId, NodeState.getDefaultInstance()).getBackupLocation();
+  }
+
+  /** Whether a leader of the group has reported recently. */
+  public synchronized boolean isLed(String groupId, long nowMs) {
+    return led(groupId).filter(led -> nowMs - led.atMs() < FRESH_MS).isPresent();
+  }
+
   /** When the archive of any group was last restarted, after a gap; 0: none was. */
   public synchronized long archiveGapAtMs() {
     return groups.values().stream()

@@ -1,7 +1,6 @@
 package io.quorate.storage.node;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
-import io.quorate.internal.v1.BackupPart;
 import io.quorate.internal.v1.BackupStep;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
@@ -11,16 +10,14 @@ import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.storage.backup.BackupReader;
 import io.quorate.storage.backup.BackupStore;
-import io.quorate.storage.backup.BackupWriter;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.mvcc.RevisionException;
 import io.quorate.storage.rpc.CatalogService;
-import io.quorate.storage.snapshot.BackgroundThrottle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -41,27 +38,22 @@ import org.slf4j.LoggerFactory;
 final class BackupSteps {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSteps.class);
 
-  private static final String SAVED = "restore in place";
+  private static final String SAVED = "backups";
 
   /** Transient failures are retried until there has been no progress for this long. */
   private static final long LONGEST_FAILURE_NANOS = TimeUnit.MINUTES.toNanos(15);
 
-  /**
-   * Store failures this early in a manual backup are not retried: a wrong address or key is
-   * reported at once.
-   */
-  private static final long AWAITED_NANOS = TimeUnit.MINUTES.toNanos(5);
+  /** How long a restore waits for the archive to reach its time, and how often it looks. */
+  private static final long ARCHIVE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+  private static final long ARCHIVE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** How long history is retained for a backup whose store is slow or hangs. */
   private static final long LONGEST_BACKUP_NANOS = TimeUnit.DAYS.toNanos(1);
 
-  private final String nodeId;
-  private final BackupStore store;
-  private final CatalogService changes;
-  private final BackgroundThrottle throttle;
-  private final BackgroundThrottle restores;
+  private final BackupCopier copier;
   private final BooleanSupplier stopping;
   private final BooleanSupplier diskNearlyFull;
   private final LongSupplier nanoTime;
@@ -116,28 +108,19 @@ final class BackupSteps {
   }
 
   /**
-   * @param changes changes the catalog, at the leader of {@code meta}
-   * @param throttle limits backups
-   * @param restores limits restores, which have no rate setting of their own
+   * Creates the steps of one node.
+   *
    * @param diskNearlyFull while true, no history is kept for backups
    */
   BackupSteps(
-      String nodeId,
-      BackupStore store,
-      CatalogService changes,
-      BackgroundThrottle throttle,
-      BackgroundThrottle restores,
+      BackupCopier copier,
       BooleanSupplier stopping,
       BooleanSupplier diskNearlyFull,
       LongSupplier nanoTime) {
+    this.copier = copier;
+    this.stopping = stopping;
     this.diskNearlyFull = diskNearlyFull;
     this.nanoTime = nanoTime;
-    this.restores = restores;
-    this.changes = changes;
-    this.nodeId = nodeId;
-    this.store = store;
-    this.throttle = throttle;
-    this.stopping = stopping;
   }
 
   /**
@@ -150,7 +133,6 @@ final class BackupSteps {
   void tick(Group group, CatalogView view) {
     String groupId = group.groupId();
     catalog = view;
-    keepSaved(group, view);
     List<JobRecord> jobs =
         group.replica().isLeader()
             ? view.getJobsList().stream().filter(job -> isNext(job, groupId)).toList()
@@ -174,6 +156,7 @@ final class BackupSteps {
         boundHistory(group, key, step, nowNanos);
       }
     }
+    keepSaved(group, view);
   }
 
   /** Cancels a step and releases its history at once, since its thread may hang in the store. */
@@ -201,13 +184,20 @@ final class BackupSteps {
     }
   }
 
-  /** Retains history from an in-place restore's safety backup on, to detect later deletions. */
-  private static void keepSaved(Group group, CatalogView view) {
+  /**
+   * Retains the history at a backup's cut until the group is copied, and during an in-place
+   * restore, which detects later deletions by it. Followers do so too, since they may be elected.
+   */
+  private void keepSaved(Group group, CatalogView view) {
+    String groupId = group.groupId();
     view.getJobsList().stream()
-        .filter(job -> job.hasOverwrite() && group.replica().isLeader())
-        .flatMap(job -> job.getBackup().getPartsList().stream())
-        .filter(part -> part.getGroupId().equals(group.groupId()))
-        .mapToLong(BackupPart::getRevision)
+        .filter(job -> job.hasOverwrite() || job.getBackup().getGroupsList().contains(groupId))
+        .filter(
+            job ->
+                Optional.ofNullable(steps.get(Key.of(job, groupId)))
+                    .filter(step -> step.cancelled)
+                    .isEmpty())
+        .flatMapToLong(job -> BackupCopier.savedRevision(job, groupId).stream())
         .min()
         .ifPresentOrElse(
             revision -> group.keepHistoryFrom(SAVED, revision), () -> group.releaseHistory(SAVED));
@@ -229,8 +219,17 @@ final class BackupSteps {
 
   private void run(Group group, JobRecord job, Key key, Step step) {
     BackupStep.Builder result = key.result();
+    // A replica that failed gets no more ticks: its step must not hold the thread.
+    BooleanSupplier cancelled =
+        () -> step.cancelled || stopping.getAsBoolean() || !group.replica().isLeader();
     try {
-      copy(group, job, step, result);
+      if (nanoTime.getAsLong() - step.startedNanos < ARCHIVE_WAIT_NANOS
+          && copier.isEarly(group, job, catalog)) {
+        step.dueNanos = nanoTime.getAsLong() + ARCHIVE_POLL_NANOS;
+        step.isDue = true;
+        return;
+      }
+      copier.copy(group, job, catalog, cancelled, step.copied, result);
       LOG.info("backup step done job={} group={}", key.jobId(), key.groupId());
       end(step, result);
     } catch (CancellationException e) {
@@ -243,12 +242,9 @@ final class BackupSteps {
       if (failure.code().retryable()) {
         // Leadership moved.
         steps.remove(key, step);
-      } else if (!mayPass(failure.code())
-          || (failure.code() == ErrorCode.BACKUP_STORE_FAILED
-              && isAwaited(BackupWorks.current(job), step))
-          || !step.retry(nanoTime.getAsLong())) {
+      } else if (!mayPass(failure.code(), job) || !step.retry(nanoTime.getAsLong())) {
         LOG.warn("backup step failed job={} group={}", key.jobId(), key.groupId(), failure);
-        end(step, result.setError(failure.code().code()).setDetail(failure.detail()));
+        end(step, result.setError(failure.code().code()).setDetail(detail(failure)));
         return;
       }
       LOG.warn(
@@ -264,14 +260,24 @@ final class BackupSteps {
     news.run();
   }
 
-  private boolean isAwaited(BackupWork work, Step step) {
-    return !work.getRestore()
-        && work.getKeep() == 0
-        && nanoTime.getAsLong() - step.startedNanos < AWAITED_NANOS;
+  /** A store is configured for each node, so its failures name the node. */
+  private String detail(QuorateException failure) {
+    return (BackupStore.isOfStore(failure) ? "on node " + copier.nodeId() + ", " : "")
+        + failure.detail();
   }
 
-  private static boolean mayPass(ErrorCode code) {
-    return code == ErrorCode.BACKUP_STORE_FAILED || code == ErrorCode.REVISION_COMPACTED;
+  /**
+   * Whether a failure may be transient. A manual backup fails at once if the cluster has not
+   * reached its store yet, since the address or the key is probably wrong.
+   */
+  private boolean mayPass(ErrorCode code, JobRecord job) {
+    BackupWork work = BackupWorks.current(job);
+    boolean isFirstUse =
+        !work.getRestore()
+            && work.getKeep() == 0
+            && catalog.getCluster().getBackupStore().getStoreId().isEmpty();
+    return (code == ErrorCode.BACKUP_STORE_FAILED && !isFirstUse)
+        || code == ErrorCode.REVISION_COMPACTED;
   }
 
   private static QuorateException failure(Throwable cause) {
@@ -284,31 +290,6 @@ final class BackupSteps {
                 + " again",
             cause)
         : ErrorCode.INTERNAL.error(String.valueOf(cause.getMessage()), cause);
-  }
-
-  private void copy(Group group, JobRecord job, Step step, BackupStep.Builder result) {
-    CatalogView view = catalog;
-    // A replica that failed gets no more ticks: its step must not hold the thread.
-    BooleanSupplier cancelled =
-        () -> step.cancelled || stopping.getAsBoolean() || !group.replica().isLeader();
-    BackupWork work = BackupWorks.current(job);
-    boolean isMeta = group.groupId().equals(CatalogKeys.GROUP);
-    BackupWriter writer = new BackupWriter(store, nodeId, throttle, cancelled, step.copied);
-    if (!work.getRestore() && isMeta) {
-      writer.complete(job, group, view);
-    } else if (!work.getRestore()) {
-      result.setPart(writer.write(work, group, view));
-    } else if (isMeta) {
-      new RestoreStart(store, changes, restores, cancelled).run(group, job, view, result);
-    } else {
-      long saved =
-          job.getBackup().getPartsList().stream()
-              .filter(part -> part.getGroupId().equals(group.groupId()))
-              .mapToLong(BackupPart::getRevision)
-              .findFirst()
-              .orElse(0);
-      new BackupReader(store, group, work, restores, cancelled, step.copied, saved).restore(view);
-    }
   }
 
   /** Results of a group's finished steps, for the leader of {@code meta}. Thread-safe. */

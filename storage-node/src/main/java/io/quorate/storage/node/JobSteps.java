@@ -7,6 +7,9 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.RecordArchiveGapRequest;
+import io.quorate.internal.v1.ShardRangeRecord;
+import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.storage.health.NodeStates;
 import java.util.Comparator;
@@ -39,20 +42,38 @@ final class JobSteps {
 
   /**
    * The next scheduled backup that is due, by the wall clock; one at a time. A gap in the archive
-   * also triggers one, since point-in-time restores after the gap need a new backup.
+   * also triggers one, since point-in-time restores after the gap need a new backup. The gap is
+   * recorded first, because only the leader that found it reports it.
    */
   static Optional<CatalogChange.Builder> nextBackup(
-      CatalogView view, NodeStates states, long nowMs) {
+      CatalogView view, NodeStates states, long nowMs, long monotonicMs) {
+    long gapAtMs = view.getCluster().getBackupStore().getArchiveGapAtMs();
+    if (states.archiveGapAtMs() > gapAtMs) {
+      return Optional.of(
+          CatalogChange.newBuilder()
+              .setRecordArchiveGap(
+                  RecordArchiveGapRequest.newBuilder().setAtMs(states.archiveGapAtMs())));
+    }
     if (view.getJobsList().stream().anyMatch(JobRecord::hasBackup)) {
       return Optional.empty();
     }
     return view.getTenantsList().stream()
         .filter(tenant -> tenant.hasBackupSchedule() && tenant.getRemoveAtMs() == 0)
-        .filter(tenant -> isDue(tenant.getBackupSchedule(), states.archiveGapAtMs(), nowMs))
+        .filter(tenant -> isDue(tenant.getBackupSchedule(), gapAtMs, nowMs))
+        // A tenant with an unavailable group can't be backed up, and must not block the others.
+        .filter(tenant -> groupsOf(tenant, view).allMatch(id -> states.isLed(id, monotonicMs)))
         // A schedule of every minute must not starve the others.
         .min(Comparator.comparingLong(tenant -> tenant.getBackupSchedule().getLastAtMs()))
         .map(tenant -> CreateBackupRequest.newBuilder().setTenant(tenant.getName()))
         .map(backup -> CatalogChange.newBuilder().setCreateBackup(backup.setScheduled(true)));
+  }
+
+  private static Stream<String> groupsOf(TenantRecord tenant, CatalogView view) {
+    return tenant.getShards() == 0
+        ? view.getGroupsList().stream().map(GroupRecord::getGroupId)
+        : view.getRoutesList().stream()
+            .filter(route -> route.getTenantId() == tenant.getTenantId())
+            .map(ShardRangeRecord::getGroupId);
   }
 
   private static boolean isDue(BackupSchedule schedule, long gapAtMs, long nowMs) {

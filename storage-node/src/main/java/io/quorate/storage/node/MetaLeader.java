@@ -93,7 +93,7 @@ final class MetaLeader {
             .or(() -> TenantPurger.next(catalog.view(), states, nowMs))
             .or(() -> recovery.next(catalog.view()))
             .or(() -> JobSteps.next(catalog.view(), states, monotonicMs))
-            .or(() -> JobSteps.nextBackup(catalog.view(), states, nowMs))
+            .or(() -> JobSteps.nextBackup(catalog.view(), states, nowMs, monotonicMs))
             .ifPresent(
                 change ->
                     step.begin(

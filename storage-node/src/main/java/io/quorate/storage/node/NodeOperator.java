@@ -2,6 +2,7 @@ package io.quorate.storage.node;
 
 import com.google.protobuf.ByteString;
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.internal.v1.BackupFilesRequest;
 import io.quorate.internal.v1.BackupList;
 import io.quorate.internal.v1.BackupRequest;
 import io.quorate.internal.v1.CompactRequest;
@@ -54,8 +55,7 @@ record NodeOperator(
     ReadProbes probes,
     RaftTransport transport,
     CatalogFeed feed,
-    BackupStore backups,
-    BackupSteps copies,
+    NodeBackups backups,
     MetricsHistory history)
     implements Service {
   /** Bounds the size of a response. */
@@ -76,8 +76,9 @@ record NodeOperator(
     InboundCall.serveBlocking(
         server,
         Methods.NODE_VERIFY_BACKUP,
-        request -> message(List.of(backups.verify(request.getBackupId()))));
+        request -> message(List.of(store().verify(request.getBackupId()))));
     InboundCall.serveBlocking(server, Methods.NODE_DELETE_BACKUP, this::deleteBackup);
+    InboundCall.serveBlocking(server, Methods.NODE_FIND_BACKUP_FILES, this::findBackupFiles);
     ErrorCode onDeadline = ErrorCode.DEADLINE_EXCEEDED;
     InboundCall.serveAsync(server, Methods.NODE_TRANSFER_LEADER, onDeadline, this::transferLeader);
     InboundCall.serveAsync(server, Methods.NODE_CREATE_SNAPSHOT, onDeadline, this::createSnapshot);
@@ -109,8 +110,9 @@ record NodeOperator(
     }
     return status
         .addAllFindings(findings.current())
+        .addAllFindings(backups.findings())
+        .addAllCopies(backups.steps.progress())
         .addAllDuplicates(transport.duplicates())
-        .addAllCopies(copies.progress())
         .setCertificateExpiresAtMs(
             findings.tls().map(tls -> tls.state().expiresAt().toEpochMilli()).orElse(0L))
         .build();
@@ -175,13 +177,24 @@ record NodeOperator(
     return groupId;
   }
 
+  /** The store, unless it is not the cluster's: its backups must not seem to be deleted. */
+  private BackupStore store() {
+    backups.store.requireIdentity();
+    return backups.store;
+  }
+
+  private BackupList findBackupFiles(BackupFilesRequest request) {
+    backups.store.requireFiles(request.getBackupId(), request.getSizesMap());
+    return BackupList.getDefaultInstance();
+  }
+
   private BackupList listBackups(BackupRequest request) throws IOException {
     if (!request.getBackupId().isEmpty()) {
-      return message(List.of(backups.read(request.getBackupId())));
+      return message(List.of(store().read(request.getBackupId())));
     }
     String tenant = request.getTenant();
     return message(
-        backups.list().stream()
+        store().list().stream()
             .filter(backup -> tenant.isEmpty() || backup.tenant().equals(tenant))
             .limit(LISTED_BACKUPS)
             .toList());
@@ -190,14 +203,14 @@ record NodeOperator(
   private BackupList deleteBackup(BackupRequest request) throws IOException {
     BackupInfo backup = readOrDamaged(request.getBackupId());
     BackupWorks.requireUnused(feed.require().getJobsList(), request.getBackupId());
-    backups.delete(request.getBackupId());
+    store().delete(request.getBackupId());
     return message(List.of(backup));
   }
 
   /** Of a damaged backup, only the id is known. */
   private BackupInfo readOrDamaged(String backupId) {
     try {
-      return backups.read(backupId);
+      return store().read(backupId);
     } catch (QuorateException e) {
       if (e.code() != ErrorCode.BACKUP_DAMAGED) {
         throw e;

@@ -8,7 +8,6 @@ import io.quorate.internal.v1.UsageTotals;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.storage.apply.Usage;
-import io.quorate.storage.backup.Archiver;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.raft.RaftReplica;
@@ -31,8 +30,7 @@ record NodeReporter(
     Network network,
     CatalogFeed feed,
     MembershipSteps members,
-    BackupSteps backups,
-    Archiver archiver,
+    NodeBackups backups,
     LeaderSpreader spreader)
     implements UsageReporter.Node {
 
@@ -55,6 +53,7 @@ record NodeReporter(
     return NodeState.newBuilder()
         .setNode(self.get())
         .setNodeStartedAtMs(startedAtMs)
+        .setBackupLocation(backups.store.location())
         .setProcessId(network.processId())
         .setCatalogEpoch(members.catalogEpoch())
         .addAllGroups(replicas.led().map(group -> state(group, view)).toList())
@@ -79,8 +78,8 @@ record NodeReporter(
             .setTerm(status.term())
             .setMembers(actual)
             .setChangedEpoch(members.changedEpoch(group.groupId(), actual))
-            .addAllBackupSteps(backups.ended(group.groupId()))
-            .setArchiveGapAtMs(archiver.gapAtMs(group.groupId()))
+            .addAllBackupSteps(backups.steps.ended(group.groupId()))
+            .setArchiveGapAtMs(backups.archiver.gapAtMs(group.groupId()))
             .addAllBehind(behind(status));
     if (view.getRemovedTenantsCount() > 0 && !group.groupId().equals(CatalogKeys.GROUP)) {
       state.addAllRemovedTenants(DataRemover.removed(group, view));

@@ -140,7 +140,7 @@ final class Reconciler {
                 assigner.tick(serving, view);
                 remover.tick(serving, view);
                 backups.tick(serving, view);
-                archiver.tick(serving, view.getCluster().getClusterId());
+                archiver.tick(serving, view);
                 snapshots.tick(serving.replica(), System.currentTimeMillis());
               },
               () -> archiver.remove(group.getGroupId()));

@@ -6,21 +6,28 @@ import io.quorate.internal.v1.BackupStep;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ListCatalogResponse;
 import io.quorate.internal.v1.RestoreCatalogRequest;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.backup.Archiver;
+import io.quorate.storage.backup.BackupContents;
+import io.quorate.storage.backup.BackupCuts;
 import io.quorate.storage.backup.BackupReader;
 import io.quorate.storage.backup.BackupStore;
+import io.quorate.storage.backup.PointInTime;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.rpc.CatalogService;
 import io.quorate.storage.snapshot.BackgroundThrottle;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
@@ -29,36 +36,71 @@ import java.util.function.BooleanSupplier;
  * The first step of a restore, at the leader of {@code meta}: verifies the whole backup before any
  * of it is applied, and for a cluster restore adds its tenants and users to the catalog. Blocks.
  *
- * @param cancelled checked while files are read; true makes {@link #run} throw {@link
- *     java.util.concurrent.CancellationException}
+ * @param recordCutSoon makes the next periodic cut be recorded
  */
 record RestoreStart(
     BackupStore store,
     CatalogService catalog,
     BackgroundThrottle throttle,
-    BooleanSupplier cancelled) {
+    Archiver archiver,
+    Runnable recordCutSoon) {
   private static final int BATCH_ROWS = 200;
 
-  void run(Group meta, JobRecord job, CatalogView view, BackupStep.Builder result) {
+  /** A time this far in the future is waited for, since the user's clock may be ahead. */
+  private static final long MAX_AHEAD_MS = 2_000;
+
+  /**
+   * Whether this cluster's archive has yet to reach a restore's time, or for the latest state the
+   * start of the job. Meanwhile all groups archive without waiting for their interval.
+   */
+  boolean awaitsArchive(JobRecord job, CatalogView view) {
+    BackupWork work = BackupWorks.current(job);
+    long untilMs =
+        work.getUntilMs() == PointInTime.LATEST ? job.getStartedAtMs() : work.getUntilMs();
+    if (untilMs == 0
+        || untilMs - job.getStartedAtMs() > MAX_AHEAD_MS
+        || archiver.intervalMs() == 0
+        || !FormatLevel.RECOVERY.isActiveIn(view)) {
+      return false;
+    }
+    store.requireIdentity();
+    BackupInfo backup = store.read(work.getBackupId());
+    if (!backup.clusterId().equals(view.getCluster().getClusterId())) {
+      return false;
+    }
+    recordCutSoon.run();
+    return !new PointInTime(store, backup, archiver.ownHistory(), () -> false).isArchived(untilMs);
+  }
+
+  /**
+   * Runs the step, and adds the state that the restore reaches to the result.
+   *
+   * @param cancelled checked while files are read; true makes it throw {@link
+   *     java.util.concurrent.CancellationException}
+   */
+  void run(
+      Group meta,
+      JobRecord job,
+      CatalogView view,
+      BooleanSupplier cancelled,
+      BackupStep.Builder result) {
     BackupWork work = BackupWorks.current(job);
     BackupInfo backup = store.verify(work.getBackupId(), throttle, cancelled);
     if (backup.group() != null && !work.getOverwrite()) {
       // Gateways reject this too, except those of earlier versions.
       throw QuorateException.invalid("a group's backup can only be restored in place");
     }
-    if (work.getUntilMs() != 0) {
-      result.putAllRevisions(store.revisionsAt(backup, work.getUntilMs(), cancelled));
-      if (work.getOverwrite()) {
-        new BackupReader(
-                store,
-                meta,
-                work.toBuilder().putAllRevisions(result.getRevisionsMap()).build(),
-                throttle,
-                cancelled,
-                new LongAdder(),
-                0)
-            .requireFewChanges(view);
-      }
+    PointInTime.Target target = target(work, backup, cancelled);
+    result.setCut(target.cut()).setByClocks(!target.isConsistent());
+    target
+        .cut()
+        .getGroupsMap()
+        .forEach((groupId, point) -> result.putRevisions(groupId, point.getRevision()));
+    if (work.getUntilMs() != 0 && work.getOverwrite()) {
+      BackupWork found =
+          work.toBuilder().setCut(target.cut()).putAllRevisions(result.getRevisionsMap()).build();
+      new BackupReader(store, meta, found, throttle, cancelled, new LongAdder(), 0)
+          .requireFewChanges(view);
     }
     if (work.getTenant().getShards() > 0 || work.getOverwrite()) {
       return;
@@ -66,20 +108,38 @@ record RestoreStart(
     // A tenant that was made during the backup may lack keys, unless the archive adds them.
     Set<String> complete = recordsOf(backup);
     RestoreCatalogRequest.Builder batch = RestoreCatalogRequest.newBuilder();
-    store.forEachCatalogRecord(
-        work.getBackupId(),
-        (name, record) -> {
-          if (work.getUntilMs() != 0 || isAmong(complete, name)) {
-            batch.addRows(
-                ListCatalogResponse.Row.newBuilder()
-                    .setName(name)
-                    .setRecord(ByteString.copyFrom(record)));
-          }
-          if (batch.getRowsCount() >= BATCH_ROWS) {
-            write(meta, job, batch);
-          }
-        });
+    new BackupContents(store, backup)
+        .forEachCatalogRecord(
+            (name, record) -> {
+              if (work.getUntilMs() != 0 || isAmong(complete, name)) {
+                batch.addRows(
+                    ListCatalogResponse.Row.newBuilder()
+                        .setName(name)
+                        .setRecord(ByteString.copyFrom(record)));
+              }
+              if (batch.getRowsCount() >= BATCH_ROWS) {
+                write(meta, job, batch);
+              }
+            });
     write(meta, job, batch);
+  }
+
+  /** The state to restore. It names no groups if it is the backup's, so no changes are applied. */
+  private PointInTime.Target target(BackupWork work, BackupInfo backup, BooleanSupplier cancelled) {
+    if (work.getUntilMs() == 0) {
+      Optional<Cut> saved = BackupCuts.of(backup);
+      long savedMs =
+          saved.map(Cut::getAtMs).orElseGet(new BackupContents(store, backup)::earliestMs);
+      return new PointInTime.Target(
+          Cut.newBuilder().setAtMs(savedMs).build(),
+          saved.isPresent() || BackupCuts.dataParts(backup).size() == 1);
+    }
+    int tenantId =
+        work.getTenant().getShards() == 0
+            ? 0
+            : BackupReader.source(backup, work.getSource()).tenantId();
+    return new PointInTime(store, backup, archiver.ownHistory(), cancelled)
+        .find(work.getUntilMs(), tenantId);
   }
 
   /** Names or name prefixes of the records of the tenants that a backup holds completely. */

@@ -16,8 +16,6 @@ import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.proto.tls.TlsFileException;
 import io.quorate.proto.tls.TlsFiles;
 import io.quorate.storage.admin.Administration;
-import io.quorate.storage.backup.Archiver;
-import io.quorate.storage.backup.BackupStore;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.config.NodeConfig;
 import io.quorate.storage.cut.CutCoordinator;
@@ -112,8 +110,7 @@ public final class StorageNode {
   private final JRaftEngine raft;
   private final Replicas replicas;
   private final NodeReadiness readiness;
-  private final BackupSteps backups;
-  private final Archiver archiver;
+  private final NodeBackups backups;
   private final Reconciler reconciler;
   private final CatalogService catalogService;
   private final CutService cutService;
@@ -201,23 +198,26 @@ public final class StorageNode {
         new CutRecorder(
             cuts, feed, replicas, () -> config.backup().archiveMs() > 0 && !disk.getAsBoolean());
     MembershipSteps members = new MembershipSteps(nodeId);
-    BackupStore store = new BackupStore(config.backup());
+
     BackgroundThrottle backupThrottle =
         config.backup().bytesPerSecond() == 0
             ? throttle
             : throttle(config.backup().bytesPerSecond(), registry, log);
     this.backups =
-        new BackupSteps(
-            nodeId,
-            store,
-            catalogService,
+        new NodeBackups(
+            config,
+            new NodeBackups.Surroundings(
+                feed,
+                replicas,
+                nodeStates,
+                catalogService,
+                cuts,
+                cutRecorder::recordSoon,
+                peerCalls),
             backupThrottle,
             throttle,
-            stopping::get,
-            disk::isNearlyFull,
-            System::nanoTime);
-    this.archiver =
-        new Archiver(store, nodeId, config.backup().archiveMs(), backupThrottle, stopping::get);
+            disk,
+            stopping::get);
     MetaLeader metaLeader =
         new MetaLeader(config, directory, nodeStates, peers, replicas, catalogService);
     this.reconciler =
@@ -228,8 +228,8 @@ public final class StorageNode {
             feed,
             metaLeader,
             members,
-            backups,
-            archiver,
+            backups.steps,
+            backups.archiver,
             new SnapshotSchedule(config.raft()));
     this.follower =
         new CatalogFollower(
@@ -257,13 +257,12 @@ public final class StorageNode {
             feed,
             members,
             backups,
-            archiver,
             reconciler.spreader());
     UsageReporter usageReporter =
         new UsageReporter(nodeId, vertx, network.clientOptions(), secret, usage, report);
     Runnable reporting = new RepeatedTask("reporting a change", usageReporter::tick);
     members.onNews(() -> scheduler.execute(reporting));
-    backups.onNews(() -> scheduler.execute(reporting));
+    backups.steps.onNews(() -> scheduler.execute(reporting));
     this.server = new RpcServer(vertx, config, tls, RaftTransportOptions::tuneServer);
     this.metricsServer =
         new MetricsServer(
@@ -275,7 +274,7 @@ public final class StorageNode {
     this.metrics =
         new NodeMetrics(registry, disk::freeBytes, disk::totalBytes, replicas::countFailed);
     tls.ifPresent(metrics::bindCertificate);
-    metrics.bindBackups(feed::current, archiver::lagSeconds);
+    metrics.bindBackups(feed::current, backups.archiver::lagSeconds);
     NodeFindings findings = new NodeFindings(directory::identity, feed, disk, tls);
     MetricsHistory history =
         NodeHistory.of(registry, log::onSync, () -> replicas.led().count(), report::mostBehind);
@@ -292,7 +291,6 @@ public final class StorageNode {
             probes,
             raft.transport(),
             feed,
-            store,
             backups,
             history);
     var unusedSamples =
@@ -307,6 +305,7 @@ public final class StorageNode {
             0,
             CutRecorder.INTERVAL_MS,
             TimeUnit.MILLISECONDS);
+    everySecond("checking the backup store", 0, backups.watch::tick);
     everySecond("checking free disk space", 1, disk::look);
     everySecond("connecting to nodes", 1, () -> network.followCatalog(raft.transport()));
     everySecond(
@@ -518,7 +517,7 @@ public final class StorageNode {
     follower.stop();
     reconciler.stop();
     backups.stop();
-    archiver.stop();
+
     scheduler.shutdown();
     new LeadershipHandover(replicas).run();
     catalogService.close();

@@ -23,6 +23,7 @@ import io.quorate.storage.group.Group;
 import io.vertx.grpc.server.GrpcServer;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -43,6 +44,19 @@ public final class CatalogService implements Service {
   private final Groups groups;
   private final CatalogWatchers watchers;
   private final CatalogChanges changes;
+  private volatile Preparation preparation =
+      (change, submit) -> CompletableFuture.completedStage(change);
+
+  /** Completes a change with facts from outside the catalog, before it is decided. */
+  public interface Preparation {
+    /**
+     * Returns the change to decide.
+     *
+     * @param submit decides a change as it is, such as a dry run
+     */
+    CompletionStage<CatalogChange> prepare(
+        CatalogChange change, Function<CatalogChange, CompletionStage<CatalogChanged>> submit);
+  }
 
   /** The service of one node. */
   public CatalogService(CatalogFeed feed, Groups groups, Administration administration) {
@@ -89,11 +103,22 @@ public final class CatalogService implements Service {
 
   /** Submits a change that the cluster initiates itself, at the leader of {@code meta}. */
   public CompletionStage<CatalogChanged> change(Group meta, CatalogChange.Builder request) {
-    return changes.submit(meta, request.setActor(ITSELF).build());
+    return submit(meta, request.setActor(ITSELF).build());
+  }
+
+  /** Sets the preparation of all further changes. */
+  public void prepareBy(Preparation next) {
+    preparation = next;
+  }
+
+  private CompletionStage<CatalogChanged> submit(Group meta, CatalogChange request) {
+    return CompletableFuture.completedStage(request)
+        .thenCompose(change -> preparation.prepare(change, other -> changes.submit(meta, other)))
+        .thenCompose(prepared -> changes.submit(meta, prepared));
   }
 
   private CompletionStage<CatalogChanged> change(CatalogChange request) {
-    return atLeader(leaders(), meta -> changes.submit(meta, request));
+    return atLeader(leaders(), meta -> submit(meta, request));
   }
 
   private CompletionStage<ListCatalogResponse> list(ListCatalogRequest asked) {

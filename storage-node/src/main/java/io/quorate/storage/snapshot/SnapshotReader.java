@@ -201,7 +201,8 @@ public final class SnapshotReader implements AutoCloseable {
     channel.close();
   }
 
-  private void verifyChecksum() throws IOException {
+  /** Verifies the checksum of the whole file, without decoding its rows. */
+  public void verifyChecksum() throws IOException {
     long hashed = size - 2 * SnapshotFormat.HASH_BYTES;
     byte[] buffer = new byte[256 << 10];
     try (StreamingXXHash64 hash = XxHash64.streaming()) {

@@ -8,8 +8,6 @@ import com.google.protobuf.ByteString;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.internal.v1.JobRecord;
-import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.admin.StoredBackups;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.error.ErrorCode;
@@ -75,7 +73,7 @@ abstract class BackupStoreTest {
       assertThat(failure(unmounted::list)).isEqualTo(ErrorCode.BACKUP_STORE_NOT_FOUND);
       assertThat(failure(() -> unmounted.read(ID))).isEqualTo(ErrorCode.BACKUP_STORE_NOT_FOUND);
       Archive archive = new Archive(unmounted, "c1c2c3c4", "g1");
-      assertThat(failure(() -> unmounted.access(archive::segments)))
+      assertThat(failure(() -> unmounted.access(() -> archive.list(0))))
           .as("the archive does not seem empty")
           .isEqualTo(ErrorCode.BACKUP_STORE_NOT_FOUND);
       assertThat(failure(() -> unmounted.access(() -> unmounted.create(ID, "a.qsnap"))))
@@ -143,32 +141,6 @@ abstract class BackupStoreTest {
     void aDirectoryThatTheNodeMayNotAccessSaysSo() {
       assertThat(store.files().codeOf(new AccessDeniedException("/backups")))
           .isEqualTo(ErrorCode.BACKUP_STORE_DENIED);
-    }
-
-    /** A restart has emptied the cache of manifests, and the store does not let one be read. */
-    @Test
-    void nothingOfABackupThatCanNotBeReadIsDeleted() throws IOException {
-      JobRecord.Builder job = JobRecord.newBuilder();
-      job.getBackupBuilder().getTenantBuilder().setName("a").setShards(1);
-      complete(job.setStartedAtMs(1_000), "a-1-3f9a1c-10", "none");
-      Path segment = directory.resolve("archive..g1");
-      segment = segment.resolve(Archive.Segment.of(1, 2, 2_000, "n1").name());
-      Files.createDirectories(segment.getParent());
-      Files.createFile(segment);
-      Path manifest = directory.resolve("a-1-3f9a1c-10").resolve("manifest.json");
-      byte[] content = Files.readAllBytes(manifest);
-      Files.delete(manifest);
-      Files.createSymbolicLink(manifest, manifest);
-
-      store = store(directory, MasterKeySource.NONE);
-      complete(job.setStartedAtMs(3_000), "a-1-3f9a1c-11", "none");
-      assertThat(segment).exists();
-      assertThat(failure(store::list)).isEqualTo(ErrorCode.BACKUP_STORE_FAILED);
-      Files.delete(manifest);
-      Files.write(manifest, content);
-      assertThat(store.list())
-          .extracting(BackupInfo::backupId)
-          .containsExactly("a-1-3f9a1c-11", "a-1-3f9a1c-10");
     }
 
     @Test
@@ -331,98 +303,28 @@ abstract class BackupStoreTest {
     assertThat(store.verify(ID).createdAt()).isEqualTo("2026-12-31T00:00:00Z");
   }
 
+  /** A cluster whose disks were rolled back repeats job ids. */
   @Test
-  void whatWasNeverCompletedIsDeletedByALaterBackup() throws IOException {
-    List<String> left = List.of("a-1-000000-3", "a-1-3f9a1c-12", "a-1-3f9a1c-3", "a-1-3f9a1c-5");
-    for (String backupId : left) {
-      write(store, backupId, "g1-n1-1.qsnap", "x");
-    }
-    // It can't be listed, but it is no abandoned one.
-    write("a-1-3f9a1c-4", "2026-12-31T00:00:00Z");
-    Files.writeString(directory.resolve("a-1-3f9a1c-4").resolve("manifest.json"), "damaged");
-    JobRecord.Builder job = JobRecord.newBuilder();
-    job.getBackupBuilder()
-        .setKeep(1)
-        .getTenantBuilder()
-        .setName("a")
-        .setShards(1)
-        .getBackupScheduleBuilder()
-        .setKeep(1);
-    complete(job, "a-1-3f9a1c-10", "a-1-3f9a1c-5");
-    assertThat(store.files().directories())
-        .containsExactlyInAnyOrder(
-            "a-1-000000-3", "a-1-3f9a1c-12", "a-1-3f9a1c-4", "a-1-3f9a1c-5", "a-1-3f9a1c-10");
-
-    complete(job.setStartedAtMs(1), "a-1-3f9a1c-11", "none");
-    assertThat(store.list()).extracting(BackupInfo::backupId).containsExactly("a-1-3f9a1c-11");
-  }
-
-  /** Names are reused, and numbers are not. */
-  @Test
-  void theBackupsOfAFormerTenantStay() {
-    JobRecord.Builder job = JobRecord.newBuilder();
-    job.getBackupBuilder()
-        .setKeep(1)
-        .getTenantBuilder()
-        .setTenantId(3)
-        .setName("a")
-        .setShards(1)
-        .getBackupScheduleBuilder()
-        .setKeep(1);
-    complete(job, "a-1-3f9a1c-10", "none");
-    job.getBackupBuilder().getTenantBuilder().setTenantId(4);
-    complete(job.setStartedAtMs(1), "a-1-3f9a1c-11", "none");
-    complete(job.setStartedAtMs(2), "a-1-3f9a1c-12", "none");
-    assertThat(store.list())
-        .extracting(BackupInfo::backupId)
-        .containsExactly("a-1-3f9a1c-12", "a-1-3f9a1c-10");
-  }
-
-  /** As when the schedule is changed, or deleted, while a backup runs. */
-  @Test
-  void thePresentScheduleSaysWhatIsKept() {
-    JobRecord.Builder job = JobRecord.newBuilder();
-    job.getBackupBuilder().setKeep(1).getTenantBuilder().setTenantId(3).setName("a").setShards(1);
-    TenantRecord.Builder present = job.getBackup().getTenant().toBuilder();
-    job.getBackupBuilder().getTenantBuilder().getBackupScheduleBuilder().setKeep(1);
-    for (int i = 0; i < 3; i++) {
-      complete(job.setStartedAtMs(i), "a-1-3f9a1c-1" + i, "none", present.build());
-    }
-    assertThat(store.list()).as("without a schedule").hasSize(3);
-    present.getBackupScheduleBuilder().setKeep(2);
-    complete(job.setStartedAtMs(3), "a-1-3f9a1c-13", "none", present.build());
-    assertThat(store.list())
-        .extracting(BackupInfo::backupId)
-        .containsExactly("a-1-3f9a1c-13", "a-1-3f9a1c-12");
+  void anotherBackupWithTheSameIdIsNotTakenForTheNewOne() throws IOException {
+    write(ID, "2026-12-31T00:00:00Z");
+    assertThatThrownBy(() -> write(ID, "2026-12-31T01:00:00Z"))
+        .hasMessageContaining("the store has another backup");
   }
 
   @Test
-  void aCancelledBackupIsNotCompleted() {
-    BackupWriter writer =
-        new BackupWriter(store, "n1", BackgroundThrottle.unlimited(), () -> true, new LongAdder());
-    JobRecord.Builder job = JobRecord.newBuilder();
-    job.getBackupBuilder().setBackupId(ID).getTenantBuilder().setShards(1);
-    assertThatThrownBy(() -> writer.complete(job.build(), null, CatalogView.getDefaultInstance()))
-        .isInstanceOf(CancellationException.class);
+  void aStoreWithoutTheClustersMarkerIsRejected() throws IOException {
+    String storeId = store.identify();
+    assertThat(store.identify()).isEqualTo(storeId);
+    assertThat(directory.resolve("quorate.store/identity"))
+        .hasContent("quorate-backup-store 1 " + storeId + "\n");
+    store.expect(storeId);
+    store.requireIdentity();
     assertThat(store.list()).isEmpty();
-  }
 
-  void complete(JobRecord.Builder job, String backupId, String inUse) {
-    complete(job, backupId, inUse, job.getBackup().getTenant());
-  }
-
-  private void complete(
-      JobRecord.Builder job, String backupId, String inUse, TenantRecord present) {
-    job.getBackupBuilder().setBackupId(backupId);
-    CatalogView.Builder catalog = CatalogView.newBuilder().addTenants(present);
-    catalog.addGroupsBuilder().setGroupId("g1");
-    catalog
-        .addJobsBuilder()
-        .setStartedAtMs(job.getStartedAtMs())
-        .getBackupBuilder()
-        .setBackupId(inUse);
-    new BackupWriter(store, "n1", BackgroundThrottle.unlimited(), () -> false, new LongAdder())
-        .complete(job.build(), null, catalog.build());
+    store.files().deleteDirectory("quorate.store");
+    assertThat(failure(store::requireIdentity)).isEqualTo(ErrorCode.BACKUP_STORE_MISMATCH);
+    assertThat(store.identify()).isNotEqualTo(storeId);
+    assertThat(failure(store::requireIdentity)).isEqualTo(ErrorCode.BACKUP_STORE_MISMATCH);
   }
 
   /** What format 2 is. */

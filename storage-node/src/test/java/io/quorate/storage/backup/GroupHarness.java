@@ -11,6 +11,7 @@ import io.quorate.storage.raft.LocalLog;
 import io.quorate.storage.raft.LocalReplica;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /** Makes a group on the fake replica and the fake engine, with shard 0 of tenant 1. */
 public final class GroupHarness {
@@ -25,6 +26,10 @@ public final class GroupHarness {
 
   /** A group whose time is behind the wall clock, as after an outage of that length. */
   static Group group(Path directory, BooleanSupplier diskFull, long lagMs) {
+    return group(directory, diskFull, () -> System.currentTimeMillis() - lagMs);
+  }
+
+  static Group group(Path directory, BooleanSupplier diskFull, LongSupplier wallClockMs) {
     GroupStateMachine machine =
         GroupStateMachine.open(
             "g1", directory, new InMemoryStores(), new InMemorySnapshots(), Runnable::run);
@@ -34,7 +39,7 @@ public final class GroupHarness {
             machine,
             GroupLimits.DEFAULT,
             Runnable::run,
-            new GroupClock(1_000, () -> System.currentTimeMillis() - lagMs, System::nanoTime),
+            new GroupClock(1_000, wallClockMs, System::nanoTime),
             diskFull);
     var unused =
         group

@@ -2,8 +2,8 @@ package io.quorate.storage.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.BackupSchedule;
+import io.quorate.internal.v1.ScheduledBackup;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,21 +14,25 @@ class RetentionTest {
   /** Every six hours for a year, the last one on a Thursday. */
   private static final Instant NOW = Instant.parse("2026-12-31T18:10:00Z");
 
-  private static List<BackupInfo> year() {
-    List<BackupInfo> backups = new ArrayList<>();
+  private static List<ScheduledBackup> year() {
+    List<ScheduledBackup> backups = new ArrayList<>();
     Instant at = Instant.parse("2026-12-31T18:00:00Z");
     for (int i = 0; i < 365 * 4; i++) {
-      String time = at.minus(Duration.ofHours(6L * i)).toString();
-      backups.add(new BackupInfo(2, time, "c", "a", 1, time, 0, 0, true, List.of(), List.of()));
+      Instant time = at.minus(Duration.ofHours(6L * i));
+      backups.add(
+          ScheduledBackup.newBuilder()
+              .setBackupId(time.toString())
+              .setCreatedAtMs(time.toEpochMilli())
+              .build());
     }
     return backups;
   }
 
   private static List<String> kept(BackupSchedule.Builder rules) {
-    List<BackupInfo> backups = year();
-    List<BackupInfo> kept = new ArrayList<>(backups);
+    List<ScheduledBackup> backups = year();
+    List<ScheduledBackup> kept = new ArrayList<>(backups);
     kept.removeAll(Retention.expired(backups, rules.build(), NOW));
-    return kept.stream().map(BackupInfo::backupId).toList();
+    return kept.stream().map(ScheduledBackup::getBackupId).toList();
   }
 
   @Test

@@ -3,7 +3,9 @@ package io.quorate.storage.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.BackupStep;
+import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.secret.MasterKeySource;
@@ -55,12 +57,15 @@ class BackupStepsTest {
     housekeeping = new Housekeeping(group, keepsNothing, tenantId -> 0, () -> 0);
     steps =
         new BackupSteps(
-            "n1",
-            new BackupStore(
-                new BackupConfig(Optional.of(directory), Optional.empty(), MasterKeySource.NONE)),
-            null,
-            BackgroundThrottle.unlimited(),
-            BackgroundThrottle.unlimited(),
+            new BackupCopier(
+                "n1",
+                new BackupStore(
+                    new BackupConfig(
+                        Optional.of(directory), Optional.empty(), MasterKeySource.NONE)),
+                BackgroundThrottle.unlimited(),
+                BackgroundThrottle.unlimited(),
+                null,
+                null),
             () -> {
               copying.run();
               return false;
@@ -188,11 +193,41 @@ class BackupStepsTest {
   }
 
   @Test
-  void whoBacksUpByHandHearsOfAWrongStoreAtOnce() throws IOException {
+  void aManualBackupFailsAtOnceIfTheStoreWasNeverReached() throws IOException {
     var unused = Files.createFile(directory.resolve(BACKUP));
     catalog.getJobsBuilder(0).getBackupBuilder().clearKeep();
     assertThat(endedAfterMinutes().getError()).isEqualTo("backup_store_failed");
     assertThat(nowNanos.get()).isLessThan(TimeUnit.MINUTES.toNanos(5));
+  }
+
+  @Test
+  void aManualBackupWaitsForAStoreThatHasWorked() throws IOException {
+    var unused = Files.createFile(directory.resolve(BACKUP));
+    catalog.getJobsBuilder(0).getBackupBuilder().clearKeep();
+    catalog.getClusterBuilder().getBackupStoreBuilder().setStoreId("known");
+    assertThat(endedAfterMinutes().getDetail()).startsWith("on node n1, ");
+    assertThat(nowNanos.get()).isGreaterThan(TimeUnit.MINUTES.toNanos(15));
+  }
+
+  @Test
+  void aGroupIsCopiedAsItWasAtTheCutAlsoIfItsStepBeginsLate() {
+    long revision = write();
+    BackupWork.Builder work = catalog.getJobsBuilder(0).getBackupBuilder();
+    work.getCutBuilder().putGroups("g1", HistoryPoint.newBuilder().setRevision(revision).build());
+    copying =
+        () -> {
+          var unused = write();
+          housekeeping.tick();
+        };
+    var unused = write();
+    assertThat(endedAfterMinutes().getPart().getRevision()).isEqualTo(revision);
+  }
+
+  @Test
+  void aGroupThatHasLeftTheCutsHistoryIsNotCopied() {
+    HistoryPoint other = HistoryPoint.newBuilder().setRevision(write()).setHistoryId(7).build();
+    catalog.getJobsBuilder(0).getBackupBuilder().getCutBuilder().putGroups("g1", other);
+    assertThat(endedAfterMinutes().getDetail()).contains("compacted or recovered");
   }
 
   private BackupStep endedAfterMinutes() {

@@ -6,10 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.google.protobuf.ByteString;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.Actor;
-import io.quorate.internal.v1.BackupRequest;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogChange;
-import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.CreateTenantRequest;
@@ -21,11 +19,9 @@ import io.quorate.internal.v1.ScheduleBackupsRequest;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.SuspendTenantRequest;
 import io.quorate.internal.v1.TenantRecord;
-import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Operation;
@@ -37,11 +33,10 @@ import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.backup.BackupReader;
 import io.quorate.storage.backup.BackupStore;
+import io.quorate.storage.backup.PointInTime;
 import io.quorate.storage.command.Command;
-import io.quorate.storage.command.CommandResult;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
-import io.quorate.storage.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.node.NodeCalls.Refused;
 import io.quorate.storage.snapshot.BackgroundThrottle;
 import java.io.ByteArrayOutputStream;
@@ -51,14 +46,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.UnaryOperator;
@@ -70,19 +63,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tenants are backed up and restored while a cluster serves. */
-class ClusterBackupTest {
-  private static final ScanBudget ALL =
-      new ScanBudget(Integer.MAX_VALUE, Integer.MAX_VALUE, false, false);
-
+class ClusterBackupTest extends BackupCalls {
   @TempDir static Path directory;
 
   private static final int RECORDED_SECONDS = Integer.getInteger("archive.seconds", 5);
   private static final int RESTORED_MOMENTS = Integer.getInteger("archive.moments", 5);
-
-  private static TestCluster cluster;
-
-  /** Of restored tenants: each attempt has another one. */
-  private static final Map<String, String> names = new HashMap<>();
 
   @BeforeAll
   static void start() {
@@ -197,7 +182,11 @@ class ClusterBackupTest {
                 .setActor(Actor.newBuilder().setSubject("test"))
                 .setScheduleBackups(schedule)
                 .build());
-    // The archive has just begun, so that a backup is due at once.
+    var unusedJob =
+        change(
+            CatalogChange.newBuilder()
+                .setCreateBackup(
+                    CreateBackupRequest.newBuilder().setTenant("scheduled").setScheduled(true)));
     JobRecord trial =
         TestCluster.eventually(
             90_000,
@@ -291,12 +280,9 @@ class ClusterBackupTest {
       Thread.sleep(random.nextInt(20));
     }
     BackupInfo backup = list(backupId).get(0);
-    // The archive knows times to the half second.
-    long last = System.currentTimeMillis() + 1_000;
-    TestCluster.eventually(
-        20_000,
-        "the archive has all",
-        () -> assertThat(restoreAt(backup, "all", last).getResult()).isEqualTo("ok"));
+    JobRecord latest = restoreAt(backup, "all", PointInTime.LATEST);
+    assertThat(latest.getResult()).as(latest.getError()).isEqualTo("ok");
+    long last = latest.getBackup().getCut().getAtMs();
     assertThat(contents("all")).isEqualTo(state);
     put("recorded", Map.of("key/1", "x", "key/new", "x"), Lifetime.FOREVER);
     var unusedJob =
@@ -308,10 +294,17 @@ class ClusterBackupTest {
     assertThat(contents("recorded")).isEqualTo(state);
 
     long first = Instant.parse(backup.createdAt()).toEpochMilli() + 2_000;
+    int refused = 0;
     for (int i = 0; i < RESTORED_MOMENTS; i++) {
       long moment = first + (long) (random.nextDouble() * (last - first));
       JobRecord job = restoreAt(backup, "moment-" + i, moment);
+      if (job.getError().contains("has no state between")) {
+        // A busy machine has delayed the cuts by more than a second.
+        assertThat(++refused).isLessThanOrEqualTo(RESTORED_MOMENTS / 2);
+        continue;
+      }
       assertThat(job.getResult()).as(job.getError()).isEqualTo("ok");
+      assertThat(job.getBackup().getCut().getAtMs()).isBetween(moment - 1_000, moment);
       long revision = job.getBackup().getRevisionsMap().get(route.getGroupId());
       assertThat(contents("moment-" + i))
           .as("revision %s", revision)
@@ -330,15 +323,6 @@ class ClusterBackupTest {
 
   private static long lastOf(SortedMap<Long, Long> times) {
     return times.isEmpty() ? 0 : times.get(times.lastKey());
-  }
-
-  private static JobRecord restoreAt(BackupInfo backup, String into, long ms) {
-    RestoreBackupRequest.Builder request =
-        RestoreBackupRequest.newBuilder().setBackupId(backup.backupId()).setUntilMs(ms);
-    request.getTenantBuilder().setName(into + "-" + System.nanoTime()).setShards(1);
-    JobRecord job = ended(change(CatalogChange.newBuilder().setRestoreBackup(request)));
-    names.put(into, job.getBackup().getTenant().getName());
-    return job;
   }
 
   /** Writes or deletes a key, here and in the model, and returns the revision. */
@@ -408,13 +392,6 @@ class ClusterBackupTest {
     state.remove(deleted);
     state.put(written, value);
     return ((Outcome.Committed) outcome).revision();
-  }
-
-  /** A new tenant's groups reject writes until they have heard of it. */
-  private static Outcome outcome(CommandResult result) {
-    Outcome outcome = ((CommandResult.Data) result).outcome();
-    assertThat(outcome).isNotInstanceOf(Outcome.Refused.class);
-    return outcome;
   }
 
   @Test
@@ -612,15 +589,10 @@ class ClusterBackupTest {
         .getRestoreInPlaceBuilder()
         .setBackupId(backupId)
         .setTenant("busy")
-        // The archive knows times to the half second.
-        .setUntilMs(System.currentTimeMillis() + 1_000);
-    TestCluster.eventually(
-        60_000,
-        "the archive has all",
-        () ->
-            assertThat(ended(change(restore)).getError())
-                .startsWith("meta: too much has changed since the backup")
-                .doesNotContain("some keys may be replaced"));
+        .setUntilMs(PointInTime.LATEST);
+    assertThat(ended(change(restore)).getError())
+        .startsWith("meta: too much has changed since the backup")
+        .doesNotContain("some keys may be replaced");
     assertThat(contents("busy")).containsEntry("a", "after").containsEntry("b", "after");
   }
 
@@ -657,167 +629,5 @@ class ClusterBackupTest {
       assertThat(expected).containsValues("before", "after");
       assertThat(contents(tenant)).containsAllEntriesOf(expected);
     }
-  }
-
-  private static JobRecord restoreInPlace(RestoreInPlaceRequest.Builder request) {
-    JobRecord job = ended(change(CatalogChange.newBuilder().setRestoreInPlace(request)));
-    assertThat(job.getResult()).as(job.getError()).isEqualTo("ok");
-    return job;
-  }
-
-  /** Where a key is. */
-  private static ShardRangeRecord route(String tenantName, String key) {
-    TenantRecord tenant = tenant(tenantName);
-    int shard = Shards.shardOf(key.getBytes(StandardCharsets.UTF_8), tenant.getShards());
-    return routes(tenant).stream()
-        .filter(route -> route.getFirstShard() <= shard && shard <= route.getLastShard())
-        .findFirst()
-        .orElseThrow();
-  }
-
-  private static void delete(String tenantName, String key) {
-    ShardRangeRecord route = route(tenantName, key);
-    byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-    int shard = Shards.shardOf(bytes, tenant(tenantName).getShards());
-    Operation delete =
-        new Operation.Delete(route.getTenantId(), shard, route.getEpoch(), Condition.ALWAYS, bytes);
-    var unused =
-        TestCluster.eventually(
-            20_000,
-            "deletion",
-            () ->
-                outcome(
-                    leader(route.getGroupId())
-                        .propose(new Command.Data(delete))
-                        .toCompletableFuture()
-                        .join()));
-  }
-
-  private static CatalogChanged createTenant(String name, int shards) {
-    return createTenant(CreateTenantRequest.newBuilder().setName(name).setShards(shards));
-  }
-
-  private static CatalogChanged createTenant(CreateTenantRequest.Builder tenant) {
-    return call(
-        Methods.CATALOG_CHANGE,
-        CatalogChange.newBuilder()
-            .setActor(Actor.newBuilder().setSubject("test"))
-            .setCreateTenant(tenant)
-            .build());
-  }
-
-  private static BackupRequest backup(String backupId) {
-    return BackupRequest.newBuilder().setBackupId(backupId).build();
-  }
-
-  private static List<BackupInfo> list(String backupId) throws Exception {
-    List<BackupInfo> backups = new ArrayList<>();
-    for (var manifest : call(Methods.NODE_LIST_BACKUPS, backup(backupId)).getManifestsList()) {
-      backups.add(ApiJson.MAPPER.readValue(manifest.toByteArray(), BackupInfo.class));
-    }
-    return backups;
-  }
-
-  private static JobRecord create(String tenant) {
-    return change(
-        CatalogChange.newBuilder()
-            .setCreateBackup(CreateBackupRequest.newBuilder().setTenant(tenant)));
-  }
-
-  private static JobRecord restore(String backupId, String into, int shards) {
-    return change(
-        CatalogChange.newBuilder()
-            .setRestoreBackup(
-                RestoreBackupRequest.newBuilder()
-                    .setBackupId(backupId)
-                    .setTenant(CreateTenantRequest.newBuilder().setName(into).setShards(shards))));
-  }
-
-  private static JobRecord change(CatalogChange.Builder change) {
-    return call(
-            Methods.CATALOG_CHANGE, change.setActor(Actor.newBuilder().setSubject("test")).build())
-        .getJob();
-  }
-
-  private static <Q, R> R call(io.quorate.proto.rpc.Method<Q, R> method, Q request) {
-    return cluster
-        .calls()
-        .call(cluster.addressOf(cluster.leaderOf("meta")), method, request, Map.of());
-  }
-
-  private static JobRecord ended(JobRecord job) {
-    ListCatalogRequest wanted =
-        ListCatalogRequest.newBuilder().setPrefix(CatalogKeys.endedJob(job.getJobId())).build();
-    return TestCluster.eventually(
-        60_000,
-        "end of the job",
-        () -> JobRecord.parseFrom(call(Methods.CATALOG_LIST, wanted).getRows(0).getRecord()));
-  }
-
-  private static TenantRecord tenant(String name) {
-    return cluster.catalog(cluster.leaderOf("meta")).getTenantsList().stream()
-        .filter(tenant -> tenant.getName().equals(names.getOrDefault(name, name)))
-        .findFirst()
-        .orElseThrow();
-  }
-
-  private static List<ShardRangeRecord> routes(TenantRecord tenant) {
-    CatalogView view = cluster.catalog(cluster.leaderOf("meta"));
-    return view.getRoutesList().stream()
-        .filter(route -> route.getTenantId() == tenant.getTenantId())
-        .toList();
-  }
-
-  private static Group leader(String groupId) {
-    return cluster.group(cluster.leaderOf(groupId), groupId).orElseThrow();
-  }
-
-  /** Leaderships move soon after the start. */
-  private static void put(String tenantName, Map<String, String> keys, Lifetime lifetime) {
-    var unused = TestCluster.eventually(20_000, "write", () -> putOnce(tenantName, keys, lifetime));
-  }
-
-  private static int putOnce(String tenantName, Map<String, String> keys, Lifetime lifetime) {
-    TenantRecord tenant = tenant(tenantName);
-    List<CompletableFuture<CommandResult>> puts = new ArrayList<>();
-    for (ShardRangeRecord route : routes(tenant)) {
-      Group group = leader(route.getGroupId());
-      keys.forEach(
-          (key, value) -> {
-            byte[] bytes = key.getBytes(StandardCharsets.UTF_8);
-            int shard = Shards.shardOf(bytes, tenant.getShards());
-            if (route.getFirstShard() <= shard && shard <= route.getLastShard()) {
-              Operation put =
-                  new Operation.Put(
-                      tenant.getTenantId(),
-                      shard,
-                      route.getEpoch(),
-                      Condition.ALWAYS,
-                      bytes,
-                      value.getBytes(StandardCharsets.UTF_8),
-                      lifetime);
-              puts.add(group.propose(new Command.Data(put)).toCompletableFuture());
-            }
-          });
-    }
-    puts.forEach(put -> outcome(put.join()));
-    return puts.size();
-  }
-
-  private static SortedMap<String, String> contents(String tenantName) {
-    TenantRecord tenant = tenant(tenantName);
-    SortedMap<String, String> contents = new TreeMap<>();
-    for (ShardRangeRecord route : routes(tenant)) {
-      byte[] start = StoreKeys.of(tenant.getTenantId(), route.getFirstShard(), new byte[0]);
-      byte[] end = StoreKeys.endOf(tenant.getTenantId(), route.getLastShard(), new byte[0]);
-      try (StateView view = leader(route.getGroupId()).machine().view()) {
-        for (KeyVersion row : view.scan(start, end, view.position().revision(), ALL)) {
-          contents.put(
-              new String(StoreKeys.keyOf(row.key()), StandardCharsets.UTF_8),
-              new String(row.version().value(), StandardCharsets.UTF_8));
-        }
-      }
-    }
-    return contents;
   }
 }

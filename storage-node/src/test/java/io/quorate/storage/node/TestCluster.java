@@ -99,7 +99,11 @@ public final class TestCluster implements AutoCloseable {
 
   /** Nodes archive changes. */
   TestCluster archiving() {
-    archiveMs = 500;
+    return archiving(500);
+  }
+
+  TestCluster archiving(int intervalMs) {
+    archiveMs = intervalMs;
     return this;
   }
 

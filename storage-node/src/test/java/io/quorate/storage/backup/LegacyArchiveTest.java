@@ -20,31 +20,37 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class ArchiveTest {
+/** The archive as earlier versions wrote it. */
+class LegacyArchiveTest {
   private static final MasterKeySource KEY =
       MasterKeySource.text("AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=");
 
   @TempDir Path directory;
-  private Archive archive;
+  private BackupStore store;
+  private LegacyArchive archive;
 
   @BeforeEach
   void open() {
-    BackupStore store =
-        new BackupStore(new BackupConfig(Optional.of(directory), Optional.empty(), KEY));
-    archive = new Archive(store, "c1c2c3c4", "g1");
+    store = new BackupStore(new BackupConfig(Optional.of(directory), Optional.empty(), KEY));
+    archive = new LegacyArchive(new Archive(store, "c1c2c3c4", "g1"));
+  }
+
+  private static String name(long from, long to, long endMs) {
+    return String.format(Locale.ROOT, "%019d.%019d.%019d.n1.qsnap", from, to, endMs);
   }
 
   /** Changes of the revisions after one up to another, one each, and a mark at half of its time. */
   private void write(long from, long to, long endMs) throws IOException {
-    Archive.Segment segment = Archive.Segment.of(from, to, endMs, "n1");
+
     Position position = new Position(1, 1, to, 0, endMs, 0, 0);
-    try (BackupFile file = archive.store().createFile(archive.directory(), segment.name());
+    try (BackupFile file = store.createFile(archive.directory(), name(from, to, endMs));
         SnapshotWriter out =
             SnapshotWriter.create(
                 file,
@@ -72,19 +78,22 @@ class ArchiveTest {
     }
   }
 
-  private List<Long> changes(long after, long until, long untilMs) throws IOException {
+  private List<Long> changes(long after, long savedMs, long until) throws IOException {
     List<Long> revisions = new ArrayList<>();
     archive.forEachChange(
-        after, 5_000, until, untilMs, row -> revisions.add(row.versions().get(0).modRevision()));
+        archive.after(after, savedMs).files(),
+        after,
+        until,
+        (revision, row) -> revisions.add(revision));
     return revisions;
   }
 
   private long revisionAt(long revision, long ms) throws IOException {
-    return revisionAt(revision, 5_000, ms);
+    return revisionAt(revision, 1_000, ms);
   }
 
   private long revisionAt(long revision, long savedMs, long ms) throws IOException {
-    return archive.revisionAt(revision, savedMs, ms, () -> false);
+    return archive.revisionAt(revision, savedMs, ms).revision();
   }
 
   private ErrorCode failure(long revision, long ms) {
@@ -101,10 +110,10 @@ class ArchiveTest {
     assertThat(revisionAt(12, 1_700)).isEqualTo(15);
     assertThat(revisionAt(12, 3_400)).isEqualTo(20);
     assertThat(revisionAt(12, 3_600)).isEqualTo(25);
-    assertThat(revisionAt(12, Archive.LATEST)).isEqualTo(30);
-    assertThat(changes(18, 22, 3_600)).containsExactly(19L, 20L, 21L, 22L);
+    assertThat(revisionAt(12, PointInTime.LATEST)).isEqualTo(30);
+    assertThat(changes(18, 1_000, 22)).containsExactly(19L, 20L, 21L, 22L);
 
-    assertThat(failure(16, 1_700)).as("before the backup").isEqualTo(ErrorCode.ARCHIVE_INCOMPLETE);
+    assertThat(failure(16, 900)).as("before the backup").isEqualTo(ErrorCode.ARCHIVE_INCOMPLETE);
     assertThat(failure(12, 4_001)).as("not yet archived").isEqualTo(ErrorCode.ARCHIVE_INCOMPLETE);
     assertThat(failure(5, 3_000)).as("before the archive").isEqualTo(ErrorCode.ARCHIVE_INCOMPLETE);
   }
@@ -112,20 +121,20 @@ class ArchiveTest {
   /** Nothing is later than a backup if nodes have no archive, or one that ended before it. */
   @Test
   void theLatestMomentNeedsAnArchiveThatJoinsTheBackup() throws IOException {
-    assertThat(failure(12, Archive.LATEST)).isEqualTo(ErrorCode.ARCHIVE_INCOMPLETE);
+    assertThat(failure(12, PointInTime.LATEST)).isEqualTo(ErrorCode.ARCHIVE_INCOMPLETE);
     write(10, 20, 2_000);
-    assertThat(failure(21, Archive.LATEST)).isEqualTo(ErrorCode.ARCHIVE_INCOMPLETE);
-    assertThat(revisionAt(20, Archive.LATEST)).isEqualTo(20);
+    assertThat(failure(21, PointInTime.LATEST)).isEqualTo(ErrorCode.ARCHIVE_INCOMPLETE);
+    assertThat(revisionAt(20, PointInTime.LATEST)).isEqualTo(20);
   }
 
   /** While earlier ones are read, the archiver replaces it by the next. */
   @Test
   void anEmptySegmentIsNotRead() throws IOException {
     write(10, 20, 2_000);
-    String name = Archive.Segment.of(20, 20, 3_000, "n1").name();
+    String name = name(20, 20, 3_000);
     Files.createFile(directory.resolve(archive.directory()).resolve(name));
     assertThat(revisionAt(12, 3_000)).isEqualTo(20);
-    assertThat(changes(18, 20, 3_000)).containsExactly(19L, 20L);
+    assertThat(changes(18, 1_000, 20)).containsExactly(19L, 20L);
   }
 
   /** Its only mark is newer than the moment. */
@@ -141,11 +150,12 @@ class ArchiveTest {
     write(10, 20, 2_000);
     write(15, 25, 2_500);
     assertThat(revisionAt(12, 2_500)).isEqualTo(25);
-    assertThat(changes(12, 25, 2_500)).startsWith(13L, 14L).endsWith(24L, 25L);
+    assertThat(changes(12, 1_000, 25)).hasSize(13).startsWith(13L, 14L).endsWith(24L, 25L);
     write(26, 30, 4_000);
     assertThat(failure(12, 4_000)).isEqualTo(ErrorCode.ARCHIVE_INCOMPLETE);
-    archive.deleteBefore(2_400);
-    assertThat(archive.segments()).extracting(Archive.Segment::from).containsExactly(15L, 26L);
+    assertThat(archive.deleteBefore(2_400)).isFalse();
+    assertThat(store.files().list(archive.directory()))
+        .containsExactlyInAnyOrder(name(15, 25, 2_500), name(26, 30, 4_000));
   }
 
   /** The group lost its quorum at revision 25 and was recovered from a replica at 18. */
@@ -153,35 +163,46 @@ class ArchiveTest {
   void changesThatARecoveryGaveUpAreNotMixedWithLaterOnes() throws IOException {
     write(10, 20, 2_000);
     write(20, 25, 3_000);
-    archive.beginTimeline(4_000);
+    Files.createFile(
+        directory.resolve(archive.directory()).resolve("0000000000000004000.timeline"));
     write(18, 18, 4_000);
     write(18, 22, 5_000);
     write(22, 30, 6_000);
     assertThat(revisionAt(12, 1_000, 3_000)).isEqualTo(25);
-    for (long moment : new long[] {4_000, 5_000, Archive.LATEST}) {
+    for (long moment : new long[] {4_000, 5_000, PointInTime.LATEST}) {
       assertThat(
               Assertions.catchThrowableOfType(
                   QuorateException.class, () -> revisionAt(12, 1_000, moment)))
           .hasMessageContaining("a later backup");
     }
-    assertThat(revisionAt(19, 4_500, Archive.LATEST)).isEqualTo(30);
-    assertThat(changes(18, 30, Archive.LATEST)).hasSize(12).startsWith(19L, 20L).endsWith(30L);
+    assertThat(revisionAt(19, 4_500, PointInTime.LATEST)).isEqualTo(30);
+    assertThat(changes(18, 4_500, 30)).hasSize(12).startsWith(19L, 20L).endsWith(30L);
+  }
+
+  /** The nodes were restarted after revision 20, and the next file's samples begin after that. */
+  @Test
+  void aTimeWithoutSamplesIsRefused() throws IOException {
+    write(10, 20, 2_000);
+    write(20, 30, 30_000);
+    assertThat(archive.revisionAt(12, 1_000, 2_900))
+        .isEqualTo(new LegacyArchive.Reached(20, 2_000));
+    assertThat(failure(12, 11_000)).isEqualTo(ErrorCode.ARCHIVE_INCOMPLETE);
   }
 
   @Test
   void aDamagedOrForeignSegmentIsFound() throws IOException {
     write(10, 20, 2_000);
-    Path file = directory.resolve(archive.directory()).resolve(archive.segments().get(0).name());
+    Path file = directory.resolve(archive.directory()).resolve(name(10, 20, 2_000));
     byte[] bytes = Files.readAllBytes(file);
     for (int i = 0; i < bytes.length; i += 7) {
       byte[] changed = bytes.clone();
       changed[i] ^= 1;
       Files.write(file, changed);
-      assertThat(BackupStoreTest.failure(() -> archive.store().access(() -> revisionAt(12, 2_000))))
+      assertThat(BackupStoreTest.failure(() -> store.access(() -> changes(12, 1_000, 20))))
           .as("byte " + i)
           .isIn(ErrorCode.BACKUP_DAMAGED, ErrorCode.BACKUP_KEY_UNKNOWN);
       Files.write(file, Arrays.copyOf(bytes, i));
-      assertThat(BackupStoreTest.failure(() -> archive.store().access(() -> revisionAt(12, 2_000))))
+      assertThat(BackupStoreTest.failure(() -> store.access(() -> changes(12, 1_000, 20))))
           .as("truncated at " + i)
           .isEqualTo(ErrorCode.BACKUP_DAMAGED);
     }
@@ -190,12 +211,12 @@ class ArchiveTest {
   /** What this format is: encrypted under {@link #KEY}, with changes 11 to 20. */
   @Test
   void aKeptSegmentIsRead() throws IOException {
-    String name = Archive.Segment.of(10, 20, 2_000, "n1").name();
+    String name = name(10, 20, 2_000);
     Path home = Files.createDirectories(directory.resolve(archive.directory()));
-    try (var in = ArchiveTest.class.getResourceAsStream("archive-format-1.qsnap")) {
+    try (var in = LegacyArchiveTest.class.getResourceAsStream("archive-format-1.qsnap")) {
       Files.write(home.resolve(name), in.readAllBytes());
     }
     assertThat(revisionAt(12, 1_700)).isEqualTo(15);
-    assertThat(changes(10, 20, 2_000)).hasSize(10);
+    assertThat(changes(10, 1_000, 20)).hasSize(10);
   }
 }

@@ -1,0 +1,195 @@
+package io.quorate.storage.backup;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.internal.v1.Cut;
+import io.quorate.internal.v1.CutRecord;
+import io.quorate.internal.v1.HistoryPoint;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.storage.cut.CutRecorder;
+import io.quorate.storage.mvcc.Version;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * The periodic cuts after a backup, from the archive of {@code meta}. They map a time to a state of
+ * all groups, and they exist only for times at which that history was running. Blocks; not
+ * thread-safe.
+ */
+final class ArchivedCuts {
+  /** Two leaders of one history may seem to overlap by the difference of their clocks. */
+  private static final long HANDOVER_MS = 2_000;
+
+  private final Archive archive;
+  private final SegmentChain chain;
+  private final Map<String, Long> savedRevisions = new TreeMap<>();
+
+  /**
+   * A cut that the groups were seen at from its own time until a later one.
+   *
+   * @param segment where it is recorded
+   */
+  record CutSpan(Cut cut, long untilMs, Segment segment) {}
+
+  ArchivedCuts(BackupStore store, BackupInfo backup) throws IOException {
+    archive = new Archive(store, backup.clusterId(), CatalogKeys.GROUP);
+    long savedMs = Instant.parse(backup.createdAt()).toEpochMilli();
+    Optional<Cut> cut = BackupCuts.of(backup);
+    chain =
+        cut.isPresent()
+            ? SegmentChain.after(archive, cut.get().getGroupsOrThrow(CatalogKeys.GROUP), savedMs)
+            : SegmentChain.afterUpgrade(archive, savedMs);
+    BackupCuts.dataParts(backup).forEach(one -> savedRevisions.put(one.groupId(), one.revision()));
+  }
+
+  SegmentChain chain() {
+    return chain;
+  }
+
+  /** The segments that lead to a point, such as the one that this cluster has archived last. */
+  List<Segment> leadingTo(Optional<HistoryPoint> point) throws IOException {
+    return point.isEmpty() ? List.of() : chain.pathTo(point.get()).orElse(List.of());
+  }
+
+  /**
+   * Returns the cut that was seen last among those that are taken at or before a time.
+   *
+   * @param segments in the order of their end times
+   * @param isUsable whether a cut counts
+   */
+  Optional<CutSpan> last(List<Segment> segments, long ms, Predicate<Cut> isUsable)
+      throws IOException {
+    Optional<CutSpan> best = Optional.empty();
+    for (int i = Math.min(segments.size(), endOfSearch(segments, ms)) - 1; i >= 0; i--) {
+      long seenMs = best.map(span -> Math.min(ms, span.untilMs())).orElse(0L);
+      if (segments.get(i).endMs() < seenMs || seenMs == ms) {
+        break;
+      }
+      for (CutSpan span : read(segments.get(i))) {
+        if (span.cut().getAtMs() <= ms
+            && best.filter(known -> known.untilMs() >= span.untilMs()).isEmpty()
+            && isUsable.test(span.cut())) {
+          best = Optional.of(span);
+        }
+      }
+    }
+    return best;
+  }
+
+  /**
+   * The index after the last segment that may say something about a time. A cut is confirmed by the
+   * next record, which is at most a few seconds later if the same leader writes it.
+   */
+  private static int endOfSearch(List<Segment> segments, long ms) {
+    int end = 0;
+    while (end < segments.size()
+        && segments.get(end).endMs() - CutRecorder.UNCHANGED_INTERVAL_MS * 2 <= ms) {
+      end++;
+    }
+    return end + 1;
+  }
+
+  /** The time of the first cut after a time; empty if there is none. */
+  OptionalLong firstAfter(long ms) throws IOException {
+    for (Segment segment : chain.segments()) {
+      if (segment.endMs() > ms) {
+        OptionalLong first =
+            read(segment).stream()
+                .mapToLong(span -> span.cut().getAtMs())
+                .filter(atMs -> atMs > ms)
+                .min();
+        if (first.isPresent()) {
+          return first;
+        }
+      }
+    }
+    return OptionalLong.empty();
+  }
+
+  /** A segment's cuts that have all of the backup's groups, and are not older than the backup. */
+  private List<CutSpan> read(Segment segment) throws IOException {
+    byte[] cutKey = Archive.cutKey();
+    List<CutSpan> spans = new ArrayList<>();
+    archive.read(
+        segment,
+        (revision, row) -> {
+          if (Arrays.equals(row.key(), cutKey)) {
+            CutRecord record = parse(row.versions().get(0));
+            if (record.getPreviousUntilMs() > 0 && row.versions().size() > 1) {
+              add(parse(row.versions().get(1)), record.getPreviousUntilMs(), segment, spans);
+            }
+            add(record, record.getCut().getAtMs(), segment, spans);
+          }
+        });
+    return spans;
+  }
+
+  private void add(CutRecord record, long untilMs, Segment segment, List<CutSpan> spans) {
+    Cut.Builder cut = Cut.newBuilder().setAtMs(record.getCut().getAtMs());
+    for (Map.Entry<String, Long> saved : savedRevisions.entrySet()) {
+      HistoryPoint point = record.getCut().getGroupsMap().get(saved.getKey());
+      if (point == null || point.getRevision() < saved.getValue()) {
+        return;
+      }
+      cut.putGroups(saved.getKey(), point);
+    }
+    spans.add(new CutSpan(cut.build(), untilMs, segment));
+  }
+
+  private static CutRecord parse(Version version) {
+    try {
+      return CutRecord.parseFrom(version.value());
+    } catch (InvalidProtocolBufferException e) {
+      throw ErrorCode.BACKUP_DAMAGED.error("the archive can't be used: a cut is malformed", e);
+    }
+  }
+
+  /**
+   * Fails if another copy of the cluster ran at the same time as the history that leads to a cut,
+   * since the store can't say which of them is wanted. A branch that ran before or after it, as
+   * with a rolled-back disk, is no rival: only one of them has cuts for any time.
+   */
+  void requireNoRival(CutSpan span) throws IOException {
+    List<Segment> path = chain.pathTo(span.segment());
+    Set<Segment> own = new HashSet<>(path);
+    NavigableMap<Long, Segment> byEnd = new TreeMap<>();
+    path.forEach(segment -> byEnd.put(segment.endMs(), segment));
+    for (Segment other : chain.segments()) {
+      if (own.contains(other) || other.startMs() > span.untilMs()) {
+        continue;
+      }
+      boolean isConcurrent =
+          byEnd.tailMap(other.startMs(), true).values().stream()
+              .takeWhile(segment -> segment.startMs() < other.endMs())
+              .anyMatch(segment -> segment.overlapMs(other) > HANDOVER_MS);
+      if (isConcurrent && !isSameHistory(path, other)) {
+        throw ErrorCode.ARCHIVE_INCOMPLETE.error(
+            ("two copies of the cluster have archived different changes since about %s: choose an"
+                    + " earlier time, or a later backup of the copy that you want")
+                .formatted(Instant.ofEpochMilli(other.startMs())));
+      }
+    }
+  }
+
+  /** Whether a segment only repeats changes of a path, as after a write whose response was lost. */
+  private boolean isSameHistory(List<Segment> path, Segment other) throws IOException {
+    for (Segment segment : path) {
+      if (archive.contains(segment, other.to())) {
+        return true;
+      }
+    }
+    return archive.contains(other, path.get(path.size() - 1).to());
+  }
+}

@@ -1,0 +1,140 @@
+package io.quorate.storage.backup;
+
+import io.quorate.internal.v1.BackupSchedule;
+import io.quorate.internal.v1.BackupWork;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.ScheduledBackup;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.BackupWorks;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.snapshot.BackgroundThrottle;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes from the store what a completed backup makes needless: the remains of abandoned backups,
+ * and the backups that a schedule does not retain. It deletes only what the catalog records as its
+ * own, so a copy of the cluster leaves the original's later backups alone. Blocks.
+ */
+record BackupCleanup(BackupStore store, BackupRecords records, CatalogView catalog) {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupCleanup.class);
+
+  /** Bounds the catalog transaction that forgets them; the next backup deletes more. */
+  private static final int MAX_DELETED = 1_000;
+
+  /**
+   * Cleans up after a job's backup. A failure of the store is only logged.
+   *
+   * @return the schedule's recorded backups that are not in the store any more
+   * @throws QuorateException BACKUP_DAMAGED if the new backup fails its verification
+   */
+  List<String> after(JobRecord job, BackgroundThrottle throttle, BooleanSupplier cancelled) {
+    List<String> gone = new ArrayList<>();
+    try {
+      Set<String> present = new HashSet<>(store.backupIds());
+      present.forEach(this::deleteIfAbandoned);
+      List<String> expired = expired(job, present, gone);
+      if (!expired.isEmpty()) {
+        var unused = store.verify(job.getBackup().getBackupId(), throttle, cancelled);
+      }
+      for (String backupId : expired) {
+        BackupStore.throwIfCancelled(cancelled);
+        store.cleanUp(
+            () -> {
+              store.delete(backupId);
+              gone.add(backupId);
+            });
+      }
+    } catch (QuorateException e) {
+      if (e.code() == ErrorCode.BACKUP_DAMAGED) {
+        store.cleanUp(() -> store.delete(job.getBackup().getBackupId()));
+        throw e;
+      }
+      LOG.warn("earlier backups not deleted job={} error={}", job.getJobId(), e.detail());
+    }
+    return gone.subList(0, Math.min(gone.size(), MAX_DELETED));
+  }
+
+  private void deleteIfAbandoned(String backupId) {
+    BackupId.parse(backupId)
+        .filter(id -> id.isOf(catalog.getCluster().getClusterId()))
+        .filter(id -> records.isAbandoned(backupId, id.jobId()))
+        .ifPresent(id -> store.cleanUp(() -> store.deleteIfIncomplete(backupId)));
+  }
+
+  /**
+   * The backups that the tenant's current schedule does not keep.
+   *
+   * @param gone receives the recorded ones that somebody else has deleted
+   */
+  private List<String> expired(JobRecord job, Set<String> present, List<String> gone) {
+    BackupWork work = job.getBackup();
+    TenantRecord tenant = work.getTenant();
+    Optional<BackupSchedule> schedule =
+        catalog.getTenantsList().stream()
+            .filter(one -> one.getTenantId() == tenant.getTenantId() && one.hasBackupSchedule())
+            .map(TenantRecord::getBackupSchedule)
+            .findFirst();
+    if (work.getKeep() == 0 || schedule.isEmpty()) {
+      return List.of();
+    }
+    List<ScheduledBackup> made = new ArrayList<>(ofEarlierVersions(tenant, present));
+    for (ScheduledBackup recorded : records.scheduled(tenant.getTenantId())) {
+      if (present.contains(recorded.getBackupId())) {
+        made.add(recorded);
+      } else {
+        gone.add(recorded.getBackupId());
+      }
+    }
+    made.removeIf(backup -> backup.getBackupId().equals(work.getBackupId()));
+    made.sort(Comparator.comparingLong(ScheduledBackup::getCreatedAtMs).reversed());
+    // The verified backup counts as the newest, also if a clock was set back.
+    made.add(0, scheduled(work.getBackupId(), job.getStartedAtMs()));
+    return Retention.expired(made, schedule.get(), Instant.now()).stream()
+        .map(ScheduledBackup::getBackupId)
+        .filter(id -> catalog.getJobsList().stream().noneMatch(one -> BackupWorks.uses(one, id)))
+        .limit(MAX_DELETED)
+        .toList();
+  }
+
+  /** The scheduled backups that versions without these records made, from their manifests. */
+  private List<ScheduledBackup> ofEarlierVersions(TenantRecord tenant, Set<String> present) {
+    String clusterId = catalog.getCluster().getClusterId();
+    return present.stream()
+        .filter(
+            backupId ->
+                BackupId.parse(backupId)
+                    .filter(
+                        id ->
+                            !id.hasCut()
+                                && id.isOf(clusterId)
+                                && id.name().equals(tenant.getName()))
+                    .isPresent())
+        .flatMap(backupId -> store.find(backupId).stream())
+        .filter(backup -> backup.scheduled() && backup.clusterId().equals(clusterId))
+        // Tenant names are reused: the backups of a former tenant with this name must stay.
+        .filter(
+            backup ->
+                tenant.getShards() == 0
+                    || backup.tenants().isEmpty()
+                    || BackupWriter.hasTenant(backup, tenant))
+        .map(
+            backup ->
+                scheduled(backup.backupId(), Instant.parse(backup.createdAt()).toEpochMilli()))
+        .toList();
+  }
+
+  private static ScheduledBackup scheduled(String backupId, long createdAtMs) {
+    return ScheduledBackup.newBuilder().setBackupId(backupId).setCreatedAtMs(createdAtMs).build();
+  }
+}

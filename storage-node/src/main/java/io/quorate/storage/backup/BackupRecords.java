@@ -1,0 +1,46 @@
+package io.quorate.storage.backup;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.ScheduledBackup;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.key.KeyPrefix;
+import io.quorate.storage.group.Group;
+import java.util.List;
+
+/** What the catalog records of this history's backups, from the local replica of {@code meta}. */
+record BackupRecords(Group meta) {
+  /** Further ones are expired in a later run, since names sort by day. */
+  private static final int MAX_SCHEDULED = 100_000;
+
+  /** The backups that a tenant's schedule has made and not deleted. */
+  List<ScheduledBackup> scheduled(int tenantId) {
+    byte[] start = CatalogKeys.bytes(CatalogKeys.scheduledBackups(tenantId));
+    return meta
+        .readOwnLocally(keys -> keys.list(start, KeyPrefix.end(start), MAX_SCHEDULED))
+        .stream()
+        .map(entry -> parse(entry.value(), ScheduledBackup.parser()))
+        .toList();
+  }
+
+  /**
+   * Whether a job of this history wrote to a backup's directory, and then failed or was cancelled.
+   */
+  boolean isAbandoned(String backupId, long jobId) {
+    byte[] key = CatalogKeys.bytes(CatalogKeys.endedJob(jobId));
+    return meta.readOwnLocally(keys -> keys.get(key))
+        .map(entry -> parse(entry.value(), JobRecord.parser()))
+        .filter(job -> !job.getResult().equals("ok") && !job.getBackup().getRestore())
+        .filter(job -> job.getBackup().getBackupId().equals(backupId))
+        .isPresent();
+  }
+
+  private static <T> T parse(byte[] record, Parser<T> parser) {
+    try {
+      return parser.parseFrom(record);
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("a catalog record of a backup is damaged", e);
+    }
+  }
+}

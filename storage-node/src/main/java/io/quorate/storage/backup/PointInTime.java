@@ -1,0 +1,231 @@
+package io.quorate.storage.backup;
+
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.internal.v1.Cut;
+import io.quorate.internal.v1.HistoryPoint;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Finds the state that a point-in-time restore reaches: the last archived cut at or before the
+ * wanted time. It reads and verifies all changes up to there, and refuses unless one unbroken chain
+ * leads to a cut within a second of that time. Blocks; not thread-safe.
+ */
+public final class PointInTime {
+  /** The timestamp that stands for the end of the archive. */
+  public static final long LATEST = Long.MAX_VALUE;
+
+  /** How much older than the wanted time the restored state may be. */
+  static final long PRECISION_MS = 1_000;
+
+  private final BackupStore store;
+  private final BackupInfo backup;
+  private final Optional<HistoryPoint> ownHistory;
+  private final BooleanSupplier cancelled;
+
+  /**
+   * What a restore reaches.
+   *
+   * @param cut the groups' points, and the time at which they were there
+   * @param isConsistent false if the files are an earlier version's, which have no cuts
+   */
+  public record Target(Cut cut, boolean isConsistent) {}
+
+  /**
+   * Prepares the search in the archive after a backup.
+   *
+   * @param ownHistory the point of {@code meta} that the restoring cluster has archived last; its
+   *     history is preferred to those of other copies
+   * @param cancelled checked while files are read
+   */
+  public PointInTime(
+      BackupStore store,
+      BackupInfo backup,
+      Optional<HistoryPoint> ownHistory,
+      BooleanSupplier cancelled) {
+    this.store = store;
+    this.backup = backup;
+    this.ownHistory = ownHistory;
+    this.cancelled = cancelled;
+  }
+
+  /**
+   * Returns the state at a time, or at {@link #LATEST}.
+   *
+   * @param tenantId the one tenant that is restored, by its id in the backup; 0: all
+   * @throws QuorateException ARCHIVE_INCOMPLETE, or a failure of the store
+   */
+  public Target find(long ms, int tenantId) {
+    return store.access(
+        () -> {
+          ArchivedCuts cuts = new ArchivedCuts(store, backup);
+          Optional<Cut> cut = ms == LATEST ? latest(cuts) : at(cuts, ms);
+          return cut.isPresent()
+              ? new Target(verified(cut.get(), ms, tenantId), true)
+              : new Target(verified(byClocks(ms), ms, tenantId), isOfOneGroup());
+        });
+  }
+
+  /** Whether all of the backup's groups have archived up to a time, as far as the names say. */
+  public boolean isArchived(long ms) {
+    try {
+      return store
+          .access(() -> latest(new ArchivedCuts(store, backup)))
+          .filter(cut -> cut.getAtMs() >= ms)
+          .isPresent();
+    } catch (QuorateException e) {
+      if (e.code() == ErrorCode.ARCHIVE_INCOMPLETE) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  private boolean isOfOneGroup() {
+    return BackupCuts.dataParts(backup).size() == 1;
+  }
+
+  /** Returns empty for an earlier version's backup, if the cuts begin after that time. */
+  private Optional<Cut> at(ArchivedCuts cuts, long ms) throws IOException {
+    Optional<Cut> saved = BackupCuts.of(backup);
+    if (saved.isPresent() && ms < saved.get().getAtMs()) {
+      throw beforeBackup(ms);
+    }
+    Optional<ArchivedCuts.CutSpan> span =
+        cuts.last(cuts.leadingTo(ownHistory), ms, cut -> true)
+            .filter(own -> ms - own.untilMs() <= PRECISION_MS);
+    if (span.isEmpty()) {
+      span = cuts.last(cuts.chain().segments(), ms, cut -> true);
+      if (span.isPresent()) {
+        cuts.requireNoRival(span.get());
+      } else if (saved.isEmpty()) {
+        return Optional.empty();
+      }
+    }
+    Cut last =
+        span.map(found -> reachedAt(found.cut(), Math.min(ms, found.untilMs())))
+            .filter(found -> saved.isEmpty() || found.getAtMs() >= saved.get().getAtMs())
+            .orElseGet(saved::orElseThrow);
+    if (ms - last.getAtMs() > PRECISION_MS) {
+      OptionalLong next = cuts.firstAfter(ms);
+      throw next.isPresent()
+          ? unknownBetween(last.getAtMs(), next.getAsLong())
+          : ends(cuts.chain(), last.getAtMs());
+    }
+    return Optional.of(last);
+  }
+
+  /** Returns empty for an earlier version's backup, if no archived cut follows it. */
+  private Optional<Cut> latest(ArchivedCuts cuts) throws IOException {
+    if (cuts.chain().isTruncated()) {
+      throw tooFar();
+    }
+    List<Segment> own = cuts.leadingTo(ownHistory);
+    List<Segment> segments = own.isEmpty() ? cuts.chain().segments() : own;
+    // Groups archive at different moments, so the newest cuts may be ahead of some of them.
+    Map<String, Long> archived = new HashMap<>();
+
+    for (BackupInfo.Part part : BackupCuts.dataParts(backup)) {
+      SegmentChain chain = new ArchivedChanges(store, backup, part).chain();
+      // After a gap no cut is too new, so that the newest one is refused instead of passed over.
+      archived.put(part.groupId(), chain.isBroken() ? Long.MAX_VALUE : chain.lastRevision());
+    }
+    Optional<ArchivedCuts.CutSpan> span =
+        cuts.last(segments, LATEST, cut -> isArchived(cut, archived));
+    if (span.isPresent() && own.isEmpty()) {
+      cuts.requireNoRival(span.get());
+    }
+    Optional<Cut> saved = BackupCuts.of(backup);
+    Optional<Cut> last = span.map(found -> reachedAt(found.cut(), found.untilMs()));
+    if (last.isEmpty() && saved.isEmpty()) {
+      return Optional.empty();
+    }
+    Cut reached = last.orElseGet(saved::orElseThrow);
+    if (segments.isEmpty() || (own.isEmpty() && cuts.chain().isBroken())) {
+      throw ends(cuts.chain(), reached.getAtMs());
+    }
+    return Optional.of(reached);
+  }
+
+  private static boolean isArchived(Cut cut, Map<String, Long> archived) {
+    return archived.entrySet().stream()
+        .allMatch(group -> cut.getGroupsOrThrow(group.getKey()).getRevision() <= group.getValue());
+  }
+
+  /** Each group's revision by its own clock, at the earliest of the times that they reach. */
+  private Cut byClocks(long ms) throws IOException {
+    Cut.Builder cut = Cut.newBuilder().setAtMs(ms);
+    for (BackupInfo.Part part : BackupCuts.dataParts(backup)) {
+      LegacyArchive.Reached reached =
+          new LegacyArchive(new Archive(store, backup.clusterId(), part.groupId()))
+              .revisionAt(part.revision(), store.savedMs(backup, part), ms);
+      cut.putGroups(part.groupId(), Segment.point(reached.revision(), 0))
+          .setAtMs(Math.min(cut.getAtMs(), reached.ms()));
+    }
+    return cut.build();
+  }
+
+  /** Reads all changes up to a cut. A tenant that was purged before it ends at that time. */
+  private Cut verified(Cut cut, long ms, int tenantId) throws IOException {
+    long reachedMs = cut.getAtMs();
+    for (BackupInfo.Part part : BackupCuts.dataParts(backup)) {
+      ArchivedChanges changes = new ArchivedChanges(store, backup, part);
+      changes.forEach(cut.getGroupsOrThrow(part.groupId()), cancelled, row -> {});
+      reachedMs = Math.min(reachedMs, changes.removedAtMs(tenantId).orElse(reachedMs));
+    }
+    if (ms != LATEST && ms - reachedMs > PRECISION_MS) {
+      throw ErrorCode.ARCHIVE_INCOMPLETE.error(
+          "the tenant was deleted at %s: choose an earlier time, or latest for its last state"
+              .formatted(Instant.ofEpochMilli(reachedMs)));
+    }
+    return reachedAt(cut, reachedMs);
+  }
+
+  private static Cut reachedAt(Cut cut, long ms) {
+    return cut.toBuilder().setAtMs(ms).build();
+  }
+
+  private static QuorateException ends(SegmentChain cuts, long lastMs) {
+    if (cuts.isTruncated()) {
+      return tooFar();
+    }
+    String message;
+    if (cuts.isBroken()) {
+      message =
+          "the archive has a gap after %s, or continues another history: choose that time, an earlier one, or a later backup";
+    } else if (cuts.segments().isEmpty()) {
+      message =
+          "the archive has nothing after this backup of %s: restore it without a time, and check backup.archive_interval_ms";
+    } else {
+      message = "the archive ends at %s: choose that time, an earlier one, or latest";
+    }
+    return ErrorCode.ARCHIVE_INCOMPLETE.error(message.formatted(Instant.ofEpochMilli(lastMs)));
+  }
+
+  static QuorateException beforeBackup(long ms) {
+    return ErrorCode.ARCHIVE_INCOMPLETE.error(
+        "this backup is of a later time than %s: choose an earlier backup"
+            .formatted(Instant.ofEpochMilli(ms)));
+  }
+
+  static QuorateException unknownBetween(long beforeMs, long afterMs) {
+    return ErrorCode.ARCHIVE_INCOMPLETE.error(
+        ("the archive has no state between %s and %s, as during a restart or an election: choose"
+                + " one of these two times")
+            .formatted(Instant.ofEpochMilli(beforeMs), Instant.ofEpochMilli(afterMs)));
+  }
+
+  static QuorateException tooFar() {
+    return ErrorCode.ARCHIVE_INCOMPLETE.error(
+        "a group has archived more than %s files between this backup and that time: choose a later backup"
+            .formatted(Archive.MAX_LISTED));
+  }
+}

@@ -1,0 +1,128 @@
+package io.quorate.storage.backup;
+
+import io.quorate.internal.v1.HistoryPoint;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The segments of a group's archive that continue one point of its history, such as a backup's.
+ * They form a tree: a rolled-back disk or a clone starts another branch, and a segment that two
+ * leaders both wrote is a short one. Each segment has one way back to the start, so a restore never
+ * mixes branches. Blocks; not thread-safe.
+ */
+final class SegmentChain {
+  private final Archive archive;
+  private final HistoryPoint start;
+  private final long startMs;
+  private final Archive.Listing listing;
+
+  /** The segments that continue the start, each with the one that it follows, if any. */
+  private final Map<Segment, Optional<Segment>> parents = new HashMap<>();
+
+  private SegmentChain(Archive archive, HistoryPoint start, long startMs) throws IOException {
+    this.archive = archive;
+    this.start = start;
+    this.startMs = startMs;
+    this.listing = archive.list(startMs - Archive.CLOCK_SLACK_MS);
+  }
+
+  /**
+   * Links the segments after a point.
+   *
+   * @param startMs a time at which the group was at that point, or an earlier one
+   */
+  static SegmentChain after(Archive archive, HistoryPoint start, long startMs) throws IOException {
+    SegmentChain chain = new SegmentChain(archive, start, startMs);
+    List<Segment> roots = new ArrayList<>();
+    for (Segment segment : chain.listing.segments()) {
+      if (segment.from().equals(start)
+          || (start.getRevision() < segment.to().getRevision()
+              && archive.contains(segment, start))) {
+        roots.add(segment);
+      }
+    }
+    chain.link(roots);
+    return chain;
+  }
+
+  /** Links the segments that began before the group had time marks, and those after them. */
+  static SegmentChain afterUpgrade(Archive archive, long startMs) throws IOException {
+    SegmentChain chain = new SegmentChain(archive, HistoryPoint.getDefaultInstance(), startMs);
+    chain.link(
+        chain.listing.segments().stream().filter(one -> one.from().getHistoryId() == 0).toList());
+    return chain;
+  }
+
+  private void link(List<Segment> roots) {
+    Map<HistoryPoint, List<Segment>> byStart =
+        listing.segments().stream().collect(Collectors.groupingBy(Segment::from));
+    roots.forEach(root -> parents.put(root, Optional.empty()));
+    Deque<Segment> pending = new ArrayDeque<>(roots);
+    while (!pending.isEmpty()) {
+      Segment parent = pending.poll();
+      for (Segment child : byStart.getOrDefault(parent.to(), List.of())) {
+        if (parents.putIfAbsent(child, Optional.of(parent)) == null) {
+          pending.add(child);
+        }
+      }
+    }
+  }
+
+  /** The segments that continue the start, in the order of their end times. */
+  List<Segment> segments() {
+    return listing.segments().stream().filter(parents::containsKey).toList();
+  }
+
+  /** Whether the newest segment is beyond a gap, or belongs to another history. */
+  boolean isBroken() {
+    return listing.segments().stream()
+        .reduce((a, b) -> b)
+        .filter(newest -> !parents.containsKey(newest) && newest.endMs() > startMs)
+        .filter(newest -> !newest.to().equals(start))
+        .isPresent();
+  }
+
+  /** Whether the archive has later segments than fit into memory. */
+  boolean isTruncated() {
+    return listing.isTruncated();
+  }
+
+  /** The last revision of the branch that was archived most recently. */
+  long lastRevision() {
+    return segments().stream().reduce((a, b) -> b).map(Segment::to).orElse(start).getRevision();
+  }
+
+  /** The segments from the start to that one, which must be among {@link #segments}. */
+  List<Segment> pathTo(Segment last) {
+    List<Segment> path = new ArrayList<>();
+    for (Optional<Segment> next = Optional.of(last);
+        next.isPresent();
+        next = Objects.requireNonNull(parents.get(next.get()))) {
+      path.add(next.get());
+    }
+    Collections.reverse(path);
+    return path;
+  }
+
+  /** The segments that lead from the start to a point; empty if no unbroken chain does. */
+  Optional<List<Segment>> pathTo(HistoryPoint target) throws IOException {
+    if (target.getRevision() <= start.getRevision()) {
+      return target.equals(start) ? Optional.of(List.of()) : Optional.empty();
+    }
+    for (Segment segment : segments()) {
+      if (archive.contains(segment, target)) {
+        return Optional.of(pathTo(segment));
+      }
+    }
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,169 @@
+package io.quorate.storage.backup;
+
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.internal.v1.Cut;
+import io.quorate.internal.v1.CutRecord;
+import io.quorate.internal.v1.HistoryPoint;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.Operation;
+import io.quorate.storage.apply.StateView;
+import io.quorate.storage.command.Command;
+import io.quorate.storage.group.Group;
+import io.quorate.storage.snapshot.BackgroundThrottle;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * One history of a cluster with the groups g1 and g2, on fake replicas and a clock that tests move.
+ * Two of them that do the same at the same times are copies of each other, until they differ.
+ */
+final class ArchivedCluster implements AutoCloseable {
+  static final String CLUSTER = "c1c2c3c4";
+  private static final String META = CatalogKeys.GROUP;
+
+  long nowMs;
+  private final BackupStore store;
+  private final Map<String, Group> groups = new TreeMap<>();
+  private final Map<String, ArchiveWriter> writers = new TreeMap<>();
+  private Cut lastCut = Cut.getDefaultInstance();
+  private long lastCutUntilMs;
+
+  ArchivedCluster(Path directory, BackupStore store, long startMs) {
+    this.store = store;
+    this.nowMs = startMs;
+    for (String groupId : List.of(META, "g1", "g2")) {
+      Group group = GroupHarness.group(directory.resolve(groupId), () -> false, () -> nowMs);
+      group.markTime();
+      groups.put(groupId, group);
+    }
+    elect();
+  }
+
+  /** Gives all groups new leaders, which know nothing of the archive and of the last cut. */
+  void elect() {
+    lastCutUntilMs = 0;
+    groups.forEach(
+        (groupId, group) ->
+            writers.put(
+                groupId,
+                new ArchiveWriter(
+                    new Archive(store, CLUSTER, groupId),
+                    group,
+                    BackgroundThrottle.unlimited(),
+                    () -> false,
+                    nowMs)));
+  }
+
+  Group group(String groupId) {
+    return groups.get(groupId);
+  }
+
+  ArchiveWriter writer(String groupId) {
+    return writers.get(groupId);
+  }
+
+  void propose(String groupId, Command command) {
+    var unused = group(groupId).propose(command).toCompletableFuture().join();
+  }
+
+  /** Half a second later, writes the one key of a group, and records a cut. */
+  void put(String groupId, String value) {
+    nowMs += 500;
+    byte[] key = groupId.getBytes(StandardCharsets.UTF_8);
+    propose(
+        groupId,
+        new Command.Data(
+            new Operation.Put(
+                GroupHarness.TENANT,
+                0,
+                GroupHarness.EPOCH,
+                Condition.ALWAYS,
+                key,
+                value.getBytes(StandardCharsets.UTF_8))));
+    recordCut();
+  }
+
+  /** Lets time pass without writes, and records a cut that says so. */
+  void idle(long ms) {
+    nowMs += ms;
+    lastCutUntilMs =
+        lastCutUntilMs == 0 || !lastCut.getGroupsMap().equals(cut().getGroupsMap())
+            ? lastCutUntilMs
+            : nowMs;
+    recordCut();
+  }
+
+  private void recordCut() {
+    lastCut = cut();
+    byte[] record =
+        CutRecord.newBuilder()
+            .setCut(lastCut)
+            .setPreviousUntilMs(lastCutUntilMs)
+            .build()
+            .toByteArray();
+    lastCutUntilMs = nowMs;
+    propose(
+        META,
+        new Command.Transact(
+            List.of(),
+            List.of(new Command.Mutation(CatalogKeys.bytes(CatalogKeys.CUT), false, record))));
+  }
+
+  private Cut cut() {
+    return Cut.newBuilder()
+        .setAtMs(nowMs)
+        .putGroups("g1", point("g1"))
+        .putGroups("g2", point("g2"))
+        .build();
+  }
+
+  HistoryPoint point(String groupId) {
+    try (StateView view = group(groupId).machine().view()) {
+      return Segment.pointAt(view, view.position().revision());
+    }
+  }
+
+  void archive() {
+    groups.keySet().forEach(this::archive);
+  }
+
+  void archive(String groupId) {
+    store.run(() -> writer(groupId).archive(nowMs));
+  }
+
+  /** The manifest of a backup of now. Its files are not needed to find changes. */
+  BackupInfo backup() {
+    String now = Instant.ofEpochMilli(nowMs).toString();
+    List<BackupInfo.Part> parts =
+        Stream.of("g1", "g2")
+            .map(id -> new BackupInfo.Part(id + ".qsnap", id, 0, 0, point(id).getRevision(), 0, 0))
+            .toList();
+    Cut cut = cut().toBuilder().putGroups(META, point(META)).build();
+    return new BackupInfo(
+        2,
+        "b",
+        CLUSTER,
+        "a",
+        1,
+        now,
+        0,
+        0,
+        false,
+        parts,
+        List.of(),
+        null,
+        now,
+        BackupCuts.history(cut));
+  }
+
+  @Override
+  public void close() {
+    groups.values().forEach(Group::close);
+  }
+}
