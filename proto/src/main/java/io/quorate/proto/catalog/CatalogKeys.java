@@ -45,6 +45,9 @@ public final class CatalogKeys {
   /** The highest tenant id ever assigned. */
   public static final String LAST_TENANT_ID = "sequence/tenant-id";
 
+  /** New tenants get ids above this one: lower ones may have been used in a lost history. */
+  public static final String TENANT_ID_FLOOR = "sequence/tenant-id-floor";
+
   /** The id of the newest job. */
   public static final String LAST_JOB_ID = "sequence/job-id";
 

@@ -107,8 +107,10 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
       case CREATE_BACKUP -> answer.setJob(Backups.create(change.getCreateBackup(), catalog));
       case SCHEDULE_BACKUPS ->
           answer.setTenant(BackupSchedules.schedule(change.getScheduleBackups(), catalog));
-      case RESTORE_BACKUP ->
-          answer.setJob(Backups.restore(change.getRestoreBackup(), catalog, this));
+      case RESTORE_BACKUP -> {
+        LostHistory.beforeRestore(change.getRestoreBackup(), catalog);
+        answer.setJob(Backups.restore(change.getRestoreBackup(), catalog, this));
+      }
       case RESTORE_IN_PLACE ->
           answer.setJob(Backups.restoreInPlace(change.getRestoreInPlace(), catalog));
       case ADOPT_BACKUP_STORE ->
@@ -130,6 +132,8 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
           answer.setNode(NodeChanges.remove(change.getRemoveNode().getNodeId(), catalog));
       case RAISE_FORMAT_LEVEL ->
           FormatLevels.raise(change.getRaiseFormatLevel().getLevel(), catalog);
+      case RAISE_REVISIONS ->
+          answer.setJob(LostHistory.raiseRevisions(change.getRaiseRevisions(), catalog));
       case IDENTITY -> IdentityChanges.apply(change.getIdentity(), catalog, answer);
       case RECORD_EVENTS, DRY_RUN, CHANGE_NOT_SET -> throw unknownChange();
     }

@@ -4,16 +4,13 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.storage.catalog.CounterFloors;
+import java.util.List;
 
 /**
  * Counters in the catalog (tenant ids, job ids, the routing epoch): eight bytes, big endian. Pure.
  */
 final class CatalogNumbers {
-  /** Ids skipped after a recovery: more than any replica worth recovering can have missed. */
-  private static final int LOST_TENANTS = 1_000;
-
-  private static final int LOST_JOBS = 1_000;
-
   private CatalogNumbers() {}
 
   /**
@@ -54,18 +51,27 @@ final class CatalogNumbers {
     }
   }
 
-  /**
-   * Skips ids after a recovery from a possibly stale replica, so that those of lost tenants and
-   * jobs are not reused. The epoch is not advanced: with a later one, nodes would delete replicas
-   * that this catalog does not know.
-   */
+  /** The highest tenant id that is or may have been in use, here or in a lost history. */
+  static int highestTenantId(CatalogTransaction catalog) {
+    // The counter does not include the bootstrap tenants.
+    int floor = Math.toIntExact(counter(CatalogKeys.TENANT_ID_FLOOR, catalog));
+    return catalog.tenants().stream()
+        .mapToInt(TenantRecord::getTenantId)
+        .reduce(Math.max(floor, lastTenantId(catalog)), Math::max);
+  }
+
+  /** Raises the epoch, job ids and tenant ids above those of any lost history. */
   static void skipLost(CatalogTransaction catalog) {
-    int tenantId =
-        catalog.tenants().stream()
-            .mapToInt(TenantRecord::getTenantId)
-            .reduce(lastTenantId(catalog), Math::max);
-    noteTenantId(tenantId + LOST_TENANTS, catalog);
-    var unused = increment(CatalogKeys.LAST_JOB_ID, LOST_JOBS, catalog);
+    for (String name : List.of(CatalogKeys.EPOCH, CatalogKeys.LAST_JOB_ID)) {
+      catalog.putBytes(
+          name, write(CounterFloors.epochOrJobId(counter(name, catalog), catalog.nowMs())));
+    }
+    int tenantId = CounterFloors.tenantId(highestTenantId(catalog), catalog.nowMs());
+    catalog.putBytes(CatalogKeys.TENANT_ID_FLOOR, write(tenantId));
+  }
+
+  static long epoch(CatalogTransaction catalog) {
+    return counter(CatalogKeys.EPOCH, catalog);
   }
 
   /** Takes the next epoch of the routing table, for routes that this transaction changes. */

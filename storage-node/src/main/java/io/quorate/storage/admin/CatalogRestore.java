@@ -24,6 +24,7 @@ final class CatalogRestore {
   static JobRecord apply(RestoreCatalogRequest request, CatalogTransaction catalog) {
     catalog.describe("backup.restore_catalog", "job/" + request.getJobId());
     JobRecord.Builder job = Jobs.requireRunning(request.getJobId(), catalog).toBuilder();
+    LostHistory.raiseAllGroups(request.getHighestRevision(), job, catalog);
     for (ListCatalogResponse.Row row : request.getRowsList()) {
       if (row.getName().startsWith(CatalogKeys.TENANTS)) {
         tenant(row, job, catalog);

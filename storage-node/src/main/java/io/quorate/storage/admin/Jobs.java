@@ -16,7 +16,7 @@ import java.util.List;
  * all nodes and gateways. Pure.
  */
 final class Jobs {
-  private static final long KEPT_JOBS = 1_000;
+  private static final int KEPT_JOBS = 1_000;
 
   /** By then, a client has stopped retrying a cancellation whose response was lost. */
   private static final long LONG_CANCELLATION_MS = 10_000;
@@ -30,7 +30,7 @@ final class Jobs {
   static JobRecord.Builder create(CatalogTransaction catalog) {
     long jobId = CatalogNumbers.increment(CatalogKeys.LAST_JOB_ID, 1, catalog);
     if (jobId > KEPT_JOBS) {
-      catalog.delete(CatalogKeys.endedJob(jobId - KEPT_JOBS));
+      deleteOldest(jobId, catalog);
     }
     return JobRecord.newBuilder()
         .setJobId(jobId)
@@ -38,6 +38,19 @@ final class Jobs {
         .setTarget(catalog.audit().getTarget())
         .setActor(catalog.actor())
         .setStartedAtMs(catalog.nowMs());
+  }
+
+  /** Makes room for a job. Ids have gaps after a recovery; only then are the jobs counted. */
+  private static void deleteOldest(long jobId, CatalogTransaction catalog) {
+    String oldest = CatalogKeys.endedJob(jobId - KEPT_JOBS);
+    if (catalog.getBytes(oldest).isPresent()) {
+      catalog.delete(oldest);
+      return;
+    }
+    List<String> ended = catalog.names(CatalogKeys.ENDED_JOBS, KEPT_JOBS);
+    if (ended.size() == KEPT_JOBS) {
+      catalog.delete(ended.get(0));
+    }
   }
 
   static List<JobRecord> running(CatalogTransaction catalog) {
@@ -54,7 +67,7 @@ final class Jobs {
   static JobRecord save(JobRecord.Builder job, CatalogTransaction catalog) {
     String running = CatalogKeys.runningJob(job.getJobId());
     int left = job.getChangingCount() + job.getStepsCount() + job.getRestartsCount();
-    if (left + BackupWorks.current(job).getGroupsCount() > 0) {
+    if (job.getRaising() || left + BackupWorks.current(job).getGroupsCount() > 0) {
       JobRecord next = job.build();
       catalog.put(running, next);
       return next;
@@ -76,6 +89,7 @@ final class Jobs {
       case CHANGED -> MemberChanges.changed(request.getChanged(), job, catalog);
       case RESTARTED -> NodeRestarts.restarted(request.getRestarted(), job);
       case BACKUP -> Backups.advance(request.getBackup(), job, catalog);
+      case RAISED -> job.clearRaising();
       case EVENT_NOT_SET -> throw Administration.unknownChange();
     }
     JobRecord next = save(job, catalog);
@@ -110,6 +124,7 @@ final class Jobs {
             .setResult("cancelled")
             .setCancelledAtMs(catalog.nowMs())
             .clearSteps()
+            .clearRaising()
             .clearRestarts();
     MemberChanges.turnBack(job, catalog);
     Backups.abandon(job, catalog);

@@ -5,7 +5,6 @@ import static io.quorate.storage.admin.AdminErrors.conflict;
 
 import io.quorate.internal.v1.AdvanceJobRequest;
 import io.quorate.internal.v1.ChangeMembersRequest;
-import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
@@ -44,6 +43,7 @@ final class MemberChanges {
       }
       requireValid(step, catalog);
     }
+    LostHistory.beforeMembersChange(request, catalog);
     Set<String> lost =
         request.getStepsList().stream()
             .filter(step -> !step.getSurvivor().isEmpty())
@@ -126,10 +126,6 @@ final class MemberChanges {
       WantedMembers wanted, JobRecordOrBuilder job, CatalogTransaction catalog) {
     GroupRecord group = group(wanted.getGroupId(), catalog);
     if (group.getGroupId().equals(CatalogKeys.GROUP) && !wanted.getSurvivor().isEmpty()) {
-      CatalogNumbers.skipLost(catalog);
-      catalog
-          .get(CatalogKeys.CLUSTER, ClusterRecord.parser())
-          .ifPresent(cluster -> recovered(cluster, catalog));
       markLost(group, wanted.getSurvivor(), catalog);
     }
     long epoch = CatalogNumbers.nextEpoch(catalog);
@@ -139,6 +135,9 @@ final class MemberChanges {
             .setEpoch(epoch)
             .setWanted(wanted)
             .setBefore(Memberships.of(group));
+    if (!wanted.getSurvivor().isEmpty()) {
+      change.setRevisionFloor(LostHistory.recoveryFloor(group, catalog));
+    }
     if (job.getKind().equals("member.repair")
         && wanted.getVotersCount() + wanted.getLearnersCount() > group.getReplicasCount()) {
       // The old replica is deleted, so a rollback would leave the group one member short.
@@ -158,11 +157,6 @@ final class MemberChanges {
         catalog.put(CatalogKeys.node(node.getNodeId()), node.toBuilder().setLost(true).build());
       }
     }
-  }
-
-  private static void recovered(ClusterRecord cluster, CatalogTransaction catalog) {
-    long nowMs = Math.max(catalog.nowMs(), cluster.getRecoveredAtMs() + 1);
-    catalog.put(CatalogKeys.CLUSTER, cluster.toBuilder().setRecoveredAtMs(nowMs).build());
   }
 
   /**
@@ -214,6 +208,7 @@ final class MemberChanges {
         .addAllReplicas(replicas)
         .addAllLearners(members.getLearnersList())
         .putAllJoined(joined)
+        .setRevisionFloor(LostHistory.floor(group))
         .build();
   }
 

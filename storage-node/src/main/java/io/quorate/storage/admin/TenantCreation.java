@@ -50,7 +50,7 @@ final class TenantCreation {
     }
     TenantRecord.Builder tenant =
         TenantRecord.newBuilder()
-            .setTenantId(nextId(catalog, others))
+            .setTenantId(nextId(catalog))
             .setName(name)
             .setShards(shards)
             .addAllAllowedGroups(new TreeSet<>(request.getAllowedGroupsList()))
@@ -65,10 +65,8 @@ final class TenantCreation {
     return made;
   }
 
-  private static int nextId(CatalogTransaction catalog, List<TenantRecord> others) {
-    // The counter does not include the bootstrap tenants.
-    int present = others.stream().mapToInt(TenantRecord::getTenantId).max().orElse(0);
-    int next = Math.max(present, CatalogNumbers.lastTenantId(catalog)) + 1;
+  private static int nextId(CatalogTransaction catalog) {
+    int next = CatalogNumbers.highestTenantId(catalog) + 1;
     CatalogNumbers.noteTenantId(next, catalog);
     return next;
   }

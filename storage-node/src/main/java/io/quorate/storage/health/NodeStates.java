@@ -125,6 +125,18 @@ public final class NodeStates {
                     .isPresent());
   }
 
+  /** Whether the leaders of all groups have reported at least this revision. */
+  public synchronized boolean hasEveryGroupReached(long revision, CatalogView view) {
+    return view.getGroupsList().stream()
+        // A group that was created later has no floor.
+        .filter(group -> group.getRevisionFloor() > 0)
+        .allMatch(
+            group ->
+                led(group.getGroupId())
+                    .filter(led -> led.group().getRevision() >= revision)
+                    .isPresent());
+  }
+
   /** Whether every group has a leader, and no member lags behind it. */
   public synchronized boolean isEveryMemberCaughtUp(CatalogView view, long nowMs) {
     return view.getGroupsList().stream()

@@ -37,6 +37,7 @@ final class JobSteps {
                     .findFirst()
                     .map(job -> restarted(job, states)))
         .or(() -> view.getJobsList().stream().flatMap(job -> copied(job, states)).findFirst())
+        .or(() -> raised(view, states))
         .map(event -> CatalogChange.newBuilder().setAdvanceJob(event));
   }
 
@@ -88,6 +89,15 @@ final class JobSteps {
         AdvanceJobRequest.newBuilder().setJobId(group.getChange().getJobId());
     event.getChangedBuilder().setGroupId(group.getGroupId()).setEpoch(group.getChange().getEpoch());
     return event.build();
+  }
+
+  private static Optional<AdvanceJobRequest> raised(CatalogView view, NodeStates states) {
+    return view.getJobsList().stream()
+        .filter(
+            job -> job.getRaising() && states.hasEveryGroupReached(job.getRevisionFloor(), view))
+        .findFirst()
+        .map(
+            job -> AdvanceJobRequest.newBuilder().setJobId(job.getJobId()).setRaised(true).build());
   }
 
   private static Stream<AdvanceJobRequest> copied(JobRecord job, NodeStates states) {

@@ -13,7 +13,6 @@ import io.quorate.storage.command.Command.Transact;
 import io.quorate.storage.config.NodeConfig;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.health.NodeStates;
-import io.quorate.storage.identity.DataDirectory;
 import io.quorate.storage.identity.PeerIdentities;
 import io.quorate.storage.rpc.CatalogService;
 import io.quorate.storage.rpc.StoredCatalog;
@@ -50,14 +49,14 @@ final class MetaLeader {
    */
   MetaLeader(
       NodeConfig config,
-      DataDirectory directory,
+      MetaRecovery recovery,
       NodeStates states,
       PeerIdentities peers,
       Replicas replicas,
       CatalogService catalogService) {
     this.catalogService = catalogService;
     this.states = states;
-    this.recovery = new MetaRecovery(directory, replicas);
+    this.recovery = recovery;
     this.signingKeys = new SigningKeyRotator(catalogService, config.cluster().masterKeys());
     this.config = config;
     this.peers = peers;
@@ -65,10 +64,10 @@ final class MetaLeader {
   }
 
   void tick(LocalCatalog localCatalog) {
-    recovery.tick();
+    replicas.serving(CatalogKeys.GROUP).ifPresent(recovery::tick);
     replicas
         .serving(CatalogKeys.GROUP)
-        .filter(meta -> meta.replica().isLeader())
+        .filter(meta -> meta.replica().isLeader() && !meta.hold().isActive())
         .filter(meta -> step.isDone())
         .ifPresent(meta -> lead(meta, localCatalog.read(meta)));
   }
@@ -91,7 +90,6 @@ final class MetaLeader {
         long monotonicMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         FormatLevels.next(catalog.view(), states.nodes())
             .or(() -> TenantPurger.next(catalog.view(), states, nowMs))
-            .or(() -> recovery.next(catalog.view()))
             .or(() -> JobSteps.next(catalog.view(), states, monotonicMs))
             .or(() -> JobSteps.nextBackup(catalog.view(), states, nowMs, monotonicMs))
             .ifPresent(

@@ -1,52 +1,100 @@
 package io.quorate.storage.node;
 
 import io.quorate.internal.v1.CatalogChange;
-import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ChangeMembersRequest;
-import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.storage.group.Group;
 import io.quorate.storage.identity.DataDirectory;
 import io.quorate.storage.raft.RaftReplica;
-import java.util.List;
-import java.util.Optional;
+import io.quorate.storage.rpc.CatalogService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Forces this node's replica of {@code meta} to become the only member, when an operator has
- * requested that in its data directory after a permanent loss of quorum. Other groups are recovered
- * by a job of the catalog, which needs {@code meta}. On the reconciler thread.
+ * requested that in its data directory after a permanent loss of quorum. The replica serves nothing
+ * until it has raised its revision and recorded the recovery as a job, which raises the catalog's
+ * counters. After a crash, all steps are repeated. Other groups are recovered by a job of the
+ * catalog, which needs {@code meta}. On the reconciler thread.
  */
-record MetaRecovery(DataDirectory directory, Replicas replicas) {
+final class MetaRecovery {
+  private static final Logger LOG = LoggerFactory.getLogger(MetaRecovery.class);
 
-  /** Retries the recovery until the replica has a leader. */
-  void tick() {
-    if (directory.isMetaToRecover()) {
-      replicas
-          .serving(CatalogKeys.GROUP)
-          .map(meta -> meta.replica())
-          .filter(replica -> replica.leaderId() == null)
-          .ifPresent(RaftReplica::becomeOnlyMember);
+  /** Election timeouts in which other replicas, if they are alive after all, can elect a leader. */
+  private static final int WAITED_ELECTIONS = 5;
+
+  private final DataDirectory directory;
+  private final RevisionFloors floors;
+  private final CatalogService catalog;
+  private final long waitNanos;
+  private final PendingStep step = new PendingStep();
+  private @Nullable Long firstTickNanos;
+  private volatile boolean isRecorded;
+
+  MetaRecovery(
+      DataDirectory directory,
+      RevisionFloors floors,
+      CatalogService catalog,
+      long electionTimeoutMs) {
+    this.directory = directory;
+    this.floors = floors;
+    this.catalog = catalog;
+    this.waitNanos = TimeUnit.MILLISECONDS.toNanos(WAITED_ELECTIONS * electionTimeoutMs);
+  }
+
+  void tick(Group meta) {
+    if (!directory.isMetaToRecover()) {
+      return;
+    }
+    if (firstTickNanos == null) {
+      firstTickNanos = System.nanoTime();
+    }
+    RaftReplica replica = meta.replica();
+    String leaderId = replica.leaderId();
+    if (leaderId == null) {
+      if (System.nanoTime() - firstTickNanos >= waitNanos) {
+        floors.hold(meta);
+        replica.becomeOnlyMember();
+      }
+    } else if (!leaderId.equals(directory.identity().nodeId())) {
+      abandon(leaderId);
+    } else if (replica.isLeader()) {
+      if (replica.status().members().size() > 1) {
+        abandon(leaderId);
+      } else {
+        complete(meta);
+      }
     }
   }
 
-  /** Records the recovery in the catalog as a job, and clears the marker when that has ended. */
-  Optional<CatalogChange.Builder> next(CatalogView view) {
-    if (!directory.isMetaToRecover()) {
-      return Optional.empty();
+  /** A request that stayed would split the cluster at some later election. */
+  private void abandon(String leaderId) {
+    LOG.warn("meta is not recovered, since it still has a quorum leader={}", leaderId);
+    directory.recoverMeta(false);
+  }
+
+  private void complete(Group meta) {
+    if (!meta.hold().isRecovering()) {
+      floors.hold(meta);
     }
-    String self = directory.identity().nodeId();
-    GroupRecord meta =
-        view.getGroupsList().stream()
-            .filter(group -> group.getGroupId().equals(CatalogKeys.GROUP))
-            .findFirst()
-            .orElseThrow();
-    if (meta.getChange().getWanted().getSurvivor().equals(self)) {
-      return Optional.empty();
+    if (!step.isDone()) {
+      return;
     }
-    if (!meta.hasChange() && meta.getReplicasList().equals(List.of(self))) {
+    if (isRecorded) {
       directory.recoverMeta(false);
-      return Optional.empty();
+      floors.release(meta);
+    } else if (floors.raiseSurvivor(meta, 0)) {
+      step.begin(
+          catalog.changeDespiteHold(meta, job()).thenRun(() -> isRecorded = true),
+          "recording the recovery of meta");
     }
+  }
+
+  private CatalogChange.Builder job() {
+    String self = directory.identity().nodeId();
     ChangeMembersRequest.Builder change =
         ChangeMembersRequest.newBuilder()
             .setKind("group.recover")
@@ -56,6 +104,6 @@ record MetaRecovery(DataDirectory directory, Replicas replicas) {
                     .setGroupId(CatalogKeys.GROUP)
                     .addVoters(self)
                     .setSurvivor(self));
-    return Optional.of(CatalogChange.newBuilder().setChangeMembers(change));
+    return CatalogChange.newBuilder().setChangeMembers(change);
   }
 }

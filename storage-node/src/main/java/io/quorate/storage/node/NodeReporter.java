@@ -78,6 +78,7 @@ record NodeReporter(
             .setTerm(status.term())
             .setMembers(actual)
             .setChangedEpoch(members.changedEpoch(group.groupId(), actual))
+            .setRevision(group.machine().position().revision())
             .addAllBackupSteps(backups.steps.ended(group.groupId()))
             .setArchiveGapAtMs(backups.archiver.gapAtMs(group.groupId()))
             .addAllBehind(behind(status));

@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one change in flight that the leader of {@code meta} has initiated itself. A failure is
- * logged, and the next tick plans again. On the reconciler thread.
+ * The one change in flight that a group's leader has initiated itself. A failure is logged, and the
+ * next tick plans again. On the reconciler thread.
  */
 final class PendingStep {
   private static final Logger LOG = LoggerFactory.getLogger(PendingStep.class);

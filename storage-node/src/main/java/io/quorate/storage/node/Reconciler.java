@@ -39,6 +39,7 @@ final class Reconciler {
   private final CatalogFeed feed;
   private final LocalCatalog localCatalog;
   private final MetaLeader metaLeader;
+  private final RevisionFloors floors;
   private final MembershipSteps members;
   private final BackupSteps backups;
   private final Archiver archiver;
@@ -60,6 +61,7 @@ final class Reconciler {
       Replicas replicas,
       CatalogFeed feed,
       MetaLeader metaLeader,
+      RevisionFloors floors,
       MembershipSteps members,
       BackupSteps backups,
       Archiver archiver,
@@ -70,6 +72,7 @@ final class Reconciler {
     this.feed = feed;
     this.localCatalog = new LocalCatalog(replicas, feed);
     this.metaLeader = metaLeader;
+    this.floors = floors;
     this.members = members;
     this.backups = backups;
     this.archiver = archiver;
@@ -136,7 +139,9 @@ final class Reconciler {
                 if (FormatLevel.RECOVERY.isActiveIn(view)) {
                   serving.markTime();
                 }
-                members.tick(serving.replica(), group);
+                if (floors.tick(serving, group)) {
+                  members.tick(serving.replica(), group);
+                }
                 assigner.tick(serving, view);
                 remover.tick(serving, view);
                 backups.tick(serving, view);
@@ -153,17 +158,19 @@ final class Reconciler {
 
   /**
    * A replica is deleted only if the catalog's epoch is newer than the replica's, and is never
-   * reopened with data from before it left its group.
+   * reopened with data from before it left its group. A recovered catalog knows a group's members
+   * only up to an earlier epoch, until it has changed them again.
    */
   private void openOrDelete(GroupRecord group, long epoch) {
     String nodeId = directory.identity().nodeId();
     boolean isMember = group.getReplicasList().contains(nodeId);
     long joinedEpoch = group.getJoinedOrDefault(nodeId, 0);
+    long knownEpoch = group.getKnownEpoch() == 0 ? epoch : group.getKnownEpoch();
     replicas
         .find(group.getGroupId())
         .filter(
             present ->
-                isMember ? joinedEpoch > present.joinedEpoch() : epoch > present.joinedEpoch())
+                isMember ? joinedEpoch > present.joinedEpoch() : knownEpoch > present.joinedEpoch())
         .ifPresent(
             left -> {
               LOG.info("deleting a replica that left its group group={}", group.getGroupId());
@@ -171,8 +178,10 @@ final class Reconciler {
               replicas.delete(left);
             });
     if (isMember && directory.identity().mayOpen(group.getGroupId(), epoch)) {
-      replicas.open(
-          group.getGroupId(), joinedEpoch == 0 ? group.getReplicasList() : List.of(), joinedEpoch);
+      // Initial members that left in the lost epochs must not found the group again, empty.
+      boolean founds =
+          joinedEpoch == 0 && directory.identity().mayOpen(group.getGroupId(), knownEpoch);
+      replicas.open(group.getGroupId(), founds ? group.getReplicasList() : List.of(), joinedEpoch);
     }
   }
 

@@ -38,6 +38,7 @@ record RecoveryPrompt(InputStream in, PrintStream out) {
             Its log ends at term %s, index %s. If other replicas of meta are left, recover the one with
             the highest term, and of these the one with the highest index.
             What only the lost replicas had is lost. Never start their nodes again with their old data.
+            If the nodes that are left run different versions, upgrade them all first.
             Type "%s" to confirm:\s"""
                 .formatted(config.node().id(), end.term(), end.index(), PHRASE));
         out.flush();

@@ -108,6 +108,7 @@ record RestoreStart(
     // A tenant that was made during the backup may lack keys, unless the archive adds them.
     Set<String> complete = recordsOf(backup);
     RestoreCatalogRequest.Builder batch = RestoreCatalogRequest.newBuilder();
+    batch.setHighestRevision(result.getRevisionsMap().values().stream().reduce(0L, Math::max));
     new BackupContents(store, backup)
         .forEachCatalogRecord(
             (name, record) -> {

@@ -109,6 +109,7 @@ public final class StorageNode {
   private final AtomicBoolean stopping = new AtomicBoolean();
   private final JRaftEngine raft;
   private final Replicas replicas;
+  private final RevisionFloors floors;
   private final NodeReadiness readiness;
   private final NodeBackups backups;
   private final Reconciler reconciler;
@@ -161,6 +162,7 @@ public final class StorageNode {
     DiskSpace disk = new DiskSpace(directory.path(), scheduler);
     disk.look();
     Archives archives = new Archives(directory.path(), nodeId);
+    this.floors = new RevisionFloors(directory, archives);
     this.replicas =
         new Replicas(
             nodeId,
@@ -218,8 +220,10 @@ public final class StorageNode {
             throttle,
             disk,
             stopping::get);
+    MetaRecovery recovery =
+        new MetaRecovery(directory, floors, catalogService, config.raft().electionTimeoutMs());
     MetaLeader metaLeader =
-        new MetaLeader(config, directory, nodeStates, peers, replicas, catalogService);
+        new MetaLeader(config, recovery, nodeStates, peers, replicas, catalogService);
     this.reconciler =
         new Reconciler(
             directory,
@@ -227,6 +231,7 @@ public final class StorageNode {
             replicas,
             feed,
             metaLeader,
+            floors,
             members,
             backups.steps,
             backups.archiver,
@@ -438,6 +443,7 @@ public final class StorageNode {
   }
 
   private void opened(Group group) {
+    floors.opened(group);
     group.admitBy(tenantRules);
     if (group.groupId().equals(CatalogKeys.GROUP)) {
       group.onPublished(position -> reconciler.kick());

@@ -6,6 +6,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.admin.Administration;
 import io.quorate.storage.admin.Administration.Decision;
+import io.quorate.storage.command.Command;
 import io.quorate.storage.command.CommandResult;
 import io.quorate.storage.group.Group;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -59,10 +61,18 @@ final class CatalogChanges {
             });
   }
 
+  /** Makes one attempt, from the applied state of a leader that is the only member. */
+  CompletionStage<CatalogChanged> submitDespiteHold(Group meta, CatalogChange request) {
+    Decision decision =
+        meta.readOwnLocally(
+            keys -> administration.decide(new StoredCatalog(keys), request, nowMs.getAsLong()));
+    return write(meta::proposeDespiteHold, decision).thenApply(Optional::orElseThrow);
+  }
+
   private CompletionStage<CatalogChanged> attempt(Group meta, CatalogChange request, int number) {
     return meta.readOwn(
             keys -> administration.decide(new StoredCatalog(keys), request, nowMs.getAsLong()))
-        .thenCompose(decision -> write(meta, decision))
+        .thenCompose(decision -> write(meta::propose, decision))
         .thenCompose(
             changed -> {
               if (changed.isPresent()) {
@@ -76,14 +86,16 @@ final class CatalogChanges {
   }
 
   /** Commits a decision; returns empty if the catalog has changed since it was read. */
-  private static CompletionStage<Optional<CatalogChanged>> write(Group meta, Decision decision) {
+  private static CompletionStage<Optional<CatalogChanged>> write(
+      Function<Command, CompletionStage<CommandResult>> propose, Decision decision) {
     if (decision.transaction().mutations().isEmpty()) {
       return decision
           .refusal()
           .map(CompletableFuture::<Optional<CatalogChanged>>failedStage)
           .orElseGet(() -> CompletableFuture.completedStage(Optional.of(decision.answer())));
     }
-    return meta.propose(decision.transaction())
+    return propose
+        .apply(decision.transaction())
         .thenApply(
             result -> {
               if (!(result instanceof CommandResult.Committed committed)) {

@@ -117,6 +117,12 @@ public final class CatalogService implements Service {
         .thenCompose(prepared -> changes.submit(meta, prepared));
   }
 
+  /** As {@link #change}, for the recovery that {@code meta} holds all other changes back for. */
+  public CompletionStage<CatalogChanged> changeDespiteHold(
+      Group meta, CatalogChange.Builder request) {
+    return changes.submitDespiteHold(meta, request.setActor(ITSELF).build());
+  }
+
   private CompletionStage<CatalogChanged> change(CatalogChange request) {
     return atLeader(leaders(), meta -> submit(meta, request));
   }

@@ -25,6 +25,7 @@ import io.quorate.internal.v1.SuspendTenantRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.MasterKeySource;
@@ -46,7 +47,11 @@ class BackupsTest {
   @BeforeEach
   void thereIsATenant() {
     catalog.put(
-        CatalogKeys.CLUSTER, ClusterRecord.newBuilder().setClusterId("3f9a1c00-5d").build());
+        CatalogKeys.CLUSTER,
+        ClusterRecord.newBuilder()
+            .setClusterId("3f9a1c00-5d")
+            .setFormatLevel(FormatLevel.RECOVERY.number())
+            .build());
     for (String groupId : new String[] {"g1", "g2", "meta"}) {
       catalog.put(CatalogKeys.group(groupId), GroupRecord.newBuilder().setGroupId(groupId).build());
     }

@@ -20,6 +20,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UpdateNodeRequest;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.MasterKeySource;
@@ -44,7 +45,11 @@ class MemberChangesTest {
     for (String node : List.of("n1", "n2", "n3", "n4")) {
       catalog.put(
           CatalogKeys.node(node),
-          NodeRecord.newBuilder().setNodeId(node).setIncarnation(node).build());
+          NodeRecord.newBuilder()
+              .setNodeId(node)
+              .setIncarnation(node)
+              .setFormatLevel(FormatLevel.RECOVERY.number())
+              .build());
     }
   }
 
@@ -220,7 +225,7 @@ class MemberChangesTest {
     WantedMembers alone = members("meta", List.of("n1")).toBuilder().setSurvivor("n1").build();
     JobRecord job = done(change(THREE, alone)).getJob();
     assertThat(number(CatalogKeys.LAST_TENANT_ID)).isEqualTo(1_007);
-    assertThat(number(CatalogKeys.LAST_JOB_ID)).isEqualTo(job.getJobId() + 1_000);
+    assertThat(job.getJobId()).isEqualTo(1_001);
   }
 
   private long number(String name) {

@@ -1,0 +1,258 @@
+package io.quorate.storage.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import com.google.protobuf.ByteString;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.CreateBackupRequest;
+import io.quorate.internal.v1.CreateTenantRequest;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.RaiseRevisionsRequest;
+import io.quorate.internal.v1.RestoreBackupRequest;
+import io.quorate.proto.rpc.Method;
+import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.file.DurableFiles;
+import io.quorate.storage.node.NodeCalls.Refused;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.KeyValue;
+import io.quorate.v1.PutRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** No counter goes back when a cluster loses the end of its history. */
+class ClusterCountersTest {
+  private static final ByteString KEY = ByteString.copyFromUtf8("key");
+
+  @TempDir Path directory;
+
+  private final List<TestCluster> clusters = new ArrayList<>();
+  private TestCluster cluster;
+  private ClusterOperator operator;
+  private int tenants;
+
+  private record Counters(
+      long revision, long jobId, long tenantId, long epoch, long catalogRevision) {
+    void assertAbove(Counters lost) {
+      assertThat(revision).as("revision").isGreaterThan(lost.revision).isLessThan(1L << 53);
+      assertThat(jobId).as("job id").isGreaterThan(lost.jobId);
+      assertThat(tenantId).as("tenant id").isGreaterThan(lost.tenantId);
+      assertThat(epoch).as("epoch").isGreaterThan(lost.epoch);
+      assertThat(catalogRevision).as("catalog's revision").isGreaterThan(lost.catalogRevision);
+    }
+  }
+
+  @AfterEach
+  void close() {
+    clusters.forEach(TestCluster::close);
+  }
+
+  @Test
+  void twoRecoveriesFromStaleSurvivorsEachContinueAboveAllBefore() throws IOException {
+    start(create("three", 3).patient());
+    long kept = put("kept");
+    awaitCopies("g1");
+    cluster.stop("n1");
+    Counters lost = issue(5);
+    cluster.stopAll();
+
+    operator.recoverMeta("n1");
+    assertThat(operator.recover("g1", "n1").getJobId()).isGreaterThan(lost.jobId());
+    assertThat(get().getValue().toStringUtf8()).isEqualTo("kept");
+    assertCompacted(kept);
+    assertCompacted(lost.revision());
+    issue(1).assertAbove(lost);
+    Counters lostAgain = issue(2);
+    cluster.stopAll();
+
+    // n2 knows nothing of the first recovery.
+    operator.recoverMeta("n2");
+    var unused = operator.recover("g1", "n2");
+    issue(1).assertAbove(lostAgain);
+  }
+
+  @Test
+  void aSurvivorThatStoppedBeforeItsRaiseServesOnlyAfterIt() {
+    start(create("one", 1));
+    long certain = put("committed by the old quorum");
+    long doubtful = put("committed by the survivor alone");
+    cluster.stopAll();
+    RecoveryMarker marker = new RecoveryMarker(cluster.directoryOf("n1").resolve("groups/g1"));
+    marker.write(certain);
+
+    cluster.start("n1");
+    assertThat(get().getModRevision()).isGreaterThan(doubtful + (1L << 32));
+    assertThat(marker.exists()).isFalse();
+  }
+
+  @Test
+  void aCatalogThatMissedEpochsKeepsUnknownReplicasAndEndsItsJobs() throws IOException {
+    start(create("four", 4).patient());
+    var unused = operator.setVoters("g1", List.of("n2"));
+    long written = put("only on n4");
+    awaitCopies("meta");
+    cluster.stop("n1");
+    // n4 deletes a replica and gets another, at epochs that n1 never sees.
+    for (String nodeId : List.of("n4", "n2", "n4")) {
+      unused = operator.setVoters("g1", List.of(nodeId));
+    }
+    long lostEpoch = operator.catalog().getEpoch();
+    List.of("n2", "n3").forEach(cluster::stop);
+
+    operator.recoverMeta("n1");
+    assertThat(operator.catalog().getEpoch()).isGreaterThan(lostEpoch);
+    unused = operator.setVoters("meta", List.of("n1", "n4"));
+    assertThat(cluster.replica("n4", "g1").getRevision()).isGreaterThanOrEqualTo(written);
+  }
+
+  @Test
+  void aRequestToRecoverMetaIsDroppedIfMetaHasAQuorum() throws IOException {
+    start(create("three", 3).patient());
+    long epoch = operator.catalog().getEpoch();
+    cluster.stop("n1");
+    operator.requestRecoveryOfMeta("n1");
+    cluster.start("n1");
+
+    Path request = cluster.directoryOf("n1").resolve("recover-meta");
+    TestCluster.eventually(20_000, "end of the request", () -> assertThat(request).doesNotExist());
+    assertThat(cluster.replica("n1", "meta").getMembersCount()).isEqualTo(3);
+    assertThat(cluster.catalog("n1").getEpoch()).isEqualTo(epoch);
+  }
+
+  @Test
+  void aRestoredClusterContinuesAboveTheLostOneAndItsRecoveries() throws IOException {
+    TestCluster old = create("old", 1);
+    start(old);
+    var unused = put("backed up");
+    JobRecord backup =
+        operator.run(
+            CatalogChange.newBuilder()
+                .setCreateBackup(CreateBackupRequest.newBuilder().setTenant("system")));
+    var unusedJob = operator.recover("g1", "n1");
+    TestCluster.eventually(20_000, "raise", () -> assertThat(put("lost")).isGreaterThan(1L << 32));
+    Counters lost = issue(3);
+    old.stopAll();
+
+    start(create("new", 1).sharing(old));
+    RestoreBackupRequest.Builder restore =
+        RestoreBackupRequest.newBuilder().setBackupId(backup.getBackup().getBackupId());
+    JobRecord job = operator.run(CatalogChange.newBuilder().setRestoreBackup(restore));
+    assertThat(job.getJobId()).isGreaterThan(lost.jobId());
+    assertThat(get().getValue().toStringUtf8()).isEqualTo("backed up");
+    assertThat(get().getCreateRevision()).isGreaterThan(lost.revision());
+    assertCompacted(lost.revision());
+    issue(1).assertAbove(lost);
+  }
+
+  @Test
+  void countersAreRaisedByCommandAfterADiskWasRolledBack() throws IOException {
+    start(create("one", 1));
+    cluster.stopAll();
+    copy(cluster.directoryOf("n1"), directory.resolve("image"));
+    start(cluster);
+    Counters lost = issue(5);
+    cluster.stopAll();
+    DurableFiles.deleteTree(cluster.directoryOf("n1"));
+    copy(directory.resolve("image"), cluster.directoryOf("n1"));
+    start(cluster);
+
+    JobRecord job =
+        operator.run(
+            CatalogChange.newBuilder().setRaiseRevisions(RaiseRevisionsRequest.newBuilder()));
+    assertThat(cluster.replica("n1", "g1").getRevision())
+        .isGreaterThanOrEqualTo(job.getRevisionFloor());
+    issue(1).assertAbove(lost);
+  }
+
+  private TestCluster create(String name, int nodes) {
+    TestCluster created = new TestCluster(directory.resolve(name), "dev", nodes, 1);
+    clusters.add(created);
+    return created;
+  }
+
+  private void start(TestCluster next) {
+    cluster = next;
+    operator = new ClusterOperator(next);
+    cluster.startAll();
+    cluster.awaitReady();
+  }
+
+  /** Advances each counter a few times, and returns the last values. */
+  private Counters issue(int times) {
+    long revision = 0;
+    long jobId = 0;
+    long tenantId = 0;
+    for (int i = 0; i < times; i++) {
+      revision = put("value " + i);
+      jobId = operator.setVoters("g1", operator.group("g1").getReplicasList()).getJobId();
+      CreateTenantRequest.Builder create =
+          CreateTenantRequest.newBuilder().setName("t" + tenants++);
+      tenantId =
+          operator
+              .change(CatalogChange.newBuilder().setCreateTenant(create))
+              .getTenant()
+              .getTenantId();
+    }
+    CatalogView catalog = operator.catalog();
+    return new Counters(revision, jobId, tenantId, catalog.getEpoch(), catalog.getRevision());
+  }
+
+  private void awaitCopies(String groupId) {
+    long revision = cluster.replica(cluster.leaderOf(groupId), groupId).getRevision();
+    TestCluster.eventually(
+        20_000,
+        "copy on n1",
+        () ->
+            assertThat(cluster.replica("n1", groupId).getRevision())
+                .isGreaterThanOrEqualTo(revision));
+  }
+
+  private void assertCompacted(long revision) {
+    GetRequest get = GetRequest.newBuilder().setKey(KEY).setRevision(revision).build();
+    TestCluster.eventually(
+        5_000,
+        "revision_compacted",
+        () ->
+            assertThat(catchThrowableOfType(Refused.class, () -> call(Methods.KV_GET, get)).code())
+                .isEqualTo("revision_compacted"));
+  }
+
+  private long put(String value) {
+    PutRequest put =
+        PutRequest.newBuilder().setKey(KEY).setValue(ByteString.copyFromUtf8(value)).build();
+    return TestCluster.eventually(20_000, "write", () -> call(Methods.KV_PUT, put))
+        .getModRevision();
+  }
+
+  private KeyValue get() {
+    GetRequest get = GetRequest.newBuilder().setKey(KEY).build();
+    return TestCluster.eventually(20_000, "read", () -> call(Methods.KV_GET, get)).getKv();
+  }
+
+  private <Q, R> R call(Method<Q, R> method, Q request) {
+    String leader = cluster.leaderOf("g1");
+    return cluster
+        .calls()
+        .call(
+            cluster.addressOf(leader),
+            method,
+            request,
+            Tokens.bearer(cluster.catalog(leader), "writer"));
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(from.relativize(file).toString()));
+      }
+    }
+  }
+}
