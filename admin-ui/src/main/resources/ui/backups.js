@@ -15,7 +15,7 @@ import './restored.js';
 /** @typedef {{backup_id: string, tenant: string, group: string | null, created_at: string, keys: number, size_bytes: number}} Backup */
 /**
  * @typedef {{tenant: string, cron: string, time_zone: string, keep: number, keep_within: string | null, keep_days: number,
- *   keep_weeks: number, keep_months: number, trial: boolean, next_at: string}} Schedule
+ *   keep_weeks: number, keep_months: number, trial: boolean, next_at: string, retention: string}} Schedule
  */
 
 const FOLLOW_MS = 500;
@@ -94,7 +94,7 @@ class BackupsPage extends Page {
         ['Tenant', (one) => one.tenant],
         ['When', (one) => html`<code>${one.cron}</code> ${one.time_zone}`],
         ['Next', (one) => dateTime(one.next_at)],
-        ['Keep', kept, 'whole'],
+        ['Keep', (one) => one.retention + (one.trial ? '; each backup is test-restored' : ''), 'whole'],
         ['Actions', (one) => (mayChange ? html`<button class="small" aria-label="Change the schedule of ${one.tenant}"
             @click=${() => this.open(scheduleAction(this.schedules, one.tenant))}>Change…</button>
           <button class="small" aria-label="End the schedule of ${one.tenant}"
@@ -128,13 +128,6 @@ class BackupsPage extends Page {
       ${this.session.maySnapshot() && backup.tenant !== 'system' ? button('try', 'Try') : nothing}
       ${this.session.mayOperate() || this.session.mayOwn() ? button('delete', 'Delete') : nothing}`;
   }
-}
-
-/** @param {Schedule} one */
-function kept(one) {
-  const last = [[one.keep_days, 'days'], [one.keep_weeks, 'weeks'], [one.keep_months, 'months']]
-    .filter(([number]) => number).map(([number, unit]) => `one of each of ${number} ${unit}`);
-  return [`the last ${one.keep}`, ...(one.keep_within ? [`all of ${one.keep_within}`] : []), ...last].join(', ');
 }
 
 customElements.define('q-backups', BackupsPage);

@@ -172,7 +172,7 @@ export function scheduleAction(schedules, tenant) {
       { label: 'Backups to keep', member: 'keep', value: present && String(present.keep), hint: '7', kind: 'number' },
     ],
     shape: (members, typed) => {
-      const { tenant: _, next_at: __, keep_within, ...rules } = schedules.find((one) => one.tenant === (tenant ?? typed)) ?? {};
+      const { tenant: _, next_at: __, retention: ___, keep_within, ...rules } = schedules.find((one) => one.tenant === (tenant ?? typed)) ?? {};
       // A field that was cleared gets the default that its hint shows.
       const cleared = present ? { time_zone: undefined, keep: undefined } : {};
       return { ...rules, ...cleared, ...(keep_within ? { keep_within } : {}), ...members };

@@ -403,6 +403,8 @@ class ClusterCommandsTest {
     gateway.staff("PUT /admin/v1/backup-schedules/acme", present);
     gateway.staff("PUT /admin/v1/backup-schedules/other", present);
     String[] schedule = {"backup", "schedule", "acme", "--cron", "0 4 * * *"};
+    assertThat(cli.run("backup", "schedules").out())
+        .contains("yes", "the last 3, all younger than 30 days, one a week for 5 weeks, one a month for 12 months");
     assertThat(cli.run(schedule).code()).isZero();
     assertThat(gateway.lastBody())
         .contains("\"cron\":\"0 4 * * *\"", "\"time_zone\":\"Europe/Berlin\"", "\"keep\":3")

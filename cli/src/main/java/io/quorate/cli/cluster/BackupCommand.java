@@ -281,7 +281,7 @@ public final class BackupCommand extends CommandGroup {
               names = "--cron",
               paramLabel = "EXPRESSION",
               required = true,
-              description = "When, such as '0 3 * * *' for each night at three.")
+              description = "When, such as '0 3 * * *' for each night at three, or @daily.")
           String cron,
       @Option(
               names = "--time-zone",
@@ -298,7 +298,7 @@ public final class BackupCommand extends CommandGroup {
               names = "--keep-within",
               paramLabel = "AGE",
               description =
-                  "Also keep backups newer than AGE, such as 30d; 0d disables. Staff only.")
+                  "Also keep backups newer than AGE, such as 30d (m is minutes); 0d disables. Staff only.")
           @Nullable String keepWithin,
       @Option(
               names = "--keep-days",
@@ -371,8 +371,9 @@ public final class BackupCommand extends CommandGroup {
         .text("TENANT", BackupScheduleInfo::tenant)
         .text("CRON", BackupScheduleInfo::cron)
         .text("TIME ZONE", BackupScheduleInfo::timeZone)
-        .number("KEEP", BackupScheduleInfo::keep)
-        .text("NEXT", BackupScheduleInfo::nextAt);
+        .text("NEXT", BackupScheduleInfo::nextAt)
+        .text("TEST RESTORE", schedule -> schedule.trial() ? "yes" : "no")
+        .text("KEEP", BackupScheduleInfo::retention);
   }
 
   @Command(

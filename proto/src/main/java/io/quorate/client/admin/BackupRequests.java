@@ -87,7 +87,7 @@ public interface BackupRequests {
               + " it is up. Scheduled backups are deleted by the retention rules.")
   record ScheduleBackups(
       @Schema(example = "default") String tenant,
-      @Schema(value = "Minute, hour, day of month, month and day of week", example = "0 3 * * *")
+      @Schema(value = "Minute, hour, day of month, month and day of week; or a macro such as `@daily`", example = "0 3 * * *")
           String cron,
       @Schema(value = "Such as `Europe/Berlin`; absent: UTC") @Nullable String timeZone,
       @Schema(value = "Number of latest backups to keep; absent: 7", minimum = 1, maximum = 1_000)

@@ -1,5 +1,8 @@
 package io.quorate.client.admin;
 
+import io.quorate.proto.time.TimeSpan;
+import java.util.List;
+import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** A tenant's schedule of automatic backups, and their retention. */
@@ -13,7 +16,35 @@ public record BackupScheduleInfo(
     int keepMonths,
     boolean trial,
     @Schema(format = "date-time") String nextAt,
-    @Schema("Backups younger than this are also kept") @Nullable String keepWithin) {
+    @Schema("Backups younger than this are also kept") @Nullable String keepWithin,
+    @Schema("All rules of retention in words") String retention) {
+  /** Derives the words from the rules if they are missing, as they are from an older gateway. */
+  public BackupScheduleInfo {
+    if (retention == null || retention.isEmpty()) {
+      List<String> rules = new ArrayList<>(List.of("the last " + keep));
+      if (keepWithin != null) {
+        TimeSpan.parseMs(keepWithin).ifPresent(ms -> rules.add("all younger than " + TimeSpan.words(ms)));
+      }
+      addPeriodic(rules, keepDays, "day");
+      addPeriodic(rules, keepWeeks, "week");
+      addPeriodic(rules, keepMonths, "month");
+      retention = String.join(", ", rules);
+    }
+  }
+
+  private static void addPeriodic(List<String> rules, int count, String period) {
+    if (count > 0) {
+      rules.add("one a %s for %s %s%s".formatted(period, count, period, count == 1 ? "" : "s"));
+    }
+  }
+
+  /** Creates a schedule whose words are derived from its rules. */
+  public BackupScheduleInfo(
+      String tenant, String cron, String timeZone, int keep, int keepDays, int keepWeeks, int keepMonths,
+      boolean trial, String nextAt, @Nullable String keepWithin) {
+    this(tenant, cron, timeZone, keep, keepDays, keepWeeks, keepMonths, trial, nextAt, keepWithin, "");
+  }
+
   /** Creates a schedule without age-based retention. */
   public BackupScheduleInfo(
       String tenant,

@@ -33,6 +33,21 @@ public final class TimeSpan {
         : OptionalLong.of(Long.parseLong(parts.group(1)) * unit);
   }
 
+  /** Formats a time span like {@link #text}, with the unit as a word: {@code 6 minutes}. */
+  public static String words(long ms) {
+    String text = text(ms);
+    String number = text.replaceAll("[a-z]", "");
+    String unit =
+        switch (text.substring(number.length())) {
+          case "d" -> "day";
+          case "h" -> "hour";
+          case "m" -> "minute";
+          case "s" -> "second";
+          default -> "millisecond";
+        };
+    return number + " " + unit + (number.equals("1") ? "" : "s");
+  }
+
   /** Formats a time span in the largest unit that represents it exactly. */
   public static String text(long ms) {
     for (Map.Entry<String, Long> unit : UNITS_MS.entrySet()) {

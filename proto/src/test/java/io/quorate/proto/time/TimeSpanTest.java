@@ -7,6 +7,12 @@ import org.junit.jupiter.api.Test;
 
 class TimeSpanTest {
   @Test
+  void spellsOutTheUnit() {
+    assertThat(TimeSpan.words(360_000)).isEqualTo("6 minutes");
+    assertThat(TimeSpan.words(86_400_000)).isEqualTo("1 day");
+  }
+
+  @Test
   void isANumberWithAUnit() {
     assertThat(TimeSpan.parseMs("500ms")).hasValue(500);
     assertThat(TimeSpan.parseMs("90s")).hasValue(90_000);

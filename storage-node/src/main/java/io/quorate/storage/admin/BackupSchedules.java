@@ -24,9 +24,6 @@ import java.util.regex.Pattern;
 
 /** Backup schedules of tenants, and the follow-up of scheduled backups. Pure. */
 final class BackupSchedules {
-  private static final CronParser CRON =
-      new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX));
-
   /** Matches hourly schedules, which also run in an hour that daylight saving repeats. */
   private static final Pattern EVERY_HOUR = Pattern.compile("\\s*\\S+\\s+\\*\\s.*");
 
@@ -43,9 +40,14 @@ final class BackupSchedules {
     }
     if (request.hasSchedule()) {
       catalog.detail("cron", request.getSchedule().getCron());
+      BackupSchedule wanted =
+          request.getSchedule().toBuilder()
+              .setCron(CronText.expression(request.getSchedule().getCron()))
+              .setTimeZone(CronText.timeZone(request.getSchedule().getTimeZone()))
+              .build();
       BackupSchedule present = tenant.getBackupSchedule();
       tenant.setBackupSchedule(
-          next(request.getSchedule(), catalog).toBuilder()
+          next(wanted, catalog).toBuilder()
               .setLastAtMs(present.getLastAtMs())
               .setFailed(present.getFailed()));
     } else {
@@ -96,7 +98,7 @@ final class BackupSchedules {
    * skips is an hour later, and one in an hour that it repeats is in the first of the two.
    */
   private static ZonedDateTime next(String cron, ZonedDateTime now) {
-    ExecutionTime times = ExecutionTime.forCron(CRON.parse(cron));
+    ExecutionTime times = ExecutionTime.forCron(CronText.PARSER.parse(cron));
     if (EVERY_HOUR.matcher(cron).matches()) {
       return next(times, now);
     }

@@ -1,5 +1,7 @@
 package io.quorate.storage.admin;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -321,6 +323,51 @@ class BackupsTest {
         ErrorCode.INVALID_ARGUMENT,
         "invalid schedule",
         () -> schedule(daily.toBuilder().setTimeZone("Nowhere").build()));
+  }
+
+  /** It is Tuesday, 2023-11-14T22:13:20Z. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          0 3 * * SUN-THU       | utc           | 0 3 * * 0,1,2,3,4 | 2023-11-15T03:00:00Z
+          0 3 * * fri-mon       | UTC           | 0 3 * * 5,6,0,1   | 2023-11-17T03:00:00Z
+          0 3 * * SUN-SAT/4     | UTC           | 0 3 * * 0,4       | 2023-11-16T03:00:00Z
+          0 3 ? * Monday-Friday | utc+2         | 0 3 * * MON-FRI   | 2023-11-15T01:00:00Z
+          0 3 * * SAT-SUN       | UTC           | 0 3 * * SAT-SUN   | 2023-11-18T03:00:00Z
+          0 23-1 1 DEC-FEB *    | UTC           | 0 23,0,1 1 12,1,2 * | 2023-12-01T00:00:00Z
+          @daily                | europe/berlin | 0 0 * * *         | 2023-11-14T23:00:00Z
+          @weekly               | UTC           | 0 0 * * 0         | 2023-11-19T00:00:00Z
+          """)
+  void aScheduleIsStoredInItsNormalForm(String cron, String zone, String stored, Instant next) {
+    BackupSchedule schedule =
+        schedule(BackupSchedule.newBuilder().setCron(cron).setTimeZone(zone).setKeep(1).build())
+            .getBackupSchedule();
+
+    assertThat(schedule.getCron()).isEqualTo(stored);
+    assertThat(Instant.ofEpochMilli(schedule.getNextAtMs())).isEqualTo(next);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          0 0 3 * * *     | UTC     | must have five fields
+          @reboot         | UTC     | or be @hourly
+          0 24 * * *      | UTC     | the hour is "24"
+          0 30-2 * * *    | UTC     | the hour is "30-2"
+          0 3- * * *      | UTC     | the hour is "3-"
+          */0 3 * * *     | UTC     | the minute is "*/0"
+          0 3 * * MON-XYZ | UTC     | the day of week is "MON-XYZ"
+          0 3 * * *       | Germany | the time zone "Germany" is unknown
+          """)
+  void anInvalidScheduleNamesItsField(String cron, String zone, String message) {
+    rejects(
+        ErrorCode.INVALID_ARGUMENT,
+        message,
+        () -> schedule(BackupSchedule.newBuilder().setCron(cron).setTimeZone(zone).build()));
   }
 
   /** In Berlin, there is no 02:30 on the first of these days, and there are two on the last. */

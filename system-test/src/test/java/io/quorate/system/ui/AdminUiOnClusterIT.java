@@ -124,7 +124,7 @@ final class AdminUiOnClusterIT {
     screen.page.getByLabel("Backups to keep").fill("5");
     screen.page.getByLabel("Time zone").fill("");
     screen.button("Schedule").click();
-    screen.waitForText("the last 5, one of each of 12 months");
+    screen.waitForText("the last 5, one a month for 12 months");
     assertThat(screen.page.locator("main").innerText()).doesNotContain("Europe/Berlin");
     assertThat(screen.axe()).isEmpty();
     screen.shoot("real-8-backups");
