@@ -17,13 +17,19 @@ import { asApiError } from './session.js';
  * @typedef {{title: string, act: string, method: string, path: string, headers?: Record<string, string>, body?: object,
  *   effect?: string, word?: string, input?: {label: string, member?: string}, fields?: Field[],
  *   shape?: (members: Record<string, any>, typed: string) => object,
- *   preview?: {path: string, body: object}, commands: Commands | ((members: Record<string, any>) => Commands)}} Action with an effect
+ *   preview?: Preview, commands: Commands | ((members: Record<string, any>) => Commands)}} Action with an effect
  *   in words, it has no plan to ask for; what the user types is a member of the body, or the end of the path
- * @typedef {{created_at: string, keys: number, size_bytes: number, replaced_keys: number, estimated_seconds: number}} RestorePlan
+ * @typedef {{created_at: string, keys: number, size_bytes: number, replaced_keys: number, estimated_seconds: number,
+ *   at: string | null, prefix: string | null, replaced_keys_upper_bound: boolean}} RestorePlan
+ * @typedef {{path: string, body: (members: Record<string, any>, typed: string) => object | null}} Preview the request for the
+ *   plan of what the form says now; null while the form lacks something
  * @typedef {{label: string, member: string, value?: string, hint?: string, kind?: 'text' | 'number' | 'list' | 'password' | 'check',
  *   required?: boolean}} Field a member of the body, left out when it is empty; a path such as `quota.max_bytes` is one of an
  *   object
  */
+
+/** A plan counts keys, so it is requested only after a pause in typing. */
+const PREVIEW_DELAY_MS = 300;
 
 const TYPES = { text: 'text', list: 'text', number: 'number', password: 'password', check: 'checkbox' };
 
@@ -33,6 +39,7 @@ class ChangeDialog extends LitElement {
     action: { attribute: false },
     plan: { state: true },
     restore: { state: true },
+    previewing: { state: true },
     typed: { state: true },
     members: { state: true },
     problem: { state: true },
@@ -47,6 +54,12 @@ class ChangeDialog extends LitElement {
     this.plan = null;
     /** Of an action with a preview. @type {RestorePlan | null} */
     this.restore = null;
+    /** Whether the plan of the form's current values is still to come. */
+    this.previewing = false;
+    /** The body of the last request for a plan, as JSON. */
+    this.previewed = 'null';
+    /** @type {ReturnType<typeof setTimeout> | undefined} */
+    this.previewTimer = undefined;
     /** @type {string | null} */
     this.planId = null;
     this.typed = '';
@@ -66,21 +79,38 @@ class ChangeDialog extends LitElement {
     /** @type {HTMLElement} */ (this.querySelector('[data-cancel]')).focus();
     this.readFields();
     if (!this.action.effect) this.ask();
-    if (this.action.preview) this.foresee(this.action.preview);
   }
 
-  /** @param {{path: string, body: object}} preview */
-  async foresee({ path, body }) {
-    try {
-      this.restore = await request('POST', path, body);
-    } catch (failure) {
-      this.problem = asApiError(failure);
-    }
+  disconnectedCallback() {
+    super.disconnectedCallback();
+    clearTimeout(this.previewTimer);
+  }
+
+  /** Replaces the plan when the form has changed: a plan of other values would describe another action. */
+  foresee() {
+    const { preview } = this.action;
+    const body = preview?.body(this.members, this.typed) ?? null;
+    const json = JSON.stringify(body);
+    if (!preview || json === this.previewed) return;
+    this.previewed = json;
+    this.restore = null;
+    this.problem = null;
+    this.previewing = body !== null;
+    clearTimeout(this.previewTimer);
+    if (!body) return;
+    this.previewTimer = setTimeout(async () => {
+      const outcome = await request('POST', preview.path, body).then(
+        (restore) => ({ restore, problem: null }),
+        (failure) => ({ restore: null, problem: asApiError(failure) }),
+      );
+      if (json === this.previewed) Object.assign(this, outcome, { previewing: false });
+    }, PREVIEW_DELAY_MS);
   }
 
   readFields() {
     const form = new FormData(/** @type {HTMLFormElement} */ (this.querySelector('form')));
     this.members = membersOf(this.action.fields ?? [], (field) => String(form.get(field.member) ?? ''));
+    this.foresee();
   }
 
   async ask() {
@@ -126,12 +156,12 @@ class ChangeDialog extends LitElement {
 
   render() {
     const { title, act, word, input, fields, effect, commands } = this.action;
-    const ready = (effect || (this.plan && this.plan.length > 0)) && (!word || this.typed === word) && (!input || this.typed);
+    const ready = !this.previewing && (effect || (this.plan && this.plan.length > 0)) && (!word || this.typed === word) && (!input || this.typed);
     return html`<dialog class="confirm" aria-labelledby="change-title" @close=${() => this.dispatchEvent(new Event('closed'))}
       @cancel=${(/** @type {Event} */ event) => this.busy && event.preventDefault()}>
       <form @submit=${this.submit} @input=${this.readFields}>
         <h2 id="change-title">${title}</h2>
-        <div role="status">${effect ? html`<div class="plan">${effect}${this.restore ? foreseen(this.restore) : nothing}</div>` : this.plans()}</div>
+        <div role="status">${effect ? html`<div class="plan">${effect}${this.restore ? foreseen(this.restore) : this.previewing ? html`<p>Planning…</p>` : nothing}</div>` : this.plans()}</div>
         ${this.problem ? refusal(this.problem) : nothing}
         ${word || input ? html`<label>${input ? input.label : `Type ${word} to confirm`}
           <input name="word" autocomplete="off" autocapitalize="none" spellcheck="false" .value=${this.typed}
@@ -168,10 +198,13 @@ class ChangeDialog extends LitElement {
 
 /** @param {RestorePlan} plan */
 function foreseen(plan) {
+  const matching = plan.prefix ? html` that begin with <code>${plan.prefix}</code>` : nothing;
   return html`<ul>
     <li>The backup is of ${dateTime(plan.created_at)} and has ${count(plan.keys)} keys, ${bytes(plan.size_bytes)}.</li>
-    ${plan.replaced_keys > 0 ? html`<li class="warn">${count(plan.replaced_keys)} present keys are compared with it, and replaced where they differ.</li>` : nothing}
-    <li>All of it takes about ${duration(1000 * plan.estimated_seconds)}.</li>
+    ${plan.prefix ? html`<li>Only keys${matching} are restored.</li>` : nothing}
+    ${plan.at ? html`<li>Archived changes are replayed up to ${plan.at === 'latest' ? 'the latest one' : dateTime(plan.at)}.</li>` : nothing}
+    ${plan.replaced_keys > 0 ? html`<li class="warn">${plan.replaced_keys_upper_bound ? 'At most ' : ''}${count(plan.replaced_keys)} present keys${matching} are compared with it, and replaced or deleted where they differ.</li>` : nothing}
+    <li>All of it takes ${plan.prefix ? 'up to ' : ''}about ${duration(1000 * plan.estimated_seconds)}${plan.at ? ', and more for the changes' : ''}.</li>
   </ul>`;
 }
 

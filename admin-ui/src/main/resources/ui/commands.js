@@ -214,7 +214,7 @@ export function backupAction(kind, backup, of, owned) {
         method: 'POST',
         path: '/admin/v1/restores',
         body: { backup },
-        ...(of === 'system' ? {} : { preview: { path: `${path}:plan-restore`, body: {} } }),
+        preview: { path: `${path}:plan-restore`, body: (members) => (of !== 'system' || members.source ? members : null) },
         effect: owned
           ? 'A new tenant gets the keys, with you as its owner. Your tenant stays as it is: compare the two, and copy over what you miss. The new one is deleted after a week.'
           : 'The new tenant is suspended until it has all keys. It has no users: create one afterwards.',
@@ -236,7 +236,10 @@ export function backupAction(kind, backup, of, owned) {
         method: 'POST',
         path: `${path}:restore-in-place`,
         body: of === 'system' ? {} : { target: of },
-        ...(of === 'system' ? {} : { preview: { path: `${path}:plan-restore`, body: { target: of } } }),
+        preview: {
+          path: `${path}:plan-restore`,
+          body: (members, typed) => (of !== 'system' || typed ? { ...members, target: of === 'system' ? typed : of } : null),
+        },
         effect: 'The present keys are backed up first, so that this can be undone. Then keys that differ are written, and those that the backup lacks are deleted, while the tenant is served.',
         ...(of === 'system' ? { input: { label: 'Tenant whose keys are replaced', member: 'target' } } : { word: of }),
         fields: [

@@ -361,6 +361,35 @@ class ClusterCommandsTest {
   }
 
   @Test
+  void aPlanDescribesThePrefixAndTheTime() {
+    gateway.staff(
+        "GET /admin/v1/backups/b", "{\"backup_id\":\"b\",\"tenant\":\"acme\",\"shards\":16}");
+    gateway.staff(
+        "POST /admin/v1/backups/b:plan-restore",
+        """
+        {"kind":"in_place","source":"acme","target":"acme","created_at":"then","keys":5,"size_bytes":9,
+         "replaced_keys":2,"estimated_seconds":1,"prefix":"a/","at":"latest"}""");
+
+    assertThat(
+            cli.run(
+                    "restore",
+                    "plan",
+                    "b",
+                    "--in-place",
+                    "acme",
+                    "--prefix",
+                    "a/",
+                    "--at",
+                    "latest")
+                .out())
+        .startsWith("the keys of acme that begin with \"a/\" among the 5 keys (9 B) of the backup,")
+        .contains(
+            "changes from then to the latest one",
+            "the 2 present keys of acme that begin with \"a/\"");
+    assertThat(gateway.lastBody()).contains("\"prefix\":\"a/\"", "\"at\":\"latest\"");
+  }
+
+  @Test
   void ignoredOptionsOfARestoreAreReported() {
     gateway.staff(
         "GET /admin/v1/backups/b",
@@ -404,7 +433,9 @@ class ClusterCommandsTest {
     gateway.staff("PUT /admin/v1/backup-schedules/other", present);
     String[] schedule = {"backup", "schedule", "acme", "--cron", "0 4 * * *"};
     assertThat(cli.run("backup", "schedules").out())
-        .contains("yes", "the last 3, all younger than 30 days, one a week for 5 weeks, one a month for 12 months");
+        .contains(
+            "yes",
+            "the last 3, all younger than 30 days, one a week for 5 weeks, one a month for 12 months");
     assertThat(cli.run(schedule).code()).isZero();
     assertThat(gateway.lastBody())
         .contains("\"cron\":\"0 4 * * *\"", "\"time_zone\":\"Europe/Berlin\"", "\"keep\":3")

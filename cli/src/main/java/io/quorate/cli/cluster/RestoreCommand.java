@@ -58,7 +58,7 @@ public final class RestoreCommand extends CommandGroup {
       },
       footer = {
         "  quorate restore plan acme-20261231-3f9a1c-12 --into acme-restored",
-        "  quorate restore plan acme-20261231-3f9a1c-12 --in-place acme"
+        "  quorate restore plan acme-20261231-3f9a1c-12 --in-place acme --prefix users/"
       })
   void plan(
       @Mixin ResultOptions options,
@@ -74,7 +74,17 @@ public final class RestoreCommand extends CommandGroup {
               names = "--in-place",
               paramLabel = "TARGET",
               description = "The tenant or group whose current keys would be replaced.")
-          @Nullable String target) {
+          @Nullable String target,
+      @Option(
+              names = "--prefix",
+              paramLabel = "PREFIX",
+              description = "Only keys with this prefix.")
+          @Nullable String prefix,
+      @Option(
+              names = "--at",
+              paramLabel = "TIME",
+              description = "A point in time after the backup, or latest.")
+          @Nullable String at) {
     Admin admin = options.admin();
     BackupInfo found = admin.call(new GetBackup(backup));
     shell.warnIfIgnored(target != null && into != null, "--into", "--in-place creates no tenant");
@@ -84,7 +94,8 @@ public final class RestoreCommand extends CommandGroup {
       BackupCommand.warnIfOfAnother(shell, found, "--source", source);
     }
     RestorePlan plan =
-        admin.call(new PlanRestore(backup, into, found.shards() > 0 ? null : source, target));
+        admin.call(
+            new PlanRestore(backup, into, found.shards() > 0 ? null : source, target, at, prefix));
     ObjectNode result = (ObjectNode) JsonOutput.tree(found);
     result.setAll((ObjectNode) JsonOutput.tree(plan));
     options.print(result, unused -> text(plan, found));
@@ -103,16 +114,40 @@ public final class RestoreCommand extends CommandGroup {
     // A cluster backup has no counts per tenant.
     boolean isPart = source != null && backup.group() == null && backup.tenant().equals("system");
     String all = "%s keys (%s)".formatted(plan.keys(), Units.bytes(plan.sizeBytes()));
+    String matching = plan.prefix() == null ? "" : " that begin with \"" + plan.prefix() + "\"";
     String restored =
-        isPart
-            ? "the keys of %s among the %s of a cluster backup".formatted(source, all)
+        isPart || plan.prefix() != null
+            ? "the keys%s%s among the %s of %s"
+                .formatted(
+                    source == null ? "" : " of " + source,
+                    matching,
+                    all,
+                    isPart ? "a cluster backup" : "the backup")
             : all + (source == null ? "" : " of " + source);
-    String keys = restored + ", as of " + plan.createdAt();
-    String time = "; takes %sabout %s s".formatted(isPart ? "up to " : "", plan.estimatedSeconds());
+    String keys =
+        plan.at() == null
+            ? restored + ", as of " + plan.createdAt()
+            : "%s, with the archived changes from %s to %s"
+                .formatted(
+                    restored,
+                    plan.createdAt(),
+                    plan.at().equals("latest") ? "the latest one" : plan.at());
+    String time =
+        "; takes %sabout %s s%s"
+            .formatted(
+                isPart || plan.prefix() != null ? "up to " : "",
+                plan.estimatedSeconds(),
+                plan.at() == null ? "" : ", and more for the changes");
     return switch (plan.kind()) {
       case "in_place" ->
-          "%s, in place of the %s present keys of %s, which are backed up first%s"
-              .formatted(keys, plan.replacedKeys(), plan.target(), time);
+          "%s, in place of %s %s present keys of %s%s, which are backed up first%s"
+              .formatted(
+                  keys,
+                  plan.replacedKeysUpperBound() ? "at most" : "the",
+                  plan.replacedKeys(),
+                  plan.target(),
+                  matching,
+                  time);
       case "new_cluster" -> keys + ", with all tenants and users, into a new cluster" + time;
       default ->
           "%s, into a new tenant%s; replaces nothing%s"

@@ -14,6 +14,7 @@ import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.routing.CatalogSource;
+import io.quorate.gateway.scan.KeyCounter;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.auth.Permission;
@@ -47,6 +48,7 @@ public record AdminRoutes(
     CatalogSource catalogs,
     CatalogClient client,
     NodeClient nodes,
+    KeyCounter keys,
     Clock clock,
     MetricsHistory history,
     Map<String, String> settings,
@@ -66,7 +68,9 @@ public record AdminRoutes(
     members.mount(routes);
     BackupActions backups = new BackupActions(catalogs, client);
     backups.mount(routes);
-    new RestoreActions(backups, client, this::view).mount(routes);
+    RestoreActions restores = new RestoreActions(backups, client, this::view);
+    restores.mount(routes);
+    new RestorePlanner(backups, restores, client, keys, this::view).mount(routes);
     new MetricsActions(catalogs, nodes, history, clock).mount(routes);
     new IssuerActions(catalogs, client).mount(routes);
     new SigningKeyActions(catalogs, client, clock).mount(routes);

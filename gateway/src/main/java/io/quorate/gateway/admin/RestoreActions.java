@@ -4,14 +4,12 @@ import com.google.protobuf.ByteString;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.BackupRequests.CancelRestore;
 import io.quorate.client.admin.BackupRequests.ListRestores;
-import io.quorate.client.admin.BackupRequests.PlanRestore;
 import io.quorate.client.admin.BackupRequests.RestoreBackup;
 import io.quorate.client.admin.BackupRequests.RestoreCluster;
 import io.quorate.client.admin.BackupRequests.RestoreInPlace;
 import io.quorate.client.admin.BackupRequests.TryBackup;
 import io.quorate.client.admin.GroupInfo;
 import io.quorate.client.admin.JobInfo;
-import io.quorate.client.admin.RestorePlan;
 import io.quorate.gateway.admin.ActionRoutes.Call;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.internal.v1.CancelJobRequest;
@@ -19,7 +17,6 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.RestoreInPlaceRequest;
-import io.quorate.internal.v1.TenantUsage;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
@@ -35,20 +32,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Actions that plan, start and cancel restores of backups.
+ * Actions that start and cancel restores of backups.
  *
  * @param views supplies a recent view of the cluster
  */
 record RestoreActions(
     BackupActions backups, CatalogClient client, Supplier<Future<ClusterView>> views) {
-  /** Restore throughput that the benchmark measured under concurrent writes. */
-  private static final long KEYS_PER_SECOND = 10_000;
-
   /** The most tenants that an error message lists. */
   private static final int MAX_NAMED = 10;
 
   void mount(ActionRoutes routes) {
-    routes.serve(PlanRestore.class, this::plan);
     routes.serve(ListRestores.class, call -> restores(call.caller()));
     routes.serve(CancelRestore.class, this::cancelRestore);
     routes.serve(RestoreBackup.class, this::restore);
@@ -92,7 +85,7 @@ record RestoreActions(
    * Returns the source tenant's shard count. Fails for a group backup, or a cluster backup without
    * that tenant.
    */
-  private static int shardsOf(String source, BackupInfo backup) {
+  static int shardsOf(String source, BackupInfo backup) {
     int shards =
         backup.tenants().stream()
             .filter(tenant -> tenant.name().equals(source))
@@ -157,7 +150,7 @@ record RestoreActions(
   }
 
   /** Fails unless a backup can be restored over the present keys of a tenant or group. */
-  private void requireTarget(String target, BackupInfo backup) {
+  void requireTarget(String target, BackupInfo backup) {
     boolean isTarget =
         backup.group() == null ? hasPresent(target, backup) : target.equals(backup.group());
     if (!isTarget) {
@@ -225,7 +218,7 @@ record RestoreActions(
   }
 
   /** The point in time to restore to, in Unix milliseconds; 0 means the time of the backup. */
-  private static long moment(@Nullable String at) {
+  static long moment(@Nullable String at) {
     if (at == null || at.equals("latest")) {
       return at == null ? 0 : Long.MAX_VALUE;
     }
@@ -238,74 +231,6 @@ record RestoreActions(
     } catch (DateTimeException | ArithmeticException e) {
       throw ErrorCode.INVALID_ARGUMENT.error("invalid at: it must be like 2026-12-31T23:59:59Z", e);
     }
-  }
-
-  private Future<RestorePlan> plan(Call<PlanRestore> call) {
-    PlanRestore request = call.request();
-    return backups
-        .find(call, request.backup())
-        .compose(
-            backup -> {
-              String target =
-                  request.target() == null && request.into() == null
-                      ? backup.group()
-                      : request.target();
-              if (target != null) {
-                requireTarget(target, backup);
-                return presentKeys(target, backup)
-                    .map(keys -> planned(backup, "in_place", target, target, keys));
-              }
-              if (backup.shards() == 0 && request.source() == null && request.into() == null) {
-                return Future.succeededFuture(planned(backup, "new_cluster", null, null, 0));
-              }
-              String source = Objects.requireNonNullElse(request.source(), backup.tenant());
-              int unused = shardsOf(source, backup);
-              if (call.caller().isStaff() && request.into() != null) {
-                requireNone(request.into());
-              }
-              return Future.succeededFuture(
-                  planned(backup, "new_tenant", source, request.into(), 0));
-            });
-  }
-
-  private static RestorePlan planned(
-      BackupInfo backup,
-      String kind,
-      @Nullable String source,
-      @Nullable String target,
-      long replacedKeys) {
-    return new RestorePlan(
-        backup.backupId(),
-        kind,
-        source,
-        target,
-        backup.createdAt(),
-        backup.keys(),
-        backup.sizeBytes(),
-        replacedKeys,
-        1 + backup.keys() / KEYS_PER_SECOND);
-  }
-
-  private void requireNone(String tenant) {
-    if (backups.named(tenant).findAny().isPresent()) {
-      throw ErrorCode.CONFLICT.error(
-          "a tenant with the name " + tenant + " exists; choose another name");
-    }
-  }
-
-  private Future<Long> presentKeys(String target, BackupInfo backup) {
-    if (backup.group() != null) {
-      return views.get().map(view -> view.group(target).map(GroupInfo::keys).orElse(0L));
-    }
-    int tenantId =
-        backup.tenants().stream()
-            .filter(tenant -> tenant.name().equals(target))
-            .findFirst()
-            .orElseThrow()
-            .tenantId();
-    return client
-        .usage(tenantId)
-        .map(usage -> usage.getTenantsList().stream().mapToLong(TenantUsage::getKeys).sum());
   }
 
   /** Lists running and finished restores; owners see only those of their own tenant. */

@@ -6,6 +6,7 @@ import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.routing.CatalogSource;
+import io.quorate.gateway.scan.KeyCounter;
 import io.quorate.gateway.upstream.NodeClient;
 import io.vertx.core.Vertx;
 import java.util.List;
@@ -26,7 +27,8 @@ public interface GatewayModules {
       GatewayConfig config,
       CatalogSource catalog,
       CatalogClient client,
-      NodeClient nodes) {}
+      NodeClient nodes,
+      KeyCounter keys) {}
 
   Authenticator authenticator(Parts parts);
 

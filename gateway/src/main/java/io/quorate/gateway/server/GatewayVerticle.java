@@ -8,6 +8,7 @@ import io.quorate.gateway.quota.RateExchange;
 import io.quorate.gateway.quota.RateLimitAdmission;
 import io.quorate.gateway.quota.TenantMeters;
 import io.quorate.gateway.routing.CatalogWatcher;
+import io.quorate.gateway.scan.KeyCounter;
 import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
 import io.quorate.gateway.upstream.DataStreams;
@@ -81,15 +82,6 @@ final class GatewayVerticle extends VerticleBase {
     UpstreamOptions upstream = config.upstream().withTls(certificates.upstream());
     GrpcNodeClient client = new GrpcNodeClient(vertx, upstream, directory);
     DataStreams streams = new DataStreams(vertx, upstream, directory, client);
-    GatewayModules.Parts parts =
-        new GatewayModules.Parts(
-            vertx,
-            config,
-            catalog,
-            new CatalogClient(
-                client, catalog, Math.max(ELECTION_MS, config.limits().requestTimeoutMs())),
-            client);
-    Access access = new Access(modules.authenticator(parts));
     Dispatcher dispatcher =
         new Dispatcher(
             catalog,
@@ -99,6 +91,16 @@ final class GatewayVerticle extends VerticleBase {
             modules.metrics(),
             shared.slow(),
             shared.traces());
+    GatewayModules.Parts parts =
+        new GatewayModules.Parts(
+            vertx,
+            config,
+            catalog,
+            new CatalogClient(
+                client, catalog, Math.max(ELECTION_MS, config.limits().requestTimeoutMs())),
+            client,
+            KeyCounter.scanning(dispatcher));
+    Access access = new Access(modules.authenticator(parts));
     DataServices services =
         new DataServices(
             vertx, config.limits(), dispatcher, access, shared.meters(), modules.metrics());

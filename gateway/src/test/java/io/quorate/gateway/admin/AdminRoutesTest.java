@@ -41,6 +41,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -85,6 +86,9 @@ final class AdminRoutesTest {
             catalogs,
             client,
             nodes,
+            (tenantId, prefix) ->
+                Future.succeededFuture(
+                    prefix.length > 1 ? OptionalLong.of(1) : OptionalLong.empty()),
             Clock.systemUTC(),
             new MetricsHistory(System::currentTimeMillis),
             Map.of(),
@@ -457,9 +461,26 @@ final class AdminRoutesTest {
                 """
                 {"backup_id":"b","kind":"new_tenant","source":"default","target":"acme",
                  "created_at":"2026-12-31T00:00:00Z","keys":20000,"size_bytes":9,"replaced_keys":0,
-                 "estimated_seconds":3}
+                 "estimated_seconds":3,"at":null,"prefix":null,"replaced_keys_upper_bound":false}
                 """));
     assertThat(json(plan("{\"target\":\"default\"}")).getInteger("replaced_keys")).isEqualTo(3);
+    String ofPrefix = "{\"target\":\"default\",\"prefix\":\"users/\",\"at\":\"latest\"}";
+    assertThat(post("/admin/v1/backups/b:plan-restore", "admin", ofPrefix).body())
+        .contains(
+            "\"replaced_keys\":1,",
+            "\"at\":\"latest\"",
+            "\"prefix\":\"users/\"",
+            "upper_bound\":false");
+    assertThat(
+            post("/admin/v1/backups/b:plan-restore", "admin", ofPrefix.replace("users/", "u"))
+                .body())
+        .as("too many keys to count")
+        .contains("\"replaced_keys\":3,", "upper_bound\":true");
+    assertThat(plan(ofPrefix).body())
+        .as("a viewer must not learn the names of keys")
+        .contains("\"replaced_keys\":3,", "upper_bound\":true");
+    assertThat(plan("{\"at\":\"2026-12-30T00:00:00Z\"}").body())
+        .contains("the backup was made later");
     assertThat(plan("{\"into\":\"default\"}").body())
         .contains("a tenant with the name default exists");
     assertThat(plan("{\"target\":\"acme\"}").body())

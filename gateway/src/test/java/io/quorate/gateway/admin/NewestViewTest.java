@@ -78,6 +78,7 @@ final class NewestViewTest {
                 catalogs,
                 new CatalogClient(nodes, catalogs, 3_000),
                 nodes,
+                (tenantId, prefix) -> Future.failedFuture("not counted"),
                 Clock.systemUTC(),
                 new MetricsHistory(System::currentTimeMillis),
                 Map.of(),

@@ -139,7 +139,12 @@ final class DocumentedRoutesTest {
     NodeClient nodes = new SilentNodes();
     GatewayModules.Parts parts =
         new GatewayModules.Parts(
-            vertx, config, catalog, new CatalogClient(nodes, catalog, 3_000), nodes);
+            vertx,
+            config,
+            catalog,
+            new CatalogClient(nodes, catalog, 3_000),
+            nodes,
+            (tenantId, prefix) -> Future.failedFuture("not counted"));
     for (RouteModule module : new Modules(vertx, config).routes(parts, nobody)) {
       module.mount(router);
     }

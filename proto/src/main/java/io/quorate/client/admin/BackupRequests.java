@@ -87,7 +87,10 @@ public interface BackupRequests {
               + " it is up. Scheduled backups are deleted by the retention rules.")
   record ScheduleBackups(
       @Schema(example = "default") String tenant,
-      @Schema(value = "Minute, hour, day of month, month and day of week; or a macro such as `@daily`", example = "0 3 * * *")
+      @Schema(
+              value =
+                  "Minute, hour, day of month, month and day of week; or a macro such as `@daily`",
+              example = "0 3 * * *")
           String cron,
       @Schema(value = "Such as `Europe/Berlin`; absent: UTC") @Nullable String timeZone,
       @Schema(value = "Number of latest backups to keep; absent: 7", minimum = 1, maximum = 1_000)
@@ -148,8 +151,16 @@ public interface BackupRequests {
       @Schema(example = "default-20261231-0-1") String backup,
       @Schema("The new tenant") @Nullable String into,
       @Schema("For a cluster backup: the tenant to restore") @Nullable String source,
-      @Schema("The tenant or group whose current keys would be replaced") @Nullable String target)
-      implements AdminRequest<RestorePlan> {}
+      @Schema("The tenant or group whose current keys would be replaced") @Nullable String target,
+      @Schema("Point in time, as in `POST /admin/v1/restores`") @Nullable String at,
+      @Schema("Restore only keys with this prefix") @Nullable String prefix)
+      implements AdminRequest<RestorePlan> {
+    /** Creates a request for the plan of all keys as of the time of the backup. */
+    public PlanRestore(
+        String backup, @Nullable String into, @Nullable String source, @Nullable String target) {
+      this(backup, into, source, target, null, null);
+    }
+  }
 
   @RequiredPermission(Permission.BACKUP_VIEW)
   @AdminRoute(value = "GET /admin/v1/restores", summary = "List the last restores, newest first")

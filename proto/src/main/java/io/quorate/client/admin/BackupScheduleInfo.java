@@ -1,8 +1,8 @@
 package io.quorate.client.admin;
 
 import io.quorate.proto.time.TimeSpan;
-import java.util.List;
 import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A tenant's schedule of automatic backups, and their retention. */
@@ -23,7 +23,8 @@ public record BackupScheduleInfo(
     if (retention == null || retention.isEmpty()) {
       List<String> rules = new ArrayList<>(List.of("the last " + keep));
       if (keepWithin != null) {
-        TimeSpan.parseMs(keepWithin).ifPresent(ms -> rules.add("all younger than " + TimeSpan.words(ms)));
+        TimeSpan.parseMs(keepWithin)
+            .ifPresent(ms -> rules.add("all younger than " + TimeSpan.words(ms)));
       }
       addPeriodic(rules, keepDays, "day");
       addPeriodic(rules, keepWeeks, "week");
@@ -40,9 +41,28 @@ public record BackupScheduleInfo(
 
   /** Creates a schedule whose words are derived from its rules. */
   public BackupScheduleInfo(
-      String tenant, String cron, String timeZone, int keep, int keepDays, int keepWeeks, int keepMonths,
-      boolean trial, String nextAt, @Nullable String keepWithin) {
-    this(tenant, cron, timeZone, keep, keepDays, keepWeeks, keepMonths, trial, nextAt, keepWithin, "");
+      String tenant,
+      String cron,
+      String timeZone,
+      int keep,
+      int keepDays,
+      int keepWeeks,
+      int keepMonths,
+      boolean trial,
+      String nextAt,
+      @Nullable String keepWithin) {
+    this(
+        tenant,
+        cron,
+        timeZone,
+        keep,
+        keepDays,
+        keepWeeks,
+        keepMonths,
+        trial,
+        nextAt,
+        keepWithin,
+        "");
   }
 
   /** Creates a schedule without age-based retention. */

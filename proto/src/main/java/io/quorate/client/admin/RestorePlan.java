@@ -15,5 +15,38 @@ public record RestorePlan(
         String createdAt,
     @Schema("Keys in the whole backup; restoring one tenant or a prefix writes fewer") long keys,
     @Schema("Size of the whole backup") long sizeBytes,
-    @Schema("Current keys, which are replaced or deleted where they differ") long replacedKeys,
-    @Schema("A rough estimate for the whole backup and a busy cluster") long estimatedSeconds) {}
+    @Schema("Current keys with the prefix, which are replaced or deleted where they differ")
+        long replacedKeys,
+    @Schema("A rough estimate for the whole backup and a busy cluster") long estimatedSeconds,
+    @Schema("The requested point in time, or `latest`; null: the time of the backup")
+        @Nullable String at,
+    @Schema("Only keys with this prefix are restored; null: all") @Nullable String prefix,
+    @Schema(
+            "Whether `replaced_keys` is only an upper bound, because the keys with the prefix were not counted")
+        boolean replacedKeysUpperBound) {
+  /** Creates the plan of all keys as of the time of the backup. */
+  public RestorePlan(
+      String backupId,
+      String kind,
+      @Nullable String source,
+      @Nullable String target,
+      String createdAt,
+      long keys,
+      long sizeBytes,
+      long replacedKeys,
+      long estimatedSeconds) {
+    this(
+        backupId,
+        kind,
+        source,
+        target,
+        createdAt,
+        keys,
+        sizeBytes,
+        replacedKeys,
+        estimatedSeconds,
+        null,
+        null,
+        false);
+  }
+}

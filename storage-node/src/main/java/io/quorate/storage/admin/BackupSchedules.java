@@ -2,10 +2,7 @@ package io.quorate.storage.admin;
 
 import static io.quorate.proto.error.QuorateException.invalid;
 
-import com.cronutils.model.CronType;
-import com.cronutils.model.definition.CronDefinitionBuilder;
 import com.cronutils.model.time.ExecutionTime;
-import com.cronutils.parser.CronParser;
 import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.JobRecord;

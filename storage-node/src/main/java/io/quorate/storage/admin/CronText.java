@@ -120,7 +120,8 @@ final class CronText {
     }
     int step = range.group(3) == null ? 1 : Integer.parseInt(range.group(3));
     return IntStream.iterate(from, value -> value <= to + field.count(), value -> value + step)
-        .mapToObj(value -> Integer.toString(field.first() + (value - field.first()) % field.count()))
+        .mapToObj(
+            value -> Integer.toString(field.first() + (value - field.first()) % field.count()))
         .collect(Collectors.joining(","));
   }
 

@@ -98,6 +98,22 @@ final class AdminUiOnClusterIT {
     screen.button("Begin maintenance…").waitFor();
   }
 
+  private void assertThatThePlanFollowsTheForm() throws IOException {
+    try (QuorateClient client =
+        QuorateClient.builder(cluster.url()).tokens(TokenStore.inMemory()).build()) {
+      var unusedLogin = client.auth().login("default", "admin", cluster.password());
+      for (String key : List.of("planned/a", "planned/b", "planned0")) {
+        var unused = client.kv().put(key, new byte[1]);
+      }
+    }
+    screen.page.getByText("Restore in place…").first().click();
+    screen.page.getByLabel("Only keys that begin with").fill("planned/");
+    screen.waitForText("2 present keys that begin with planned/");
+    screen.page.getByLabel("As of").fill("latest");
+    screen.waitForText("Archived changes are replayed up to the latest one.");
+    screen.button("Cancel").click();
+  }
+
   @Test
   void aTenantIsBackedUpAndRestored() throws IOException {
     screen.page.getByRole(AriaRole.LINK, named("Backups")).click();
@@ -105,6 +121,7 @@ final class AdminUiOnClusterIT {
     screen.page.getByRole(AriaRole.TEXTBOX, named("Tenant")).fill("default");
     screen.button("Back up").click();
     screen.waitForJob("Back up a tenant: done.");
+    assertThatThePlanFollowsTheForm();
     screen.page.getByText("Restore…").first().click();
     screen.page.getByRole(AriaRole.TEXTBOX, named("New tenant")).fill("restored-by-ui");
     screen.page.getByLabel("Only keys that begin with").fill("a b");

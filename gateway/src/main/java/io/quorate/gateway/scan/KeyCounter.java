@@ -1,0 +1,40 @@
+package io.quorate.gateway.scan;
+
+import io.quorate.gateway.batch.Dispatcher;
+import io.vertx.core.Future;
+import java.util.OptionalLong;
+
+/** Counts a tenant's current keys with a prefix. Used on one event loop. */
+@FunctionalInterface
+public interface KeyCounter {
+  /** Completes with the number; empty if there are too many keys to count in a few seconds. */
+  Future<OptionalLong> count(int tenantId, byte[] prefix);
+
+  /** Counts by a scan of the keys without their values. */
+  static KeyCounter scanning(Dispatcher dispatcher) {
+    return (tenantId, prefix) -> {
+      ScanRange range = ScanRange.ofPrefix(prefix, true, false);
+      long deadlineNanos = dispatcher.timer().nanoTime() + 3_000_000_000L;
+      Scanner.Budget chunk = new Scanner.Budget(10_000, 1 << 20, deadlineNanos, 3_000_000_000L);
+      return dispatcher.retryStale(
+          deadlineNanos,
+          () -> countRest(dispatcher, Scanner.begin(dispatcher, tenantId, range, false), chunk, 0));
+    };
+  }
+
+  private static Future<OptionalLong> countRest(
+      Dispatcher dispatcher, Scanner scanner, Scanner.Budget chunk, long counted) {
+    return scanner
+        .next(chunk)
+        .compose(
+            read -> {
+              long total = counted + read.rows().size();
+              if (!read.more()) {
+                return Future.succeededFuture(OptionalLong.of(total));
+              }
+              return dispatcher.timer().nanoTime() - chunk.deadlineNanos() >= 0
+                  ? Future.succeededFuture(OptionalLong.empty())
+                  : countRest(dispatcher, scanner, chunk, total);
+            });
+  }
+}
