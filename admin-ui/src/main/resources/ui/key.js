@@ -2,13 +2,14 @@
 // One key: its value as text, JSON or hex, changed only if nobody else has changed it meanwhile, and what it was before.
 
 import { html, nothing } from './vendor/lit/index.js';
-import { ApiError, errorOf } from './api.js';
+import { ApiError, errorOf, request } from './api.js';
 import { argument, differs, escaped, label, textOf } from './bytes.js';
 import { curl, plainAction } from './commands.js';
 import { bytes as size, count, duration } from './format.js';
 import { icon } from './icons.js';
 import { Page } from './page.js';
 import { asCommands, skeleton } from './parts.js';
+import { asApiError } from './session.js';
 
 /** @typedef {{value: Uint8Array, revision: number, version: number, expiresIn: number | null, lease: string | null}} Stored */
 
@@ -116,10 +117,12 @@ class Key extends Page {
   /**
    * Writes a value if the key is still as it was read.
    * @param {Uint8Array<ArrayBuffer>} value @param {Uint8Array} key @param {string} ttl
+   * @returns {Promise<boolean>} whether the value was written
    */
   async write(value, key, ttl) {
     const { stored, key: open } = this;
-    if (this.busy) return;
+    if (this.busy) return false;
+    let written = false;
     this.busy = true;
     await this.attempt(async () => {
       const life = [ttl && `ttl=${encodeURIComponent(ttl)}`, stored?.lease && `lease=${stored.lease}`].filter(Boolean).join('&');
@@ -139,6 +142,7 @@ class Key extends Page {
         return;
       }
       if (!response.ok) throw await errorOf(response);
+      written = true;
       drafts.delete(this.place(open));
       this.dispatchEvent(new Event('saved'));
       if (differs(open, this.key)) return;
@@ -149,6 +153,22 @@ class Key extends Page {
       if (open.length === 0) this.go(this.address(this.folder, key));
       else this.stored = await this.read('');
     }).finally(() => (this.busy = false));
+    return written;
+  }
+
+  /** Writes an older version again, between two lines of the audit log. @param {Stored} version */
+  async revert(version) {
+    const { key } = this;
+    const report = (/** @type {string} */ result) => request('POST', '/admin/v1/audit/reverts',
+      { keys: { base64: btoa(String.fromCharCode(...key)) }, revision: version.revision, result });
+    if (this.busy) return;
+    this.busy = true;
+    const begun = await this.attempt(() => report('begun').then(() => true));
+    this.busy = false;
+    if (!begun) return;
+    const { expiresIn } = this.stored ?? version;
+    const written = !differs(key, this.key) && (await this.write(Uint8Array.from(version.value), key, expiresIn ? `${expiresIn}s` : ''));
+    await report(written ? 'ok' : 'failed').catch((failure) => (this.problem ??= asApiError(failure)));
   }
 
   /** @param {string} to */
@@ -299,7 +319,7 @@ class Key extends Page {
       <span>Revision ${count(version.revision)}, ${size(version.value.length)}</span>
       <code>${(textOf(version.value.subarray(0, 80)) ?? hex(version.value.subarray(0, HEX_COLUMNS))).slice(0, 80)}</code>
       ${this.session.mayWriteKeys() ? html`<button class="small" aria-label="Restore revision ${version.revision}"
-        @click=${() => this.write(Uint8Array.from(version.value), this.key, (this.stored ?? version).expiresIn ? `${(this.stored ?? version).expiresIn}s` : '')}>Restore</button>` : nothing}
+        @click=${() => this.revert(version)}>Restore</button>` : nothing}
     </li>`)}</ol>`;
   }
 }

@@ -183,6 +183,33 @@ class KvCommandsTest {
     assertThat(gateway.store().size()).isEqualTo(1);
   }
 
+  @Test
+  void aRevertIsReportedBeforeAndAfterItsWrites() {
+    gateway.store().put("a/1", "new");
+
+    assertThat(cli.run("kv", "revert", "--prefix", "a/", "--before", "5m", "--yes").err())
+        .isEmpty();
+
+    String report = "POST /admin/v1/audit/reverts";
+    assertThat(gateway.requests().stream().filter(request -> !request.startsWith("GET ")))
+        .containsExactly(report, "DELETE /v1/kv/a/1", report);
+    assertThat(gateway.lastBody())
+        .contains("\"keys\":\"a/\"", "\"result\":\"ok\"", "\"deleted\":1");
+  }
+
+  @Test
+  void aRevertNeedsTheAuditLogUnlessTheGatewayIsOlder() {
+    gateway.store().put("a/1", "new");
+    String[] revert = {"kv", "revert", "--prefix", "a/", "--before", "5m", "--yes"};
+    gateway.refuseStaff("POST /admin/v1/audit/reverts", ErrorCode.INTERNAL);
+    assertThat(cli.run(revert).code()).isNotZero();
+    assertThat(gateway.store().size()).isEqualTo(1);
+
+    gateway.refuseStaff("POST /admin/v1/audit/reverts", ErrorCode.NOT_FOUND);
+    assertThat(cli.run(revert).err()).contains("the revert is not audited");
+    assertThat(gateway.store().size()).isZero();
+  }
+
   /** Locks and registered services are keys with a lease. */
   @Test
   void aRevertLeavesAloneWhatAClientHolds() {

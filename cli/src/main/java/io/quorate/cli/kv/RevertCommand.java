@@ -7,6 +7,7 @@ import io.quorate.cli.context.ResultCommand;
 import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
 import io.quorate.client.PutOptions;
+import io.quorate.client.QuorateClient;
 import io.quorate.client.Scan;
 import io.quorate.client.ScanRequest;
 import io.quorate.proto.error.ErrorCode;
@@ -14,6 +15,8 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Entry;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -74,11 +77,21 @@ final class RevertCommand extends ResultCommand {
 
   @Override
   public Integer call() {
-    Kv kv = client().kv();
+    QuorateClient client = client();
+    Kv kv = client.kv();
+    Instant time = Instant.now().minus(before).truncatedTo(ChronoUnit.SECONDS);
     Reverted plan = revert(kv, false);
     if (!dryRun && plan.restored() + plan.deleted() > 0) {
       confirmation.ask(shell, "Keys: " + plan + ".", prefix.isEmpty() ? "all keys" : prefix);
-      plan = revert(kv, true);
+      RevertAudit audit = new RevertAudit(shell, client.admin(), keys.bytes(prefix), time);
+      audit.begun();
+      try {
+        plan = revert(kv, true);
+      } catch (RuntimeException e) {
+        audit.failed();
+        throw e;
+      }
+      audit.succeeded(plan.restored(), plan.deleted());
     }
     print(plan, done -> (dryRun ? "would be: " : "keys: ") + done);
     return ExitCode.OK;

@@ -3,6 +3,7 @@ package io.quorate.gateway.admin;
 import io.quorate.client.admin.AuditHead;
 import io.quorate.client.admin.AuditRequests.GetAuditHead;
 import io.quorate.client.admin.AuditRequests.GetAuditSettings;
+import io.quorate.client.admin.AuditRequests.ReportRevert;
 import io.quorate.client.admin.AuditRequests.UpdateAuditSettings;
 import io.quorate.client.admin.AuditSettings;
 import io.quorate.gateway.admin.ActionRoutes.Call;
@@ -19,20 +20,26 @@ import io.quorate.gateway.http.MediaTypes;
 import io.quorate.gateway.http.RawQuery;
 import io.quorate.gateway.problem.CorrelationId;
 import io.quorate.gateway.routing.CatalogSource;
+import io.quorate.internal.v1.AuditEvent;
 import io.quorate.internal.v1.AuditPosition;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.UpdateAuditRequest;
 import io.quorate.proto.audit.AuditLine;
+import io.quorate.proto.audit.KeyEvents;
+import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.key.KeyPrefix;
+import io.quorate.proto.op.Keys;
 import io.quorate.proto.time.TimeSpan;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.time.DateTimeException;
+import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.HashMap;
 import java.util.Map;
@@ -58,6 +65,41 @@ record AuditRoutes(
         call -> reader.head(logOf(call.caller(), call.request().tenant())).map(AuditRoutes::info));
     routes.serve(GetAuditSettings.class, call -> reader.settings().map(AuditRoutes::info));
     routes.serve(UpdateAuditSettings.class, this::update);
+    routes.serve(ReportRevert.class, call -> routes.trail().record(revert(call)));
+  }
+
+  private static AuditEvent revert(Call<ReportRevert> call) {
+    ReportRevert report = call.request();
+    byte[] keys = Keys.checkBound(report.keys());
+    AuditEvent.Builder event;
+    if (report.revision() == null) {
+      Authorizer.requireWrite(call.caller(), keys, KeyPrefix.end(keys));
+      event = KeyEvents.of(call.actor(), "kv.revert", KeyEvents.prefix(keys));
+    } else {
+      Authorizer.requireWrite(call.caller(), keys);
+      event = KeyEvents.of(call.actor(), "kv.revert", KeyEvents.key(keys));
+    }
+    addDetail(event, "time", report.time() == null ? null : instant(report.time()));
+    addDetail(event, "revision", report.revision());
+    addDetail(event, "restored", report.restored());
+    addDetail(event, "deleted", report.deleted());
+    addDetail(event, "reported_by", "client");
+    return event.setResult(report.result()).build();
+  }
+
+  private static Instant instant(String time) {
+    try {
+      return Instant.parse(time);
+    } catch (DateTimeException e) {
+      throw ErrorCode.INVALID_ARGUMENT.error(
+          "invalid time: it must be like 2026-12-31T23:59:59Z", e);
+    }
+  }
+
+  private static void addDetail(AuditEvent.Builder event, String name, @Nullable Object value) {
+    if (value != null) {
+      event.addDetails(KeyEvents.detail(name, value));
+    }
   }
 
   private Future<AuditSettings> update(Call<UpdateAuditSettings> call) {

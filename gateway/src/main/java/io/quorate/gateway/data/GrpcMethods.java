@@ -11,6 +11,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.grpc.server.GrpcServer;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,12 +52,21 @@ public final class GrpcMethods implements Handler<HttpServerRequest> {
 
   public <Q, R extends MessageLite> void unary(
       Method<Q, R> method, Permission permission, Unary<Q, R> unary) {
+    unaryCall(
+        method,
+        permission,
+        (call, request) -> unary.run(call.caller(), request, call.deadlineNanos()));
+  }
+
+  /** Binds a unary method that needs more of its call than the caller and the deadline. */
+  public <Q, R extends MessageLite> void unaryCall(
+      Method<Q, R> method, Permission permission, BiFunction<GrpcCall<Q, R>, Q, Future<R>> unary) {
     streaming(
         method,
         permission,
         (call, request) ->
             unary
-                .run(call.caller(), request, call.deadlineNanos())
+                .apply(call, request)
                 .onComplete(
                     response -> end(call, permission == Permission.DATA_READ, response),
                     call.reply()::fail));

@@ -4,6 +4,7 @@ import static io.quorate.proto.error.QuorateException.invalid;
 
 import io.quorate.gateway.batch.WriteOrigin;
 import io.quorate.gateway.data.DataPlane;
+import io.quorate.gateway.data.GrpcCall;
 import io.quorate.gateway.data.GrpcMethods;
 import io.quorate.gateway.data.RequestKey;
 import io.quorate.proto.auth.Authorizer;
@@ -26,16 +27,17 @@ import io.quorate.v1.PutResponse;
 import io.quorate.v1.TxnRequest;
 import io.quorate.v1.TxnResponse;
 import io.vertx.core.Future;
+import io.vertx.core.net.SocketAddress;
 import java.util.List;
 
 /** The unary methods of {@code quorate.v1.Kv}, by the same rules as the HTTP routes. */
-public record GrpcKv(DataPlane plane) {
+public record GrpcKv(DataPlane plane, TxnRoute transactions) {
   public void bind(GrpcMethods methods) {
     methods.unary(Methods.KV_GET, Permission.DATA_READ, this::get);
     methods.unary(Methods.KV_PUT, Permission.DATA_WRITE, this::put);
     methods.unary(Methods.KV_DELETE, Permission.DATA_WRITE, this::delete);
     methods.unary(Methods.KV_BATCH, Permission.DATA_USE, this::batch);
-    methods.unary(Methods.KV_TXN, Permission.DATA_USE, this::txn);
+    methods.unaryCall(Methods.KV_TXN, Permission.DATA_USE, this::txn);
   }
 
   private Future<GetResponse> get(Principal caller, GetRequest request, long deadline) {
@@ -82,9 +84,12 @@ public record GrpcKv(DataPlane plane) {
         .map(KeyMessages::batch);
   }
 
-  private Future<TxnResponse> txn(Principal caller, TxnRequest request, long deadline) {
+  private Future<TxnResponse> txn(GrpcCall<TxnRequest, TxnResponse> call, TxnRequest request) {
+    Principal caller = call.caller();
+    SocketAddress remote = call.request().connection().remoteAddress();
     RequestKey requestKey = RequestKey.of(caller.tenantId(), request.getRequestId());
-    return TxnRoute.commit(plane, caller, requestKey, TxnMessages.read(request), deadline)
+    return transactions
+        .commit(caller, remote, requestKey, TxnMessages.read(request), call.deadlineNanos())
         .map(TxnMessages::response);
   }
 

@@ -2,12 +2,15 @@ package io.quorate.gateway.kv;
 
 import static io.quorate.proto.error.QuorateException.invalid;
 
+import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.RequestKey;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.RawQuery;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.scan.ScanRange;
+import io.quorate.internal.v1.Actor;
+import io.quorate.proto.audit.KeyEvents;
 import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
@@ -16,17 +19,20 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.Refusals;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * {@code DELETE /v1/kv?prefix=P&confirm=P}: deletes shard by shard, in small log entries, so that
  * other writes proceed between them. A failure reports how many keys are known to be deleted; a
- * retry deletes the rest.
+ * retry deletes the rest. Nothing is deleted before the audit log has a line for the request.
  */
-public record PrefixDeletion(DataPlane plane, int timeoutMs) {
+public record PrefixDeletion(DataPlane plane, AuditTrail trail, int timeoutMs) {
   private static final Set<String> PARAMETERS = Set.of("prefix", "confirm");
 
   /** The confirmation for an empty prefix, which matches every key of the tenant. */
@@ -52,7 +58,17 @@ public record PrefixDeletion(DataPlane plane, int timeoutMs) {
     Authorizer.requireWrite(caller, range.start(), range.end());
     int shards = plane.dispatcher().routing().table().tenant(caller.tenantId()).shards();
     RequestKey requestKey = RequestKey.of(caller, exchange);
-    new Run(exchange, requestKey, range, shards).start();
+    Actor actor =
+        KeyEvents.actor(caller, exchange.request().remoteAddress()).toBuilder()
+            .setRequestId(exchange.requestId())
+            .build();
+    Run run = new Run(exchange, requestKey, range, shards);
+    trail
+        .recorded(
+            KeyEvents.of(actor, "kv.delete_prefix", KeyEvents.prefix(prefix)).build(),
+            run::begin,
+            () -> List.of(KeyEvents.detail("deleted", run.deleted)))
+        .onComplete(done -> run.respond(), failure -> run.fail(failure));
   }
 
   private static void requireConfirmation(byte[] prefix, RawQuery query) {
@@ -72,11 +88,11 @@ public record PrefixDeletion(DataPlane plane, int timeoutMs) {
     private final RequestKey requestKey;
     private final ScanRange range;
     private final int shards;
-    private final long endNanos = plane.nanoTime() + timeoutMs * 1_000_000L;
+    private final Promise<Void> finished = Promise.promise();
+    private long endNanos;
     private int nextShard;
     private int underWay;
     private long deleted;
-    private boolean finished;
     private @Nullable QuorateException failure;
 
     Run(Exchange exchange, RequestKey requestKey, ScanRange range, int shards) {
@@ -86,14 +102,19 @@ public record PrefixDeletion(DataPlane plane, int timeoutMs) {
       this.shards = shards;
     }
 
-    void start() {
+    Future<Void> begin() {
+      endNanos = plane.nanoTime() + timeoutMs * 1_000_000L;
+      start();
+      return finished.future();
+    }
+
+    private void start() {
       while (nextShard < shards && underWay < PARALLEL_SHARDS && failure == null) {
         underWay++;
         step(nextShard++, 0);
       }
-      if (underWay == 0 && !finished) {
-        finished = true;
-        finish();
+      if (underWay == 0) {
+        boolean unused = failure == null ? finished.tryComplete() : finished.tryFail(failure);
       }
     }
 
@@ -124,10 +145,14 @@ public record PrefixDeletion(DataPlane plane, int timeoutMs) {
         return;
       }
       deleted += step.count();
-      if (step.more() && failure == null && exchange.open()) {
+      if (!step.more() || failure != null) {
+        ended(null);
+      } else if (exchange.open()) {
         step(shard, number + 1);
       } else {
-        ended(null);
+        ended(
+            ErrorCode.DEADLINE_EXCEEDED.error(
+                "the client disconnected before all keys were deleted"));
       }
     }
 
@@ -140,16 +165,19 @@ public record PrefixDeletion(DataPlane plane, int timeoutMs) {
       start();
     }
 
-    private void finish() {
-      JsonObject result = new JsonObject().put("deleted", deleted);
+    void respond() {
+      exchange.json(new JsonObject().put("deleted", deleted));
+    }
+
+    void fail(Throwable cause) {
       QuorateException error = failure;
-      if (error != null) {
+      if (error == null) {
+        exchange.fail(cause);
+      } else {
         exchange.problem(
             error.code(),
             error.detail() + "; " + deleted + " or more keys were deleted; retry for the rest",
-            result);
-      } else {
-        exchange.json(result);
+            new JsonObject().put("deleted", deleted));
       }
     }
   }

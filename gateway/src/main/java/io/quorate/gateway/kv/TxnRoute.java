@@ -5,6 +5,8 @@ import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.RequestKey;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.json.JsonWriter;
+import io.quorate.proto.audit.KeyEvents;
+import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
@@ -18,13 +20,14 @@ import io.quorate.proto.op.StepResult;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
 import io.vertx.core.Future;
+import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** {@code POST /v1/txn}: an atomic transaction of comparisons and two branches. */
-public record TxnRoute(DataPlane plane) {
+public record TxnRoute(DataPlane plane, RangeDeletionJournal deletions) {
 
   /**
    * Handles a request.
@@ -39,14 +42,18 @@ public record TxnRoute(DataPlane plane) {
         Limits.MAX_REQUEST_BYTES,
         (caller, requestKey, body) -> {
           Txn txn = TxnReader.read(body);
-          commit(plane, caller, requestKey, txn, plane.deadline())
+          commit(caller, exchange.request().remoteAddress(), requestKey, txn, plane.deadline())
               .onComplete(done -> answer(exchange, txn, done), exchange::fail);
         });
   }
 
   /** Authorizes and runs a transaction; fails with the reason if the group rejects it. */
-  static Future<Outcome.Committed> commit(
-      DataPlane plane, Principal caller, RequestKey requestKey, Txn txn, long deadlineNanos) {
+  Future<Outcome.Committed> commit(
+      Principal caller,
+      @Nullable SocketAddress remote,
+      RequestKey requestKey,
+      Txn txn,
+      long deadlineNanos) {
     Authorizer.require(caller, txn);
     int tenantId = caller.tenantId();
     if (!plane.hasRoomForValue(tenantId) && txn.steps().anyMatch(TxnStep.Get.class::isInstance)) {
@@ -62,6 +69,7 @@ public record TxnRoute(DataPlane plane) {
         .map(Refusals::committed)
         .map(
             committed -> {
+              deletions.committed(() -> KeyEvents.actor(caller, remote), txn, committed);
               if (!plane.hasRoom(tenantId, valueBytes(committed))) {
                 throw txn.writes() ? unanswered() : DataPlane.noRoom();
               }

@@ -15,6 +15,7 @@ import static io.vertx.core.http.HttpMethod.GET;
 import static io.vertx.core.http.HttpMethod.POST;
 import static io.vertx.core.http.HttpMethod.PUT;
 
+import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.data.DataPlane;
@@ -42,6 +43,7 @@ import io.quorate.gateway.scan.ScanRoute;
 import io.quorate.gateway.watch.GrpcWatch;
 import io.quorate.gateway.watch.WatchHub;
 import io.quorate.gateway.watch.WatchRoute;
+import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.queue.QueueName;
 import io.vertx.core.Vertx;
@@ -60,6 +62,8 @@ final class DataServices {
   private final LeaseOperations leases;
   private final WatchHub watches;
   private final Queues queues;
+  private final AuditTrail trail;
+  private final TxnRoute transactions;
 
   DataServices(
       Vertx vertx,
@@ -67,7 +71,9 @@ final class DataServices {
       Dispatcher dispatcher,
       Access access,
       TenantMeters meters,
-      GatewayMetrics metrics) {
+      GatewayMetrics metrics,
+      AuditTrail trail,
+      RangeDeletionJournal deletions) {
     SecureRandom random = new SecureRandom();
     long bufferedBytes = limits.bufferedBytes();
     this.vertx = vertx;
@@ -82,6 +88,8 @@ final class DataServices {
             leases::requireRights,
             meters,
             limits.requestTimeoutMs());
+    this.trail = trail;
+    this.transactions = new TxnRoute(plane, deletions);
     this.watches =
         new WatchHub(
             dispatcher,
@@ -110,9 +118,9 @@ final class DataServices {
             .on(DELETE, keys::delete),
         DataRoute.of("/v1/kv", SCAN, KV_WRITE)
             .on(GET, new ScanRoute(plane)::handle)
-            .on(DELETE, new PrefixDeletion(plane, limits.prefixDeleteTimeoutMs())::handle),
+            .on(DELETE, new PrefixDeletion(plane, trail, limits.prefixDeleteTimeoutMs())::handle),
         DataRoute.of("/v1/batch", BATCH).on(POST, new BatchRoute(plane)::handle),
-        DataRoute.of("/v1/txn", TXN).on(POST, new TxnRoute(plane)::handle),
+        DataRoute.of("/v1/txn", TXN).on(POST, transactions::handle),
         DataRoute.of("/v1/watch", WATCH).on(GET, new WatchRoute(plane, watches)::handle),
         DataRoute.of(LeaseRoutes.ROOT, LEASE).on(GET, lease::list).on(POST, lease::grant),
         DataRoute.of(LeaseRoutes.ROOT + '/', LEASE)
@@ -142,7 +150,7 @@ final class DataServices {
     }
     GrpcServer server = GrpcServer.server(vertx, options);
     GrpcMethods methods = new GrpcMethods(plane, server);
-    new GrpcKv(plane).bind(methods);
+    new GrpcKv(plane, transactions).bind(methods);
     GrpcScan.bind(methods);
     new GrpcWatch(watches).bind(methods);
     new GrpcLocks(queues).bind(methods);

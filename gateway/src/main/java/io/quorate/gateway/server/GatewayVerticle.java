@@ -1,5 +1,6 @@
 package io.quorate.gateway.server;
 
+import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.batch.LoopTimer;
@@ -15,6 +16,7 @@ import io.quorate.gateway.upstream.DataStreams;
 import io.quorate.gateway.upstream.GrpcNodeClient;
 import io.quorate.gateway.upstream.NodeDirectory;
 import io.quorate.gateway.upstream.UpstreamOptions;
+import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.rpc.ConnectionKeepAlive;
 import io.quorate.proto.rpc.SharedFlush;
@@ -41,6 +43,7 @@ final class GatewayVerticle extends VerticleBase {
 
   private static final int SHUTDOWN_SECONDS = 10;
   private static final int CHARGE_STREAMS_MS = 250;
+  private static final int AUDIT_DELETIONS_MS = 1_000;
   private static final int CATALOG_RETRY_MS = 50;
   private static final int CATALOG_CHECK_MS = 2_000;
 
@@ -101,9 +104,18 @@ final class GatewayVerticle extends VerticleBase {
             client,
             KeyCounter.scanning(dispatcher));
     Access access = new Access(modules.authenticator(parts));
+    RangeDeletionJournal deletions = new RangeDeletionJournal(parts.client()::record);
+    vertx.setPeriodic(AUDIT_DELETIONS_MS, ignored -> deletions.flush());
     DataServices services =
         new DataServices(
-            vertx, config.limits(), dispatcher, access, shared.meters(), modules.metrics());
+            vertx,
+            config.limits(),
+            dispatcher,
+            access,
+            shared.meters(),
+            modules.metrics(),
+            new AuditTrail(vertx, parts.client()),
+            deletions);
     RateLimitAdmission admission =
         new RateLimitAdmission(
             shared.meters(),
@@ -148,6 +160,8 @@ final class GatewayVerticle extends VerticleBase {
           services.close();
           return listening
               .shutdown(SHUTDOWN_SECONDS, TimeUnit.SECONDS)
+              .eventually(
+                  () -> deletions.close().timeout(AUDIT_DELETIONS_MS, TimeUnit.MILLISECONDS))
               .eventually(streams::close)
               .eventually(client::close);
         };

@@ -18,6 +18,7 @@ import io.quorate.internal.v1.ListCatalogResponse;
 import io.quorate.internal.v1.SnapshotInfo;
 import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.UpdateTenantRequest;
+import io.quorate.proto.audit.KeyEvents;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
@@ -609,6 +610,30 @@ final class AdminRoutesTest {
       HttpRequest.Builder delete = request("/admin/v1/backups/b", role).DELETE();
       assertThat(send(delete).statusCode()).as(role).isEqualTo(role.equals("owner") ? 422 : 200);
     }
+  }
+
+  @Test
+  void aWriterReportsARevert() {
+    String path = "/admin/v1/audit/reverts";
+    String report =
+        "{\"keys\":\"a b\",\"result\":\"ok\",\"time\":\"2026-12-31T00:00:00Z\",\"deleted\":2}";
+
+    assertThat(post(path, "reader", report).statusCode()).isEqualTo(403);
+    assertThat(post(path, "writer", report.replace("2026-12-31", "then")).statusCode())
+        .isEqualTo(400);
+    assertThat(post(path, "writer", report).statusCode()).isEqualTo(204);
+
+    assertThat(
+            nodes.changes.stream()
+                .flatMap(change -> change.getRecordEvents().getEventsList().stream()))
+        .singleElement()
+        .satisfies(
+            line -> {
+              assertThat(line.getAction()).isEqualTo("kv.revert");
+              assertThat(line.getTarget()).isEqualTo("prefix/a%20b");
+              assertThat(line.getTenant()).isEqualTo("t");
+              assertThat(line.getDetailsList()).contains(KeyEvents.detail("deleted", 2));
+            });
   }
 
   private HttpResponse<String> plan(String body) {

@@ -1,5 +1,6 @@
 package io.quorate.gateway.fake;
 
+import io.quorate.internal.v1.AuditEvent;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.GroupRecord;
@@ -13,12 +14,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Storage nodes with shared groups in memory: what the edge sees of a cluster, without Raft. */
 public final class FakeCluster implements AutoCloseable {
   public static final String SECRET = "a-secret-of-the-cluster";
   public static final int TENANT = 2;
   public static final int OTHER_TENANT = 3;
+
+  public final List<AuditEvent> audited = new CopyOnWriteArrayList<>();
+  public volatile boolean auditFails;
 
   private final Vertx vertx;
   private final List<FakeNode> nodes = new ArrayList<>();

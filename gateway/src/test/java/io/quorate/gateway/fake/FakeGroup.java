@@ -277,6 +277,15 @@ public final class FakeGroup {
             new StepResult.Got(now == null ? null : entry(get.key(), now, get.withoutValue())));
         continue;
       }
+      if (step instanceof TxnStep.DeleteRange range) {
+        List<byte[]> doomed =
+            between(keys, range.start(), range.end()).keySet().stream()
+                .filter(key -> latest(keys, key) != null)
+                .toList();
+        doomed.forEach(key -> versions(keys, key).put(revision, Version.deleted(revision)));
+        results.add(new StepResult.Deleted(doomed.size()));
+        continue;
+      }
       TxnStep.Put put = (TxnStep.Put) step;
       Version next = write(keys, put.key(), put.value(), put.lifetime(), latest(keys, put.key()));
       results.add(new StepResult.Written(next.create(), next.version()));

@@ -1,5 +1,7 @@
 package io.quorate.gateway.fake;
 
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ListCatalogRequest;
 import io.quorate.internal.v1.ListCatalogResponse;
@@ -93,6 +95,7 @@ public final class FakeNode {
     grpc.callHandler(Methods.DATA_EXCHANGE.server(), this::exchange);
     grpc.callHandler(Methods.CATALOG_WATCH.server(), this::watch);
     grpc.callHandler(Methods.CATALOG_LIST.server(), this::list);
+    grpc.callHandler(Methods.CATALOG_CHANGE.server(), this::change);
     server =
         vertx
             .createHttpServer(
@@ -117,6 +120,19 @@ public final class FakeNode {
     } else {
       request.response().status(GrpcStatus.UNAVAILABLE).end();
     }
+  }
+
+  /** The only changes of its catalog are audit lines. */
+  private void change(GrpcServerRequest<CatalogChange, CatalogChanged> request) {
+    request.handler(
+        change -> {
+          if (cluster.auditFails || !change.hasRecordEvents()) {
+            request.response().status(GrpcStatus.UNAVAILABLE).end();
+          } else {
+            cluster.audited.addAll(change.getRecordEvents().getEventsList());
+            request.response().end(CatalogChanged.getDefaultInstance());
+          }
+        });
   }
 
   /** Ends it at once, like a killed process. */

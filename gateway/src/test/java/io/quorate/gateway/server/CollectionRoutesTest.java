@@ -6,6 +6,8 @@ import io.quorate.gateway.fake.EdgeFixture;
 import io.quorate.gateway.fake.FakeCluster;
 import io.quorate.gateway.fake.RawHttp;
 import io.quorate.gateway.fake.RawHttp.Answer;
+import io.quorate.internal.v1.AuditEvent;
+import io.quorate.proto.audit.KeyEvents;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
@@ -278,6 +280,38 @@ final class CollectionRoutesTest {
     assertThat(new JsonObject(answer.text()).getLong("deleted")).isEqualTo(1_500);
     assertThat(get("/v1/kv/doomed0").status()).isEqualTo(200);
     assertThat(json(get("/v1/kv?prefix=doomed/")).getJsonArray("items")).isEmpty();
+  }
+
+  @Test
+  void aDeletionByPrefixIsAudited() {
+    fill("audited/", 3);
+
+    Answer answer = send("DELETE", "/v1/kv?prefix=audited/&confirm=audited/", null);
+
+    List<AuditEvent> lines =
+        edge.cluster().audited.stream()
+            .filter(line -> line.getTarget().equals("prefix/audited/"))
+            .toList();
+    assertThat(lines).extracting(AuditEvent::getResult).containsExactly("begun", "ok");
+    assertThat(lines.get(1).getDetailsList()).containsExactly(KeyEvents.detail("deleted", 3));
+    assertThat(lines.get(1).getTenant()).isEqualTo("t2");
+    assertThat(lines.get(1).getActor().getRequestId())
+        .isEqualTo(answer.header("Quorate-Request-Id"));
+  }
+
+  @Test
+  void nothingIsDeletedByPrefixWithoutAnAuditLine() {
+    put("/v1/kv/unaudited", "stays");
+    edge.cluster().auditFails = true;
+    try {
+      KeyRoutesTest.assertProblem(
+          send("DELETE", "/v1/kv?prefix=unaudited&confirm=unaudited", null),
+          503,
+          "audit_unavailable");
+    } finally {
+      edge.cluster().auditFails = false;
+    }
+    assertThat(get("/v1/kv/unaudited").status()).isEqualTo(200);
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.quorate.gateway.fake.EdgeFixture;
+import io.quorate.gateway.fake.Eventually;
 import io.quorate.gateway.fake.RawHttp;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
@@ -68,6 +69,25 @@ final class GrpcKvTest {
   static void stop() {
     edge.close();
     await(VERTX.close());
+  }
+
+  @Test
+  void aRangeDeletionIsAudited() throws InterruptedException {
+    var unused = call(Methods.KV_PUT, put("{audited}/a", "one").build());
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    txn.addSuccessBuilder()
+        .getDeleteRangeBuilder()
+        .setPrefix(ByteString.copyFromUtf8("{audited}/"));
+
+    assertThat(call(Methods.KV_TXN, txn.build()).status()).isEqualTo(GrpcStatus.OK);
+
+    Eventually.until(
+        () ->
+            edge.cluster().audited.stream()
+                .anyMatch(
+                    line ->
+                        line.getTarget().equals("prefix/{audited}/")
+                            && line.getActor().getAddress().equals("127.0.0.1")));
   }
 
   @Test

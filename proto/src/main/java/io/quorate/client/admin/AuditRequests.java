@@ -3,7 +3,7 @@ package io.quorate.client.admin;
 import io.quorate.proto.auth.Permission;
 import org.jspecify.annotations.Nullable;
 
-/** Requests for the heads and the retention settings of audit logs. */
+/** Requests for the heads and the retention settings of audit logs, and reports to them. */
 public interface AuditRequests {
   @RequiredPermission(Permission.AUDIT_READ)
   @AdminRoute(
@@ -34,4 +34,31 @@ public interface AuditRequests {
       @Schema("Maximum lines in each tenant's log, 1,000 to 10,000,000")
           @Nullable Long maxTenantLines)
       implements AdminRequest<AuditSettings> {}
+
+  @RequiredPermission(Permission.DATA_WRITE)
+  @AdminRoute(
+      value = "POST /admin/v1/audit/reverts",
+      summary = "Record a revert in the tenant's audit log",
+      description =
+          "A revert consists of single writes, which are not audited, so its client reports it:"
+              + " with `begun` before the first write, and with the result after the last one. The"
+              + " caller must be allowed to write the keys.",
+      status = 204)
+  record ReportRevert(
+      @Schema(value = "The prefix of the keys; with `revision`, the one key", example = "\"users/\"")
+          byte[] keys,
+      @Schema(
+              values = {"begun", "ok", "failed"},
+              example = "ok")
+          String result,
+      @Schema(
+              value = "The time to which the keys are reverted",
+              format = "date-time",
+              maxLength = 40)
+          @Nullable String time,
+      @Schema(value = "The revision to which the one key is reverted", minimum = 1)
+          @Nullable Long revision,
+      @Schema(value = "Keys that were written", minimum = 0) @Nullable Long restored,
+      @Schema(value = "Keys that were deleted", minimum = 0) @Nullable Long deleted)
+      implements AdminRequest<Void> {}
 }

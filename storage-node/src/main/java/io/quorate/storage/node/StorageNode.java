@@ -5,6 +5,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.internal.v1.NodeRecord;
+import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.config.ConfigException;
@@ -44,6 +45,7 @@ import io.quorate.storage.raft.log.SharedLog;
 import io.quorate.storage.raft.transport.RaftTransportOptions;
 import io.quorate.storage.rates.RateShares;
 import io.quorate.storage.reads.FairReads;
+import io.quorate.storage.rpc.AuditSender;
 import io.quorate.storage.rpc.CatalogFollower;
 import io.quorate.storage.rpc.CatalogService;
 import io.quorate.storage.rpc.ClusterJoin;
@@ -118,6 +120,7 @@ public final class StorageNode {
   private final ClusterUsage clusterUsage = new ClusterUsage();
   private final NodeStates nodeStates = new NodeStates();
   private final CatalogFollower follower;
+  private final RangeDeletionJournal deletions;
   private final TenantRules tenantRules;
   private final RpcServer server;
   private final MetricsServer metricsServer;
@@ -265,6 +268,9 @@ public final class StorageNode {
             reconciler.spreader());
     UsageReporter usageReporter =
         new UsageReporter(nodeId, vertx, network.clientOptions(), secret, usage, report);
+    this.deletions =
+        new RangeDeletionJournal(
+            new AuditSender(vertx, network.clientOptions(), secret, report::listeners)::send);
     Runnable reporting = new RepeatedTask("reporting a change", usageReporter::tick);
     members.onNews(() -> scheduler.execute(reporting));
     backups.steps.onNews(() -> scheduler.execute(reporting));
@@ -323,6 +329,7 @@ public final class StorageNode {
                     .map(Group::replica)
                     .toList()));
     everySecond("reporting to the leader of meta", 1, usageReporter::tick);
+    everySecond("auditing range deletions", 1, deletions::flush);
     config.join().ifPresent(join -> join(config, join, network));
     bind(config, feed, operator, registry);
   }
@@ -410,7 +417,8 @@ public final class StorageNode {
                     operator,
                     raft.transport()::bind),
                 List.of(
-                    new KvService(feed, replicas, registry), new HealthService(readiness::current)))
+                    new KvService(feed, replicas, deletions, registry),
+                    new HealthService(readiness::current)))
             .recover(e -> notBound("node.listen", config.node().listen(), e))
             .compose(port -> metricsServer.start())
             .recover(e -> notBound("node.metrics_listen", config.node().metricsListen(), e));
@@ -526,6 +534,7 @@ public final class StorageNode {
 
     scheduler.shutdown();
     new LeadershipHandover(replicas).run();
+    awaitQuietly(deletions.close().timeout(1, TimeUnit.SECONDS), "the audit of range deletions");
     catalogService.close();
     replicas.close();
     awaitQuietly(server.stop(), "the gRPC port");

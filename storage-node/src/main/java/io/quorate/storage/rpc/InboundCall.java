@@ -2,6 +2,7 @@ package io.quorate.storage.rpc;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Method;
+import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerRequest;
 import java.util.concurrent.CompletionStage;
@@ -99,6 +100,10 @@ public final class InboundCall<Q, R> extends ServedCall<Q, R> {
     if (!hasRequest()) {
       fail(GrpcFailure.of(ErrorCode.INVALID_ARGUMENT, "the call has no message"));
     }
+  }
+
+  SocketAddress remoteAddress() {
+    return grpc.connection().remoteAddress();
   }
 
   boolean hasHeader(String name) {

@@ -3,12 +3,15 @@ package io.quorate.storage.rpc;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.proto.audit.KeyEvents;
+import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.auth.TokenVerifier;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.op.Txn;
@@ -40,9 +43,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The token is verified from the call's headers, before its message is read.
  */
-public record KvService(CatalogFeed feed, Groups groups, Counter calls) implements Service {
-  public KvService(CatalogFeed feed, Groups groups, MeterRegistry registry) {
-    this(feed, groups, FrameMeters.counter(registry, "direct"));
+public record KvService(
+    CatalogFeed feed, Groups groups, RangeDeletionJournal deletions, Counter calls)
+    implements Service {
+  public KvService(
+      CatalogFeed feed, Groups groups, RangeDeletionJournal deletions, MeterRegistry registry) {
+    this(feed, groups, deletions, FrameMeters.counter(registry, "direct"));
   }
 
   @Override
@@ -69,7 +75,7 @@ public record KvService(CatalogFeed feed, Groups groups, Counter calls) implemen
       unary(Methods.KV_PUT, Permission.DATA_WRITE, writeLate, KvService::put);
       unary(Methods.KV_DELETE, Permission.DATA_WRITE, writeLate, KvService::delete);
       unary(Methods.KV_BATCH, Permission.DATA_USE, writeLate, KvBatch::run);
-      unary(Methods.KV_TXN, Permission.DATA_USE, writeLate, KvService::txn);
+      unary(Methods.KV_TXN, Permission.DATA_USE, writeLate, KvService.this::txn);
       unary(Methods.LEASE_GRANT, Permission.DATA_WRITE, writeLate, KvLeases::grant);
       unary(Methods.LEASE_REVOKE, Permission.DATA_WRITE, writeLate, KvLeases::revoke);
       unary(Methods.LEASE_TIME_TO_LIVE, Permission.DATA_READ, readLate, KvLeases::timeToLive);
@@ -158,7 +164,7 @@ public record KvService(CatalogFeed feed, Groups groups, Counter calls) implemen
     session.write(delete, request.getRequestId(), call, KeyMessages::delete);
   }
 
-  private static void txn(
+  private void txn(
       KvSession session, InboundCall<TxnRequest, TxnResponse> call, TxnRequest request) {
     Txn txn = TxnMessages.read(request);
     Authorizer.require(session.caller(), txn);
@@ -170,6 +176,11 @@ public record KvService(CatalogFeed feed, Groups groups, Counter calls) implemen
         new Operation.Transact(session.tenantId(), route.shard(), route.epoch(), txn),
         request.getRequestId(),
         call,
-        outcome -> TxnMessages.response(Refusals.committed(outcome)));
+        outcome -> {
+          Outcome.Committed committed = Refusals.committed(outcome);
+          deletions.committed(
+              () -> KeyEvents.actor(session.caller(), call.remoteAddress()), txn, committed);
+          return TxnMessages.response(committed);
+        });
   }
 }

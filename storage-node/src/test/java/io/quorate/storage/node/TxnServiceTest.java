@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.ListCatalogRequest;
+import io.quorate.proto.auth.Principal;
+import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.node.NodeCalls.Refused;
@@ -103,6 +106,40 @@ class TxnServiceTest {
     assertThat(again.getSucceeded()).isFalse();
     assertThat(again.getResults(0).getGet().getKv().getValue().toStringUtf8()).isEqualTo("1");
     assertThat(again.getResults(1).getGet().hasKv()).isFalse();
+  }
+
+  @Test
+  void aRangeDeletionIsAudited() {
+    Map<String, String> owner = Tokens.bearer(catalog, "owner");
+    call(
+        TxnRequest.newBuilder().addSuccess(put("old/a", "1")).addSuccess(put("old/b", "2")), owner);
+    TxnRequest.Builder txn = TxnRequest.newBuilder();
+    txn.addSuccessBuilder().getDeleteRangeBuilder().setPrefix(key("old/"));
+
+    call(txn, owner);
+
+    ListCatalogRequest lines =
+        ListCatalogRequest.newBuilder()
+            .setPrefix(CatalogKeys.auditLines(Principal.SYSTEM_TENANT_ID))
+            .setLimit(100)
+            .build();
+    String line =
+        TestCluster.eventually(
+            30_000,
+            "the audit line",
+            () ->
+                cluster
+                    .calls()
+                    .call(cluster.addressOf("n1"), Methods.CATALOG_LIST, lines, Map.of())
+                    .getRowsList()
+                    .stream()
+                    .map(row -> row.getRecord().toStringUtf8())
+                    .filter(text -> text.contains("kv.delete_range"))
+                    .findFirst()
+                    .orElseThrow());
+    assertThat(line)
+        .contains(
+            "\"target\":\"prefix/{txn}/old/\"", "\"tenant\":\"default\"", "\"deleted\":\"2\"");
   }
 
   @Test

@@ -153,7 +153,10 @@ final class OpenApiIT {
         request.header("Cookie", cookie);
       }
     } else if (!example.open()) {
-      Session session = example.tag().equals("admin") ? staff : user;
+      // Staff have no keys to revert.
+      boolean isStaff =
+          example.tag().equals("admin") && !example.operationId().equals("reportRevert");
+      Session session = isStaff ? staff : user;
       // Other tests go on with the shared session.
       boolean ends = example.operationId().equals("logout");
       request.header("Authorization", ends ? signedIn : session.authorization());

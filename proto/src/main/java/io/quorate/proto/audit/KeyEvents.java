@@ -1,0 +1,69 @@
+package io.quorate.proto.audit;
+
+import io.quorate.internal.v1.Actor;
+import io.quorate.internal.v1.AuditEvent;
+import io.quorate.internal.v1.AuditRecord;
+import io.quorate.proto.auth.Principal;
+import io.quorate.proto.key.KeyPrefix;
+import io.vertx.core.net.SocketAddress;
+import java.util.Arrays;
+import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the audit events of actions on a tenant's keys. Pure. */
+public final class KeyEvents {
+  /** Keeps lines small; a longer key is cut, and ends with an ellipsis. */
+  private static final int MAX_SHOWN_BYTES = 200;
+
+  private KeyEvents() {}
+
+  /** An event in the log of the actor's tenant, without a result. */
+  public static AuditEvent.Builder of(Actor actor, String action, String target) {
+    return AuditEvent.newBuilder()
+        .setActor(actor)
+        .setTenant(actor.getTenant())
+        .setAction(action)
+        .setTarget(target);
+  }
+
+  /** The actor of a request, without its request id. */
+  public static Actor actor(Principal caller, @Nullable SocketAddress remote) {
+    String address = remote == null ? null : remote.hostAddress();
+    return Actor.newBuilder()
+        .setTenant(caller.tenant())
+        .setSubject(caller.subject())
+        .setAddress(address == null ? "" : address)
+        .build();
+  }
+
+  public static String key(byte[] key) {
+    return "key/" + text(key);
+  }
+
+  public static String prefix(byte[] prefix) {
+    return "prefix/" + text(prefix);
+  }
+
+  static String range(byte[] start, byte[] end) {
+    return Arrays.equals(KeyPrefix.end(start), end)
+        ? prefix(start)
+        : "range/" + text(start) + " " + text(end);
+  }
+
+  public static AuditRecord.Detail detail(String name, Object value) {
+    return AuditRecord.Detail.newBuilder().setName(name).setValue(value.toString()).build();
+  }
+
+  /** Percent-encodes all but visible ASCII, since a key can hold any bytes. */
+  private static String text(byte[] key) {
+    StringBuilder text = new StringBuilder();
+    for (int i = 0; i < Math.min(key.length, MAX_SHOWN_BYTES); i++) {
+      if (key[i] > ' ' && key[i] < 0x7f && key[i] != '%') {
+        text.append((char) key[i]);
+      } else {
+        text.append('%').append(HexFormat.of().withUpperCase().toHexDigits(key[i]));
+      }
+    }
+    return key.length > MAX_SHOWN_BYTES ? text + "…" : text.toString();
+  }
+}

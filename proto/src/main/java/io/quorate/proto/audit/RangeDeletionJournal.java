@@ -1,0 +1,135 @@
+package io.quorate.proto.audit;
+
+import io.quorate.internal.v1.Actor;
+import io.quorate.internal.v1.AuditEvent;
+import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.StepResult;
+import io.quorate.proto.op.Txn;
+import io.quorate.proto.op.TxnStep;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Audits the range deletions of committed transactions, in batches.
+ *
+ * <p>Applications commit thousands of transactions a second, also while the catalog is unavailable.
+ * So a transaction does not wait for its line, and repeated deletions share one. Lines that are
+ * still pending are lost if the process crashes. Thread-safe.
+ */
+public final class RangeDeletionJournal {
+  private static final Logger LOG = LoggerFactory.getLogger(RangeDeletionJournal.class);
+
+  /** A tenant's further deletions are summed up in one line without user and range. */
+  static final int MAX_PENDING_PER_TENANT = 20;
+
+  private static final int MAX_BATCH_LINES = 200;
+
+  private record Line(Actor actor, String target) {}
+
+  private record Counts(long deletions, long keys) {
+    Counts plus(Counts other) {
+      return new Counts(deletions + other.deletions, keys + other.keys);
+    }
+  }
+
+  private final Function<List<AuditEvent>, Future<?>> writer;
+  private final Map<Line, Counts> pending = new LinkedHashMap<>();
+  private final Map<String, Integer> pendingByTenant = new HashMap<>();
+
+  /** The batch that is being written, or is to be retried. */
+  private List<AuditEvent> batch = List.of();
+
+  private Future<?> writing = Future.succeededFuture();
+
+  /** Creates a journal that appends to the audit log with {@code writer}. */
+  public RangeDeletionJournal(Function<List<AuditEvent>, Future<?>> writer) {
+    this.writer = writer;
+  }
+
+  /**
+   * Notes the range deletions of a transaction that deleted any keys.
+   *
+   * @param actor has no request id, so that its deletions can share a line
+   */
+  public void committed(Supplier<Actor> actor, Txn txn, Outcome.Committed committed) {
+    List<TxnStep> steps = committed.succeeded() ? txn.success() : txn.failure();
+    for (int i = 0; i < steps.size(); i++) {
+      if (steps.get(i) instanceof TxnStep.DeleteRange range
+          && committed.results().get(i) instanceof StepResult.Deleted deleted
+          && deleted.count() > 0) {
+        add(new Line(actor.get(), KeyEvents.range(range.start(), range.end())), deleted.count());
+      }
+    }
+  }
+
+  private synchronized void add(Line wanted, long keys) {
+    String tenant = wanted.actor().getTenant();
+    Line line =
+        pending.containsKey(wanted)
+                || pendingByTenant.getOrDefault(tenant, 0) < MAX_PENDING_PER_TENANT
+            ? wanted
+            : new Line(Actor.newBuilder().setTenant(tenant).build(), "ranges");
+    if (!pending.containsKey(line)) {
+      pendingByTenant.merge(tenant, 1, Integer::sum);
+    }
+    pending.merge(line, new Counts(1, keys), Counts::plus);
+  }
+
+  /** Writes the next batch unless one is in flight. After a failure, the next call retries it. */
+  public synchronized Future<?> flush() {
+    if (!writing.isComplete()) {
+      return writing;
+    }
+    if (writing.succeeded()) {
+      batch = take();
+    }
+    if (!batch.isEmpty()) {
+      boolean isRetry = writing.failed();
+      writing =
+          writer
+              .apply(batch)
+              .onFailure(
+                  error -> {
+                    if (!isRetry) {
+                      LOG.warn(
+                          "range deletions not written to the audit log, retrying error={}",
+                          error.toString());
+                    }
+                  });
+    }
+    return writing;
+  }
+
+  /** Writes the batch in flight and then one more, for a shutdown. */
+  public Future<?> close() {
+    return flush().transform(first -> flush());
+  }
+
+  private List<AuditEvent> take() {
+    List<AuditEvent> events = new ArrayList<>();
+    Iterator<Map.Entry<Line, Counts>> lines = pending.entrySet().iterator();
+    while (lines.hasNext() && events.size() < MAX_BATCH_LINES) {
+      Map.Entry<Line, Counts> line = lines.next();
+      Actor actor = line.getKey().actor();
+      events.add(
+          KeyEvents.of(actor, "kv.delete_range", line.getKey().target())
+              .setResult("ok")
+              .addDetails(KeyEvents.detail("deletions", line.getValue().deletions()))
+              .addDetails(KeyEvents.detail("deleted", line.getValue().keys()))
+              .build());
+      pendingByTenant.computeIfPresent(
+          actor.getTenant(), (tenant, count) -> count == 1 ? null : count - 1);
+      lines.remove();
+    }
+    return events;
+  }
+}
