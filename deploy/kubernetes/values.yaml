@@ -1,6 +1,6 @@
 # How to install: docs/KUBERNETES.md
 
-# docs/KUBERNETES.md says how to build it.
+# docs/KUBERNETES.md says how to build it. The default tag is the chart's appVersion, which is the tag that the build makes.
 image: {repository: quorate, tag: "", pullPolicy: IfNotPresent}
 imagePullSecrets: []
 
@@ -11,6 +11,7 @@ secret: quorate
 nodes:
   # Storage nodes of the new cluster. Final: those above this number join the cluster with a token.
   initial: 3
+  # At least initial. An upgrade can lower it by one.
   replicas: 3
   storage: {size: 20Gi, className: ""}
   # Data is in mapped files: leave most memory to the page cache. Kubernetes counts what is in use of it, and evicts pods that use
@@ -25,6 +26,9 @@ nodes:
   config: {}
   # Environment variables, such as credentials for S3.
   env: []
+  # The pods' service account; by default, that of the namespace. With annotations, such as eks.amazonaws.com/role-arn, the chart
+  # creates the account, by default as RELEASE-node. A name without annotations selects an existing account.
+  serviceAccount: {name: "", annotations: {}}
   annotations: {}
   nodeSelector: {}
   tolerations: []
@@ -43,6 +47,9 @@ gateways:
   annotations: {}
   nodeSelector: {}
   tolerations: []
+
+# The job that restarts storage nodes in an upgrade. Annotations of its pod can, for example, turn off a service mesh's sidecar.
+rollout: {annotations: {}}
 
 # Storage nodes accept connections from this release's pods only. Metrics are read from the namespaces with these labels.
 networkPolicy: {enabled: true, monitoring: {kubernetes.io/metadata.name: monitoring}}

@@ -1,4 +1,4 @@
-{{/* What the pods of nodes and gateways have in common. */}}
+{{/* What the pods have in common. */}}
 
 {{- define "quorate.labels" -}}
 app.kubernetes.io/name: quorate
@@ -17,7 +17,6 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 
 {{- define "quorate.pod" }}
 enableServiceLinks: false
-automountServiceAccountToken: false
 securityContext:
   runAsNonRoot: true
   runAsUser: 10001
@@ -31,15 +30,20 @@ imagePullSecrets: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end }}
 
-{{/* Of a container: metrics port, which also answers probes. */}}
-{{- define "quorate.container" }}
-{{- $scheme := ternary "HTTP" "HTTPS" (default false .part.config.plaintext) }}
-image: "{{ .root.Values.image.repository }}:{{ .root.Values.image.tag | default .root.Chart.AppVersion }}"
-imagePullPolicy: {{ .root.Values.image.pullPolicy }}
+{{/* The image of a container, and its privileges. */}}
+{{- define "quorate.image" }}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
 securityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
   capabilities: {drop: [ALL]}
+{{- end }}
+
+{{/* Of a server's container: metrics port, which also answers probes. */}}
+{{- define "quorate.container" }}
+{{- $scheme := ternary "HTTP" "HTTPS" (default false .part.config.plaintext) }}
+{{- include "quorate.image" .root }}
 startupProbe:
   httpGet: {path: /livez, port: metrics, scheme: {{ $scheme }}}
   periodSeconds: 2

@@ -60,6 +60,7 @@ spec:
         {{- end }}
     spec:
       {{- include "quorate.pod" . | indent 6 }}
+      automountServiceAccountToken: false
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname

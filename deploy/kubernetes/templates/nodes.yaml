@@ -1,7 +1,17 @@
-{{- if not (regexMatch "^[a-z][a-z0-9-]{0,24}$" .Release.Name) }}
-{{- fail "the release's name must be 1 to 25 lower-case letters, digits and dashes, a letter first: nodes are named after it" }}
+{{- include "quorate.checks" . }}
+{{- $node := include "quorate.node" . }}
+{{- /* With --reuse-values, the values are those of an earlier chart, which may lack this key. */}}
+{{- $account := .Values.nodes.serviceAccount | default dict }}
+{{- $accountName := $account.name | default (ternary "" $node (empty $account.annotations)) }}
+{{- with $account.annotations }}
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: {{ $accountName }}
+  labels: {{- include "quorate.labels" $ | nindent 4 }}
+  annotations: {{- toYaml . | nindent 4 }}
 {{- end }}
-{{- $node := include "quorate.node" . -}}
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -62,8 +72,10 @@ metadata:
 spec:
   serviceName: {{ $node }}
   replicas: {{ .Values.nodes.replicas }}
-  # No node is ready before a majority runs. Updates go one by one all the same.
+  # No node is ready before a majority runs.
   podManagementPolicy: Parallel
+  # A RollingUpdate would delete a ready pod while another one is down. The job in rollout.yaml restarts the pods instead.
+  updateStrategy: {type: OnDelete, rollingUpdate: null}
   selector:
     matchLabels: {{- include "quorate.labels" . | nindent 6 }}
       app.kubernetes.io/component: node
@@ -73,11 +85,19 @@ spec:
         app.kubernetes.io/component: node
       annotations:
         quorate/config: {{ toJson .Values.nodes.config | sha256sum }}
+        {{- with $account.annotations }}
+        # A pod gets the account's cloud role when it is created.
+        quorate/service-account: {{ toJson . | sha256sum }}
+        {{- end }}
         {{- with .Values.nodes.annotations }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
     spec:
       {{- include "quorate.pod" . | indent 6 }}
+      automountServiceAccountToken: false
+      {{- with $accountName }}
+      serviceAccountName: {{ . }}
+      {{- end }}
       {{- if .Values.nodes.spread }}
       affinity:
         podAntiAffinity:

@@ -27,6 +27,7 @@ import io.quorate.cli.identity.ApiKeyCommand;
 import io.quorate.cli.identity.RoleCommand;
 import io.quorate.cli.identity.SessionCommand;
 import io.quorate.cli.identity.UserCommand;
+import io.quorate.cli.kubernetes.RolloutCommand;
 import io.quorate.cli.kv.KvCommand;
 import io.quorate.cli.lease.LeaseCommand;
 import io.quorate.cli.lock.ElectCommand;
@@ -104,6 +105,7 @@ public final class QuorateCli {
           CertsCommand.class,
           HashPasswordCommand.class,
           BenchCommand.class,
+          RolloutCommand.class,
           ServerCommand.Node.class,
           ServerCommand.Gateway.class,
           CompletionCommand.class,

@@ -1,4 +1,4 @@
-/** The Helm chart, judged without a cluster of Kubernetes. */
+/** Tests of the Helm chart: as it is rendered, and against a Kubernetes control plane. */
 @NullMarked
 package io.quorate.system.kubernetes;
 

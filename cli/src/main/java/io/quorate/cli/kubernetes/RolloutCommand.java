@@ -1,0 +1,121 @@
+package io.quorate.cli.kubernetes;
+
+import io.quorate.cli.CliException;
+import io.quorate.cli.ExitCode;
+import io.quorate.cli.ShellCommand;
+import io.quorate.cli.kubernetes.RolloutState.Pod;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code quorate kubernetes-rollout}: the rolling update of the storage nodes' pods. The
+ * StatefulSet controller can't be left to do it: with parallel pod management, it deletes a ready
+ * pod while another one is down, and it ignores the PodDisruptionBudget.
+ *
+ * <p>The command keeps no state between runs, so a second run continues an interrupted one.
+ */
+@Command(
+    name = "kubernetes-rollout",
+    hidden = true,
+    header = "Restart the outdated pods of storage nodes; the Helm chart runs this command.",
+    description = "Evicts one pod at a time, and only while all other pods are ready.",
+    footer = "  quorate kubernetes-rollout quorate-node")
+public final class RolloutCommand extends ShellCommand implements Callable<Integer> {
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration STEP_TIMEOUT = Duration.ofMinutes(15);
+
+  @Parameters(paramLabel = "STATEFULSET", description = "The StatefulSet of the storage nodes.")
+  String name;
+
+  @Option(
+      names = "--take-over",
+      description = "Only stop the StatefulSet controller from restarting pods.")
+  boolean takesOver;
+
+  @Option(
+      names = "--service-account",
+      paramLabel = "DIRECTORY",
+      defaultValue = "/var/run/secrets/kubernetes.io/serviceaccount",
+      description = "The directory with the files token, ca.crt and namespace.")
+  Path serviceAccount;
+
+  /** The UID of the last evicted pod of each name. */
+  private final Map<String, String> evicted = new HashMap<>();
+
+  private String status = "";
+  private long deadlineNanos;
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    KubernetesApi api = new KubernetesApi(shell, serviceAccount);
+    StatefulSet set =
+        new StatefulSet(api, Files.readString(serviceAccount.resolve("namespace")).strip(), name);
+    if (takesOver) {
+      set.disableRollingUpdates();
+      return ExitCode.OK;
+    }
+    deadlineNanos = System.nanoTime() + STEP_TIMEOUT.toNanos();
+    while (!step(set)) {
+      if (System.nanoTime() - deadlineNanos > 0) {
+        throw new CliException(
+            ExitCode.TIMEOUT,
+            "the rollout made no progress for "
+                + STEP_TIMEOUT.toMinutes()
+                + " minutes ("
+                + status
+                + "); repair the pods that are not ready, and repeat the upgrade");
+      }
+      Thread.sleep(POLL_INTERVAL.toMillis());
+    }
+    return ExitCode.OK;
+  }
+
+  /** Evicts at most one pod, and returns whether the rollout is complete. */
+  private boolean step(StatefulSet set) throws InterruptedException {
+    try {
+      Optional<RolloutState> observed = set.state();
+      if (observed.isEmpty()) {
+        report("waiting for the StatefulSet controller");
+        return false;
+      }
+      RolloutState state = observed.get();
+      if (state.isComplete(evicted.keySet())) {
+        report("all pods are up to date: unready=" + state.unready());
+        return true;
+      }
+      // An evicted pod stays outdated until it has terminated.
+      Optional<Pod> next = state.next().filter(pod -> !evicted.containsValue(pod.uid()));
+      if (next.isPresent()) {
+        evict(set, next.get());
+      } else {
+        report("waiting for pods: unready=" + state.unready() + " outdated=" + state.outdated());
+      }
+    } catch (IOException e) {
+      report("retrying: " + e);
+    }
+    return false;
+  }
+
+  private void evict(StatefulSet set, Pod pod) throws IOException, InterruptedException {
+    set.evict(pod);
+    evicted.put(pod.name(), pod.uid());
+    deadlineNanos = System.nanoTime() + STEP_TIMEOUT.toNanos();
+    report("evicted " + pod.name());
+  }
+
+  private void report(String newStatus) {
+    if (!newStatus.equals(status)) {
+      status = newStatus;
+      shell.say(status);
+    }
+  }
+}
