@@ -25,6 +25,43 @@ tests:
             exp_annotations:
               summary: 'No process of quorate-nodes responds'
               runbook: docs/OPERATIONS.md#what-is-wrong
+  # All gateway pods of cluster a are gone, and all node pods of b. In c, a gateway's pod was replaced.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="quorate-nodes",cluster="a",instance="n1"}', values: '1x20'}
+      - {series: 'up{job="quorate-gateways",cluster="a",instance="g1"}', values: '1x5 stale'}
+      - {series: 'up{job="quorate-nodes",cluster="b",instance="n1"}', values: '1x5 stale'}
+      - {series: 'up{job="quorate-gateways",cluster="b",instance="g1"}', values: '1x20'}
+      - {series: 'up{job="quorate-nodes",cluster="c",instance="n1"}', values: '1x20'}
+      - {series: 'up{job="quorate-gateways",cluster="c",instance="g1"}', values: '1x5 stale'}
+      - {series: 'up{job="quorate-gateways",cluster="c",instance="g2"}', values: '_x5 1x15'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: QuorateTargetsMissing
+        exp_alerts: []
+      - eval_time: 15m
+        alertname: QuorateTargetsMissing
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: a, job: quorate-gateways}
+            exp_annotations:
+              summary: 'Prometheus finds no process of quorate-gateways'
+              runbook: docs/OPERATIONS.md#what-is-wrong
+          - exp_labels: {severity: critical, cluster: b, job: quorate-nodes}
+            exp_annotations:
+              summary: 'Prometheus finds no process of quorate-nodes'
+              runbook: docs/OPERATIONS.md#what-is-wrong
+  # The gateways have been gone for longer than a day.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="quorate-nodes",cluster="a",instance="n1"}', values: '1x20'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: QuorateTargetsMissing
+        exp_alerts:
+          - exp_labels: {severity: critical, cluster: a, job: quorate-gateways}
+            exp_annotations:
+              summary: 'Prometheus finds no process of quorate-gateways'
+              runbook: docs/OPERATIONS.md#what-is-wrong
   - interval: 1m
     input_series:
       - {series: 'quorate_group_has_leader{group="g1",instance="n1"}', values: '0x20'}

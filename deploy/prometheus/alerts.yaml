@@ -18,6 +18,21 @@ groups:
         annotations:
           summary: 'No process of {{ $labels.job }} responds'
           runbook: docs/OPERATIONS.md#what-is-wrong
+      - alert: QuorateTargetsMissing
+        # With service discovery, the series of a deleted pod disappears instead of becoming 0. The first half finds a job that had
+        # targets in the last day. The second half finds nodes without any gateway, for however long.
+        expr: |
+          group by (cluster, namespace, job) (last_over_time(up{job=~"quorate.*"}[1d]))
+          unless on (cluster, namespace, job) up{job=~"quorate.*"}
+          or label_replace(
+            group by (cluster, namespace) (up{job="quorate-nodes"})
+            unless on (cluster, namespace) up{job=~"quorate.*", job!="quorate-nodes"},
+            "job", "quorate-gateways", "", "")
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Prometheus finds no process of {{ $labels.job }}'
+          runbook: docs/OPERATIONS.md#what-is-wrong
       - alert: QuorateGroupWithoutLeader
         # Only nodes with a replica export the metric: when all of them are lost, it is known of the last day. A cluster without
         # targets was taken down.
