@@ -109,7 +109,7 @@ final class DataServices {
     QueueRoutes locks = new QueueRoutes(plane, queues, QueueName.Kind.LOCK, "/v1/locks/");
     QueueRoutes elections =
         new QueueRoutes(plane, queues, QueueName.Kind.ELECTION, "/v1/elections/");
-    Consumer<Exchange> probe = exchange -> health.handle(exchange.request());
+    Consumer<Exchange> probe = exchange -> health.handle(exchange.request(), false);
     return List.of(
         DataRoute.of(KvRoutes.ROOT, KV_READ, KV_WRITE)
             .on(GET, keys::get)

@@ -66,8 +66,8 @@ public final class Gateway {
     GatewayConfig.Telemetry telemetry = config.telemetry();
     this.traces =
         telemetry
-            .traceEndpoint()
-            .map(endpoint -> Traces.to(endpoint, telemetry.tracePercent()))
+            .collector()
+            .map(collector -> Traces.to(collector, telemetry.tracePercent()))
             .orElse(Traces.OFF);
     this.shared =
         new GatewayVerticle.Shared(
@@ -172,7 +172,7 @@ public final class Gateway {
       String path = request.path();
       if (path != null && health.handles(path)) {
         try {
-          health.handle(request);
+          health.handle(request, true);
         } catch (RuntimeException e) {
           exchange.fail(e);
         }

@@ -3,6 +3,7 @@ package io.quorate.gateway.server;
 import io.quorate.gateway.auth.AuthConfig;
 import io.quorate.gateway.batch.BatchLimits;
 import io.quorate.gateway.quota.RateLimits;
+import io.quorate.gateway.trace.Collector;
 import io.quorate.gateway.upstream.UpstreamOptions;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.tls.TlsFiles;
@@ -39,10 +40,10 @@ public record GatewayConfig(
    * Settings of the slow request log and of tracing.
    *
    * @param slowMs batches that take at least this long are logged; 0 disables the log
-   * @param traceEndpoint URL of a collector that accepts OTLP over HTTP
+   * @param collector receives the spans; without it, tracing is off
    * @param tracePercent of requests that are traced
    */
-  public record Telemetry(int slowMs, Optional<String> traceEndpoint, int tracePercent) {
+  public record Telemetry(int slowMs, Optional<Collector> collector, int tracePercent) {
     public static final Telemetry NONE = new Telemetry(0, Optional.empty(), 0);
   }
 
@@ -66,7 +67,7 @@ public record GatewayConfig(
    * @param idleTimeoutMs after which a connection without traffic is closed
    * @param maxConnections of clients, over all event loops
    * @param bufferedBytes buffer budget per event loop for request bodies, and as much for responses
-   * @param eventLoops threads that serve requests; by default the number of cores
+   * @param eventLoops threads that serve requests
    * @param shutdownWaitMs delay between failing readiness and closing the listener
    * @param tenantRates default rate limits of a tenant, over all gateways
    */

@@ -4,6 +4,7 @@ import io.quorate.gateway.auth.AuthConfig;
 import io.quorate.gateway.batch.BatchLimits;
 import io.quorate.gateway.issuer.IssuerAccess;
 import io.quorate.gateway.quota.RateLimits;
+import io.quorate.gateway.trace.Collector;
 import io.quorate.gateway.upstream.UpstreamOptions;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
@@ -31,6 +32,12 @@ public final class GatewayConfigFile {
 
   private static final BatchLimits BATCHES = BatchLimits.DEFAULTS;
   private static final AuthConfig AUTH = AuthConfig.DEFAULTS;
+
+  private static final Setting EVENT_LOOPS =
+      Setting.threads(
+          "limits.event_loops",
+          "Threads that serve. The default is less than the number of cores if the heap does not"
+              + " have twice `limits.buffered_bytes` for each");
 
   /** The keys of a gateway, beside {@link Settings#OF_ALL}. */
   public static final List<Setting> SETTINGS =
@@ -72,7 +79,7 @@ public final class GatewayConfigFile {
           Setting.number("limits.max_connections", 10_000, 1, 10_000_000).means("Of clients"),
           Setting.number("limits.buffered_bytes", 64L << 20, 10 << 20, 1L << 40)
               .means("Of request bodies, and as much of responses, for each event loop"),
-          Setting.threads("limits.event_loops", "Threads that serve"),
+          EVENT_LOOPS,
           Setting.number("limits.shutdown_wait_ms", 500, 0, 10 * MINUTE_MS)
               .means(
                   "On shutdown, how long requests are accepted after `/readyz` has begun to fail"),
@@ -98,6 +105,16 @@ public final class GatewayConfigFile {
               "tracing.endpoint",
               "URL of an OpenTelemetry collector that takes OTLP over HTTP, such as"
                   + " `http://127.0.0.1:4318/v1/traces`; default: no traces"),
+          Setting.secret(
+              "tracing.headers[]",
+              "HTTP headers for the collector, each as `name=value`, such as"
+                  + " `authorization=Bearer TOKEN`"),
+          Setting.text(
+              "tracing.ca",
+              "PEM file that the collector's certificate is verified with; default: the JVM's CAs"),
+          Setting.text(
+              "tracing.instance_id",
+              "The `service.instance.id` of this gateway's spans; default: its host name and port"),
           Setting.number("tracing.percent", 1, 1, 100).means("Of requests that are traced"),
           Setting.number("auth.login_workers", AUTH.loginWorkers(), 1, 64)
               .means("Threads that verify passwords, which takes about 50 ms of CPU time each"),
@@ -156,17 +173,8 @@ public final class GatewayConfigFile {
         settings.inForce(),
         new GatewayConfig.Telemetry(
             settings.integer("log.slow_request_ms"),
-            traceEndpoint(settings),
+            Collector.read(settings, listen),
             settings.integer("tracing.percent")));
-  }
-
-  private static Optional<String> traceEndpoint(Settings settings) {
-    Optional<String> endpoint = settings.text("tracing.endpoint");
-    if (endpoint.filter(url -> !url.matches("https?://[^/]+.*")).isPresent()) {
-      throw new ConfigException(
-          "tracing.endpoint must be a URL that begins with http:// or https://");
-    }
-    return endpoint;
   }
 
   /** Upstream options without TLS, which is added when the certificate files are opened. */
@@ -186,7 +194,7 @@ public final class GatewayConfigFile {
         settings.integer("limits.idle_timeout_ms"),
         settings.integer("limits.max_connections"),
         settings.number("limits.buffered_bytes"),
-        settings.integer("limits.event_loops"),
+        eventLoops(settings),
         settings.integer("limits.shutdown_wait_ms"),
         new BatchLimits(
             settings.integer("limits.group_operations"),
@@ -198,6 +206,17 @@ public final class GatewayConfigFile {
             settings.number("limits.tenant_bytes_per_second"),
             settings.integer("limits.tenant_connections"),
             settings.integer("limits.tenant_watches")));
+  }
+
+  private static int eventLoops(Settings settings) {
+    int loops = settings.integer(EVENT_LOOPS.key());
+    if (!settings.required(EVENT_LOOPS.key()).equals(EVENT_LOOPS.initial())) {
+      return loops;
+    }
+    // Rounded, because maxMemory is the heap's size less a survivor space.
+    double bytesPerLoop = 2.0 * settings.number("limits.buffered_bytes");
+    long affordable = Math.round(Runtime.getRuntime().maxMemory() / bytesPerLoop);
+    return (int) Math.max(1, Math.min(loops, affordable));
   }
 
   private static AuthConfig auth(Settings settings) {

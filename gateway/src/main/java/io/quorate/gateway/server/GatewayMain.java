@@ -70,6 +70,11 @@ public final class GatewayMain {
                 .setWarningExceptionTimeUnit(TimeUnit.MINUTES)
                 // One more for the catalog, which is idle nearly always.
                 .setEventLoopPoolSize(config.limits().eventLoops() + 1));
+    if (!vertx.isNativeTransportEnabled()) {
+      log.warn(
+          "epoll is not available, so the send buffers of slow clients are not limited: {}",
+          String.valueOf(vertx.unavailableNativeTransportCause()));
+    }
     Modules modules = new Modules(vertx, config);
     Gateway gateway =
         new Gateway(vertx, config, replacement.apply(modules), modules.operatorRoutes());

@@ -2,6 +2,7 @@ package io.quorate.gateway.server;
 
 import io.quorate.gateway.http.RawQuery;
 import io.quorate.gateway.routing.CatalogWatcher;
+import io.quorate.proto.tls.RejectedServers.Rejection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
@@ -56,13 +57,18 @@ final class HealthProbes {
     return path.equals("/livez") || path.equals("/readyz");
   }
 
-  /** Serves a GET or HEAD of one of the two paths. */
-  void handle(HttpServerRequest request) {
+  /**
+   * Serves a GET or HEAD of one of the two paths.
+   *
+   * @param showsAddresses false on the clients' port, where anyone can read the response
+   */
+  void handle(HttpServerRequest request, boolean showsAddresses) {
     String path = request.path();
     RawQuery query = RawQuery.parse(request.uri(), Set.of("verbose"));
     boolean ready = path.equals("/livez") || ready();
     StringBuilder text = new StringBuilder();
-    if (query.bytes("verbose") != null && path.equals("/readyz")) {
+    boolean isVerbose = query.bytes("verbose") != null && path.equals("/readyz");
+    if (isVerbose) {
       line(text, "catalog", catalog.loaded());
       line(text, "catalog_stream", catalog.streaming());
       line(text, "sign_in", loopsWithoutSignIn.get() == 0 && catalogReplies);
@@ -73,6 +79,13 @@ final class HealthProbes {
           .forEach(
               (use, credentials) ->
                   line(text, use + "_certificate", credentials.state().refusal() == null));
+    }
+    if (isVerbose || !ready) {
+      certificates.upstream().stream()
+          .flatMap(credentials -> credentials.rejectedServers().stream())
+          .map(rejection -> showsAddresses ? rejection.detail() : summary(rejection))
+          .distinct()
+          .forEach(reason -> text.append("[-] upstream_tls failed: ").append(reason).append('\n'));
     }
     text.append(ready ? "ok\n" : "not ready\n");
     request
@@ -88,6 +101,12 @@ final class HealthProbes {
     } else {
       request.response().end(text.toString());
     }
+  }
+
+  private static String summary(Rejection rejection) {
+    return "a storage node's certificate "
+        + (rejection.isNameMismatch() ? "does not match its host name" : "is not trusted")
+        + "; the gateway's log has the details";
   }
 
   private static void line(StringBuilder text, String check, boolean good) {

@@ -9,7 +9,6 @@ import io.opentelemetry.api.trace.Tracer;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.context.propagation.TextMapGetter;
-import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
 import io.opentelemetry.sdk.resources.Resource;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.SpanProcessor;
@@ -73,23 +72,24 @@ public final class Traces implements AutoCloseable {
   /**
    * Sends spans to a collector.
    *
-   * @param endpoint a URL that accepts OTLP over HTTP
    * @param percent sampling rate, which callers can't raise with their own trace headers
    */
-  public static Traces to(String endpoint, int percent) {
+  public static Traces to(Collector collector, int percent) {
     return to(
-        BatchSpanProcessor.builder(OtlpHttpSpanExporter.builder().setEndpoint(endpoint).build())
-            .build(),
-        percent);
+        BatchSpanProcessor.builder(collector.exporter()).build(), collector.instanceId(), percent);
   }
 
-  static Traces to(SpanProcessor processor, int percent) {
+  static Traces to(SpanProcessor processor, String instanceId, int percent) {
     return new Traces(
         SdkTracerProvider.builder()
             .addSpanProcessor(processor)
             .setResource(
                 Resource.create(
-                    Attributes.of(AttributeKey.stringKey("service.name"), "quorate-gateway")))
+                    Attributes.of(
+                        AttributeKey.stringKey("service.name"),
+                        "quorate-gateway",
+                        AttributeKey.stringKey("service.instance.id"),
+                        instanceId)))
             .build(),
         percent);
   }

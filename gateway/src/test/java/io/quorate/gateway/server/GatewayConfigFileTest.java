@@ -138,6 +138,24 @@ final class GatewayConfigFileTest {
     }
   }
 
+  @Test
+  void theDefaultEventLoopsFitIntoTheHeap() {
+    String limits = "limits: {buffered_bytes: " + Runtime.getRuntime().maxMemory() / 2;
+    assertThat(parse(MINIMAL + limits + "}").limits().eventLoops()).isEqualTo(1);
+    assertThat(parse(MINIMAL + limits + ", event_loops: 8}").limits().eventLoops()).isEqualTo(8);
+  }
+
+  @Test
+  void theCollectorsHeadersAreNeverShown() {
+    String tracing = MINIMAL + "tracing: {endpoint: 'http://localhost:4318/v1/traces'}";
+    GatewayConfig config = parse(tracing, Map.of("QUORATE_TRACING_HEADERS", "x-key=hunter2"));
+    assertThat(config.settings()).containsEntry("tracing.headers", "***");
+    assertThat(config.toString()).contains("x-key").doesNotContain("hunter2");
+    assertThatThrownBy(() -> parse(tracing, Map.of("QUORATE_TRACING_HEADERS", "x-key: hunter2=")))
+        .hasMessageContaining("write each header as name=value")
+        .hasMessageNotContaining("hunter2");
+  }
+
   private void assertRefused(String yaml, String message) {
     assertThatThrownBy(() -> parse(yaml))
         .isInstanceOf(ConfigException.class)

@@ -30,7 +30,7 @@ final class TracesTest {
 
   @Test
   void aSlowWriteSaysWhereItWaited(Vertx vertx) throws Exception {
-    Traces traces = Traces.to(SimpleSpanProcessor.create(spans), 100);
+    Traces traces = Traces.to(SimpleSpanProcessor.create(spans), "gateway", 100);
     serve(vertx, traces);
 
     Map<String, SpanData> byName =

@@ -38,7 +38,7 @@ public final class CaFile {
       Supplier<X509ExtendedTrustManager> authorities =
           LiveFile.open(
               file, pem -> Credentials.trust(file.toString(), Buffer.buffer(TextFile.toUtf8(pem))));
-      return new LiveTrustManager(authorities);
+      return new LiveTrustManager(authorities, null);
     } catch (UncheckedIOException e) {
       throw new TlsFileException(file + " can't be read", e);
     }

@@ -73,6 +73,7 @@ public final class LiveCredentials {
   private final LiveKeyManager keys;
   private final boolean asksForCertificates;
   private final Map<HttpServer, ServerSSLOptions> servers = new ConcurrentHashMap<>();
+  private final RejectedServers rejectedServers = new RejectedServers();
   private volatile Optional<X509ExtendedTrustManager> authorities;
   private volatile State state;
 
@@ -122,6 +123,11 @@ public final class LiveCredentials {
     return state;
   }
 
+  /** The server certificates that clients with these credentials have rejected recently. */
+  public List<RejectedServers.Rejection> rejectedServers() {
+    return rejectedServers.recent();
+  }
+
   /** Configures a client for TLS with these credentials and hostname verification. */
   public HttpClientOptions client(HttpClientOptions options) {
     common(options);
@@ -145,7 +151,8 @@ public final class LiveCredentials {
         .setSslHandshakeTimeout(HANDSHAKE_SECONDS);
     if (asksForCertificates) {
       options.setTrustOptions(
-          TrustOptions.wrap(new LiveTrustManager(() -> authorities.orElseThrow())));
+          TrustOptions.wrap(
+              new LiveTrustManager(() -> authorities.orElseThrow(), rejectedServers)));
     }
     CIPHERS.forEach(options::addEnabledCipherSuite);
   }

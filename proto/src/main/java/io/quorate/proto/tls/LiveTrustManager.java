@@ -6,13 +6,20 @@ import java.security.cert.X509Certificate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 
 /** Verifies each certificate against the current CAs. Thread-safe if the supplier is. */
 final class LiveTrustManager extends X509ExtendedTrustManager {
   private final Supplier<X509ExtendedTrustManager> present;
+  private final @Nullable RejectedServers rejections;
 
-  LiveTrustManager(Supplier<X509ExtendedTrustManager> present) {
+  /**
+   * @param rejections null where the caller of the handshake reports its failure
+   */
+  LiveTrustManager(
+      Supplier<X509ExtendedTrustManager> present, @Nullable RejectedServers rejections) {
     this.present = present;
+    this.rejections = rejections;
   }
 
   @Override
@@ -25,7 +32,17 @@ final class LiveTrustManager extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
       throws CertificateException {
-    present.get().checkServerTrusted(chain, authType, engine);
+    try {
+      present.get().checkServerTrusted(chain, authType, engine);
+    } catch (CertificateException e) {
+      if (rejections != null) {
+        rejections.rejected(engine.getPeerHost(), engine.getPeerPort(), chain[0], e);
+      }
+      throw e;
+    }
+    if (rejections != null) {
+      rejections.accepted(engine.getPeerHost(), engine.getPeerPort());
+    }
   }
 
   @Override

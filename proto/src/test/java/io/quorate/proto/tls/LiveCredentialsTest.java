@@ -85,6 +85,31 @@ class LiveCredentialsTest {
     HttpClientAgent client = client(credentials, new HttpClientOptions());
     assertThatThrownBy(() -> get(client, "127.0.0.2", port))
         .hasCauseInstanceOf(SSLHandshakeException.class);
+    assertThat(credentials.rejectedServers())
+        .singleElement()
+        .extracting(RejectedServers.Rejection::detail)
+        .asString()
+        .contains("is for [localhost, 127.0.0.1], not for 127.0.0.2");
+  }
+
+  @Test
+  void anUntrustedServerIsReportedUntilItIsTrusted() throws Exception {
+    int port = serve(credentialsOf("two-n1", "two-ca"));
+    install("one-n1", "one-ca");
+    LiveCredentials credentials = open();
+    HttpClientAgent client = client(credentials, new HttpClientOptions());
+    assertThatThrownBy(() -> get(client, port)).hasCauseInstanceOf(SSLHandshakeException.class);
+    assertThat(credentials.rejectedServers())
+        .singleElement()
+        .extracting(RejectedServers.Rejection::detail)
+        .asString()
+        .contains("authority two", "is not trusted");
+
+    install("two-n1", "two-ca");
+    credentials.look(Instant.now());
+    credentials.look(Instant.now());
+    assertThat(get(client, port)).startsWith("HTTP_2");
+    assertThat(credentials.rejectedServers()).isEmpty();
   }
 
   @Test

@@ -58,8 +58,7 @@ final class NodeReadiness {
     view.ifPresent(known -> membership(known, checks));
     view.ifPresent(known -> replicas(known, checks));
     // Always passes: a problem with the next certificate is only reported.
-    tls.ifPresent(
-        credentials -> checks.add(new Check("certificate", true, detail(credentials.state()))));
+    tls.ifPresent(credentials -> checks.add(new Check("certificate", true, detail(credentials))));
     return new Readiness(checks);
   }
 
@@ -81,9 +80,14 @@ final class NodeReadiness {
                 : listed ? "in the cluster's catalog" : missing));
   }
 
-  private static String detail(LiveCredentials.State state) {
-    String good = "good until " + state.expiresAt();
-    return state.refusal() == null ? good : good + "; the new files: " + state.refusal();
+  private static String detail(LiveCredentials credentials) {
+    LiveCredentials.State state = credentials.state();
+    StringBuilder text = new StringBuilder("good until " + state.expiresAt());
+    if (state.refusal() != null) {
+      text.append("; the new files: ").append(state.refusal());
+    }
+    credentials.rejectedServers().forEach(server -> text.append("; ").append(server.detail()));
+    return text.toString();
   }
 
   /** Log replay only blocks readiness at startup: during a later rebuild, other replicas serve. */
