@@ -290,7 +290,7 @@
   <profiles>
     <profile>
       <!--
-        A container image, built without Docker and pushed: mvn -DskipTests -Dimage=registry.example/quorate package.
+        A container image for amd64 and arm64, built without Docker and pushed: mvn -DskipTests -Dimage=registry.example/quorate package.
         With -Dimage.goal=buildTar it is written to target/jib-image.tar instead.
       -->
       <id>image</id>
@@ -301,6 +301,7 @@
       </activation>
       <properties>
         <image.goal>build</image.goal>
+        <jib.from.platforms>linux/amd64,linux/arm64</jib.from.platforms>
       </properties>
       <build>
         <plugins>
@@ -410,6 +411,19 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- Jib writes only one platform to a file. For the other one, add -Djib.from.platforms=linux/arm64. -->
+      <id>image-file</id>
+      <activation>
+        <property>
+          <name>image.goal</name>
+          <value>buildTar</value>
+        </property>
+      </activation>
+      <properties>
+        <jib.from.platforms>linux/amd64</jib.from.platforms>
+      </properties>
     </profile>
   </profiles>
 </project>

@@ -62,6 +62,7 @@ import io.quorate.storage.snapshot.CpuLoad;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -442,9 +443,8 @@ public final class StorageNode {
   }
 
   private static Future<Integer> notBound(String key, HostPort address, Throwable error) {
-    boolean isTaken = String.valueOf(error.getMessage()).contains("bind");
     return Future.failedFuture(
-        isTaken
+        error instanceof IOException
             ? new ConfigException(
                 key + ": can't listen on " + address + ": " + error.getMessage(), error)
             : error);

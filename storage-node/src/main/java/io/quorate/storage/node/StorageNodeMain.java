@@ -79,8 +79,14 @@ public final class StorageNodeMain {
 
   private static void run(NodeConfig config) {
     LOG.info("version {}, configuration: {}", SoftwareVersion.current(), config.settings());
-    StorageNode node = StorageNode.start(config);
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "stop"));
+    try {
+      StorageNode node = StorageNode.start(config);
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "stop"));
+    } catch (ConfigException e) {
+      // An address may become available later, and systemd does not restart after MISUSED.
+      LOG.error("{}", e.getMessage());
+      exit(e.getCause() instanceof IOException ? FAILED : MISUSED);
+    }
   }
 
   /**

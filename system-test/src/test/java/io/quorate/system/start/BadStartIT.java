@@ -49,7 +49,8 @@ final class BadStartIT {
       String address = "127.0.0.1:" + taken.getLocalPort();
       String node = elsewhere(config("n1")).replaceAll("data_dir: .*", "data_dir: fresh");
       assertThat(start("node", replace(LISTEN, node, "  listen: " + address)))
-          .contains("node.listen: can't listen on " + address, "Address already in use");
+          .contains("node.listen: can't listen on " + address, "Address already in use")
+          .doesNotContain("metrics_listen: can't");
       assertThat(start("node", replace(METRICS, node, "  metrics_listen: " + address)))
           .contains("node.metrics_listen: can't listen on " + address);
       String gateway = elsewhere(config("gateway"));
@@ -104,6 +105,10 @@ final class BadStartIT {
     Command.Ended ended = Command.run(line, cluster.distribution().environment(), DEADLINE);
     String said = ended.out() + ended.err();
     assertThat(ended.exitCode()).as(said).isNotZero();
+    // systemd restarts a server unless it exits with 2.
+    if (said.contains("can't listen on") || said.contains("unknown key")) {
+      assertThat(ended.exitCode()).as(said).isEqualTo(said.contains("unknown key") ? 2 : 1);
+    }
     assertThat(said).doesNotContain("\tat ");
     return said;
   }
