@@ -48,6 +48,15 @@ export function clock(date) {
   return date.toLocaleTimeString('en-GB', { timeZone: zone() === 'UTC' ? 'UTC' : undefined });
 }
 
+/**
+ * The instant that a restore reached, as a sentence after another one; empty for other jobs.
+ * @param {{state?: string, reached_at?: string | null, warning?: string | null}} job
+ */
+export function restoredState(job) {
+  if (job.state !== 'ok' || !job.reached_at) return '';
+  return ` The restored state is that of ${dateTime(job.reached_at)}${job.warning ? `, but ${job.warning}` : ''}.`;
+}
+
 /** Date and time in the chosen zone. @param {string} iso */
 export function dateTime(iso) {
   const date = new Date(iso);

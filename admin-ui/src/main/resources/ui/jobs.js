@@ -4,7 +4,7 @@
 import { html, nothing } from './vendor/lit/index.js';
 import { request } from './api.js';
 import { cancelAction, restartAction } from './commands.js';
-import { dateTime } from './format.js';
+import { dateTime, restoredState } from './format.js';
 import { Page } from './page.js';
 import { badge, skeleton, table } from './parts.js';
 
@@ -19,7 +19,7 @@ export function jobTable(jobs, cancel) {
     ['State', (job) => badge(job.state)],
     ['By', (job) => job.subject],
     ['Started', (job) => dateTime(job.started_at)],
-    ['Progress', (job) => job.error ?? job.progress ?? (job.ended_at ? `ended ${dateTime(job.ended_at)}` : '–'), 'whole'],
+    ['Progress', (job) => job.error ?? job.progress ?? (job.ended_at ? `ended ${dateTime(job.ended_at)}${restoredState(job) && `.${restoredState(job)}`}` : '–'), 'whole'],
   ];
   if (cancel) {
     columns.push(['Actions', (job) => (job.state === 'running'

@@ -17,7 +17,8 @@ import { ApiError, UI_HEADERS, errorOf } from './api.js';
  *   replicas: number, disk_free_bytes: number, disk_total_bytes: number, metrics_address: string, zone: string,
  *   maintenance: boolean, certificate_expires_at?: string | null, findings: Finding[]}} Node
  * @typedef {{job_id: string, kind: string, target: string, state: string, subject: string, started_at: string,
- *   ended_at: string | null, progress: string | null, restart: string | null, error: string | null, tenant: string | null}} Job
+ *   ended_at: string | null, progress: string | null, restart: string | null, error: string | null, tenant: string | null,
+ *   reached_at?: string | null, warning?: string | null}} Job
  * @typedef {{cluster_id: string, name: string, state: string, version: string, epoch: number, nodes: number,
  *   nodes_up: number, groups: number, groups_healthy: number, groups_serving: number, failures_tolerated: number}} Cluster
  * @typedef {{checked_at: string, cluster: Cluster, health: {state: string, findings: Finding[]}, nodes: Node[],

@@ -4,6 +4,7 @@
 
 import { LitElement, html, nothing } from './vendor/lit/index.js';
 import { isPassing, request } from './api.js';
+import { restoredState } from './format.js';
 import { icon } from './icons.js';
 import { copyButton, refusal } from './parts.js';
 import { asApiError } from './session.js';
@@ -117,7 +118,7 @@ export class Page extends LitElement {
       }
     }
     if (answer.error) this.failures = [...this.failures, `${title}: ${answer.error}`];
-    this.outcome = answer.error ? '' : `${title}: ${answer.state === 'cancelled' ? 'cancelled' : 'done'}.`;
+    this.outcome = answer.error ? '' : `${title}: ${answer.state === 'cancelled' ? 'cancelled' : 'done'}.${restoredState(answer)}`;
     await this.load();
     return answer;
   }
