@@ -155,6 +155,9 @@ public final class ImportCommand extends ResultCommand {
     }
     progress.clear();
     resumption.complete();
+    if (reader.line() == 0) {
+      shell.say("warning: " + in.name() + " has no records; check that its export succeeded");
+    }
     Report report =
         new Report(
             outcome.imported(),

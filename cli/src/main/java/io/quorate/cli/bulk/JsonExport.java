@@ -1,5 +1,6 @@
 package io.quorate.cli.bulk;
 
+import java.util.regex.Pattern;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * plain-text keys; etcd's is an object with the records in {@code kvs}. Not thread-safe.
  */
 final class JsonExport {
+  /** Tools that keep numbers as floating point write {@code 0.0}. */
+  private static final Pattern ZERO = Pattern.compile("0(\\.0*)?");
+
   private final JsonParser json;
   private final String name;
   private final boolean allowEmptyValues;
@@ -170,7 +174,7 @@ final class JsonExport {
     }
     hasValues |= value != null && value.length > 0;
     return new ForeignRecord(
-        key, value == null ? new byte[0] : value, leaseId, flags != null && !flags.equals("0"));
+        key, value == null ? new byte[0] : value, leaseId, flags != null && !ZERO.matcher(flags).matches());
   }
 
   /** Equal keys of different namespaces would overwrite each other. */

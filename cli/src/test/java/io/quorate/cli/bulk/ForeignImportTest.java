@@ -142,6 +142,15 @@ class ForeignImportTest {
     assertThat(gateway.store().size()).isZero();
   }
 
+  /** A failed export leaves an empty file, but so does the export of an empty tenant. */
+  @Test
+  void anEmptyFileGetsAWarning() throws IOException {
+    Cli.Result result = importJson("");
+
+    assertThat(result.code()).isZero();
+    assertThat(result.err()).contains("has no records; check that its export succeeded");
+  }
+
   @Test
   void emptyValuesCanBeAllowed() throws IOException {
     String file = write(json(ETCD.replace(",'value':'MQ=='", "")));
