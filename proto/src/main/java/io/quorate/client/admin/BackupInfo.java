@@ -90,7 +90,18 @@ public record BackupInfo(
   public record Tenant(
       String name,
       @Schema("The tenant's id, which prefixes its stored keys") int tenantId,
-      int shards) {}
+      int shards,
+      @Schema("The groups that held its shards; empty from an earlier version")
+          List<String> groups) {
+    public Tenant {
+      groups = Lists.copyOrEmpty(groups);
+    }
+
+    /** Creates a tenant whose groups are not recorded. */
+    public Tenant(String name, int tenantId, int shards) {
+      this(name, tenantId, shards, List.of());
+    }
+  }
 
   /** The keys of one group as of one revision; for {@code meta}, the catalog. */
   public record Part(

@@ -51,10 +51,13 @@ final class BackupStores {
       long startedAtMs,
       List<String> deleted,
       CatalogTransaction catalog) {
-    var unused =
-        update(
-            catalog,
-            store -> store.setLastBackupAtMs(Math.max(store.getLastBackupAtMs(), startedAtMs)));
+    catalog
+        .findTenant(work.getTenant().getName())
+        .filter(
+            tenant ->
+                work.getGroup().isEmpty() && tenant.getTenantId() == work.getTenant().getTenantId())
+        .ifPresent(
+            tenant -> catalog.put(tenant.toBuilder().setLastBackupAtMs(startedAtMs).build()));
     String scheduled = CatalogKeys.scheduledBackups(work.getTenant().getTenantId());
     deleted.forEach(backupId -> catalog.delete(scheduled + backupId));
     if (work.getKeep() > 0 && work.hasCut()) {

@@ -62,7 +62,7 @@ record Archive(BackupStore store, String clusterId, String groupId) {
 
   /** The archive's directory, whose name can't collide with a backup id. */
   String directory() {
-    return "changes." + BackupId.clusterDigits(clusterId) + "." + groupId;
+    return "archive.v2." + BackupId.clusterDigits(clusterId) + "." + groupId;
   }
 
   /** The segments that end at that time or later. */

@@ -114,7 +114,10 @@ final class ArchiveWriter {
       return;
     }
     HistoryPoint from = resumed.orElseGet(() -> restart(view, nowMs));
-    Segment segment = new Segment(Math.min(segmentStartMs, nowMs), nowMs, from, to);
+    // After a gap, the segment does not have what the group did since the previous one.
+    boolean hasGap = resumed.isEmpty() && from.getRevision() > 0;
+    long startMs = hasGap ? nowMs : Math.min(segmentStartMs, nowMs);
+    Segment segment = new Segment(startMs, nowMs, from, to);
     long clockLagMs = System.currentTimeMillis() - group.nowMs();
     archive.write(segment, view, clockLagMs, throttle, cancelled);
     // The store may have been unmounted meanwhile: then the changes are written again.
@@ -142,7 +145,10 @@ final class ArchiveWriter {
       listing = archive.list(fromMs - Archive.CLOCK_SLACK_MS);
       for (Segment segment : listing.segments()) {
         if (Segment.isOwn(view, segment.to())) {
-          own = Optional.of(segment.to());
+          own =
+              Optional.of(
+                  own.filter(known -> known.getRevision() > segment.to().getRevision())
+                      .orElse(segment.to()));
           isBranch = false;
         } else {
           isBranch |= isForeign(view, segment.to());

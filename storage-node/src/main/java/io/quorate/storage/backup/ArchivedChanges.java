@@ -56,6 +56,11 @@ final class ArchivedChanges {
     return chain;
   }
 
+  /** Whether one unbroken chain leads from the backup to a point. */
+  boolean reaches(HistoryPoint point) throws IOException {
+    return pathTo(point).isPresent();
+  }
+
   /** When a tenant's removal began, if it is among the changes that were passed on. */
   Optional<Long> removedAtMs(int tenantId) {
     return Optional.ofNullable(removals.get(tenantId)).map(Removal::atMs);

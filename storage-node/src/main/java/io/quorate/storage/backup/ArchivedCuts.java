@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /**
  * The periodic cuts after a backup, from the archive of {@code meta}. They map a time to a state of
@@ -42,6 +42,11 @@ final class ArchivedCuts {
    * @param segment where it is recorded
    */
   record CutSpan(Cut cut, long untilMs, Segment segment) {}
+
+  /** A test of a cut, which may read files. */
+  interface CutTest {
+    boolean test(Cut cut) throws IOException;
+  }
 
   ArchivedCuts(BackupStore store, BackupInfo backup) throws IOException {
     archive = new Archive(store, backup.clusterId(), CatalogKeys.GROUP);
@@ -67,10 +72,8 @@ final class ArchivedCuts {
    * Returns the cut that was seen last among those that are taken at or before a time.
    *
    * @param segments in the order of their end times
-   * @param isUsable whether a cut counts
    */
-  Optional<CutSpan> last(List<Segment> segments, long ms, Predicate<Cut> isUsable)
-      throws IOException {
+  Optional<CutSpan> last(List<Segment> segments, long ms) throws IOException {
     Optional<CutSpan> best = Optional.empty();
     for (int i = Math.min(segments.size(), endOfSearch(segments, ms)) - 1; i >= 0; i--) {
       long seenMs = best.map(span -> Math.min(ms, span.untilMs())).orElse(0L);
@@ -79,13 +82,28 @@ final class ArchivedCuts {
       }
       for (CutSpan span : read(segments.get(i))) {
         if (span.cut().getAtMs() <= ms
-            && best.filter(known -> known.untilMs() >= span.untilMs()).isEmpty()
-            && isUsable.test(span.cut())) {
+            && best.filter(known -> known.untilMs() >= span.untilMs()).isEmpty()) {
           best = Optional.of(span);
         }
       }
     }
     return best;
+  }
+
+  /**
+   * Returns the last cut of a branch that passes a test, in the order of the log, not of clocks.
+   */
+  Optional<CutSpan> newest(List<Segment> branch, CutTest isUsable) throws IOException {
+    for (int i = branch.size() - 1; i >= 0; i--) {
+      List<CutSpan> spans = read(branch.get(i));
+      Collections.reverse(spans);
+      for (CutSpan span : spans) {
+        if (isUsable.test(span.cut())) {
+          return Optional.of(span);
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /**

@@ -117,19 +117,16 @@ public final class Archiver {
     if (known != null && (!leads || known.group != group || !known.storeId.equals(storeId))) {
       remove(groupId);
     }
+    if (intervalMs > 0 && !led.containsKey(groupId)) {
+      // A replica that is elected must not compact what the previous leader has not archived.
+      group.keepHistoryFrom(ArchiveWriter.READER, group.machine().position().compactRevision());
+    }
     if (!leads) {
       return;
     }
     long nowMs = System.currentTimeMillis();
     LedGroup current =
-        led.computeIfAbsent(
-            groupId,
-            unused -> {
-              // Changes that the previous leader has not archived must not be compacted yet.
-              long oldest = group.machine().position().compactRevision();
-              group.keepHistoryFrom(ArchiveWriter.READER, oldest);
-              return new LedGroup(group, view.getCluster(), nowMs);
-            });
+        led.computeIfAbsent(groupId, unused -> new LedGroup(group, view.getCluster(), nowMs));
     if (nowMs - current.writer.archivedMs() > intervalMs + LONGEST_LAG_MS
         || current.backlog() > LONGEST_LAG_REVISIONS) {
       group.releaseHistory(ArchiveWriter.READER);
@@ -158,7 +155,6 @@ public final class Archiver {
     LedGroup ended = led.remove(groupId);
     if (ended != null) {
       ended.hasEnded = true;
-      ended.group.releaseHistory(ArchiveWriter.READER);
     }
   }
 
@@ -177,9 +173,6 @@ public final class Archiver {
       }
       current.failure = failure;
     } finally {
-      if (current.hasEnded && !led.containsKey(current.group.groupId())) {
-        current.group.releaseHistory(ArchiveWriter.READER);
-      }
       current.isBusy = false;
     }
   }

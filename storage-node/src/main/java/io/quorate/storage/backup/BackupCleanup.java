@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * and the backups that a schedule does not retain. It deletes only what the catalog records as its
  * own, so a copy of the cluster leaves the original's later backups alone. Blocks.
  */
-record BackupCleanup(BackupStore store, BackupRecords records, CatalogView catalog) {
+record BackupCleanup(BackupStore store, BackupRecords records, Supplier<CatalogView> catalog) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupCleanup.class);
 
   /** Bounds the catalog transaction that forgets them; the next backup deletes more. */
@@ -43,11 +44,20 @@ record BackupCleanup(BackupStore store, BackupRecords records, CatalogView catal
     try {
       Set<String> present = new HashSet<>(store.backupIds());
       present.forEach(this::deleteIfAbandoned);
-      List<String> expired = expired(job, present, gone);
+      records.scheduled(job.getBackup().getTenant().getTenantId()).stream()
+          .map(ScheduledBackup::getBackupId)
+          .filter(backupId -> !present.contains(backupId))
+          .forEach(gone::add);
+      List<String> expired = expired(job, present);
       if (!expired.isEmpty()) {
         var unused = store.verify(job.getBackup().getBackupId(), throttle, cancelled);
+        // That can take long, and meanwhile the schedule may have been changed.
+        expired = expired(job, present);
       }
       for (String backupId : expired) {
+        if (catalog.get().getJobsList().stream().anyMatch(one -> BackupWorks.uses(one, backupId))) {
+          continue;
+        }
         BackupStore.throwIfCancelled(cancelled);
         store.cleanUp(
             () -> {
@@ -67,21 +77,17 @@ record BackupCleanup(BackupStore store, BackupRecords records, CatalogView catal
 
   private void deleteIfAbandoned(String backupId) {
     BackupId.parse(backupId)
-        .filter(id -> id.isOf(catalog.getCluster().getClusterId()))
+        .filter(id -> id.isOf(catalog.get().getCluster().getClusterId()))
         .filter(id -> records.isAbandoned(backupId, id.jobId()))
         .ifPresent(id -> store.cleanUp(() -> store.deleteIfIncomplete(backupId)));
   }
 
-  /**
-   * The backups that the tenant's current schedule does not keep.
-   *
-   * @param gone receives the recorded ones that somebody else has deleted
-   */
-  private List<String> expired(JobRecord job, Set<String> present, List<String> gone) {
+  /** The backups that the tenant's current schedule does not keep. */
+  private List<String> expired(JobRecord job, Set<String> present) {
     BackupWork work = job.getBackup();
     TenantRecord tenant = work.getTenant();
     Optional<BackupSchedule> schedule =
-        catalog.getTenantsList().stream()
+        catalog.get().getTenantsList().stream()
             .filter(one -> one.getTenantId() == tenant.getTenantId() && one.hasBackupSchedule())
             .map(TenantRecord::getBackupSchedule)
             .findFirst();
@@ -89,27 +95,22 @@ record BackupCleanup(BackupStore store, BackupRecords records, CatalogView catal
       return List.of();
     }
     List<ScheduledBackup> made = new ArrayList<>(ofEarlierVersions(tenant, present));
-    for (ScheduledBackup recorded : records.scheduled(tenant.getTenantId())) {
-      if (present.contains(recorded.getBackupId())) {
-        made.add(recorded);
-      } else {
-        gone.add(recorded.getBackupId());
-      }
-    }
+    records.scheduled(tenant.getTenantId()).stream()
+        .filter(recorded -> present.contains(recorded.getBackupId()))
+        .forEach(made::add);
     made.removeIf(backup -> backup.getBackupId().equals(work.getBackupId()));
     made.sort(Comparator.comparingLong(ScheduledBackup::getCreatedAtMs).reversed());
     // The verified backup counts as the newest, also if a clock was set back.
     made.add(0, scheduled(work.getBackupId(), job.getStartedAtMs()));
     return Retention.expired(made, schedule.get(), Instant.now()).stream()
         .map(ScheduledBackup::getBackupId)
-        .filter(id -> catalog.getJobsList().stream().noneMatch(one -> BackupWorks.uses(one, id)))
         .limit(MAX_DELETED)
         .toList();
   }
 
   /** The scheduled backups that versions without these records made, from their manifests. */
   private List<ScheduledBackup> ofEarlierVersions(TenantRecord tenant, Set<String> present) {
-    String clusterId = catalog.getCluster().getClusterId();
+    String clusterId = catalog.get().getCluster().getClusterId();
     return present.stream()
         .filter(
             backupId ->

@@ -6,6 +6,7 @@ import io.quorate.internal.v1.BackupPart;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.group.Group;
@@ -15,6 +16,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -37,11 +40,12 @@ public record BackupCompletion(BackupWriter writer, Witness witness) {
   /**
    * Completes a backup whose groups have written their parts, and cleans up the store.
    *
-   * @param catalog the current catalog: schedules may have changed since the backup began
+   * @param catalogs supplies the current catalog: schedules and jobs change while this runs
    * @return the schedule's earlier backups that are not in the store any more
    */
-  public List<String> complete(JobRecord job, Group meta, CatalogView catalog) {
+  public List<String> complete(JobRecord job, Group meta, Supplier<CatalogView> catalogs) {
     BackupStore.throwIfCancelled(writer.cancelled());
+    CatalogView catalog = catalogs.get();
     BackupWork work = job.getBackup();
     List<BackupPart> parts = new ArrayList<>(work.getPartsList());
     if (work.getTenant().getShards() == 0 && work.getGroup().isEmpty()) {
@@ -52,7 +56,7 @@ public record BackupCompletion(BackupWriter writer, Witness witness) {
     parts.forEach(part -> sums.put(part.getFile(), part.getSha256().toByteArray()));
     writer.store().complete(manifest(job, parts, catalog), sums);
     writer.store().requireIdentity();
-    return new BackupCleanup(writer.store(), new BackupRecords(meta), catalog)
+    return new BackupCleanup(writer.store(), new BackupRecords(meta), catalogs)
         .after(job, writer.throttle(), writer.cancelled());
   }
 
@@ -85,6 +89,12 @@ public record BackupCompletion(BackupWriter writer, Witness witness) {
                     one ->
                         one.getCreatedAtMs()
                             <= (work.hasCut() ? work.getCut().getAtMs() : job.getStartedAtMs()));
+    Map<Integer, List<String>> groups =
+        catalog.getRoutesList().stream()
+            .collect(
+                Collectors.groupingBy(
+                    ShardRangeRecord::getTenantId,
+                    Collectors.mapping(ShardRangeRecord::getGroupId, Collectors.toList())));
     return new BackupInfo(
         BackupInfo.FORMAT,
         work.getBackupId(),
@@ -97,7 +107,15 @@ public record BackupCompletion(BackupWriter writer, Witness witness) {
         work.getKeep() > 0,
         parts.stream().map(BackupCompletion::info).toList(),
         tenants
-            .map(one -> new BackupInfo.Tenant(one.getName(), one.getTenantId(), one.getShards()))
+            .map(
+                one ->
+                    new BackupInfo.Tenant(
+                        one.getName(),
+                        one.getTenantId(),
+                        one.getShards(),
+                        groups.getOrDefault(one.getTenantId(), List.of()).stream()
+                            .distinct()
+                            .toList()))
             .toList(),
         work.getGroup().isEmpty() ? null : work.getGroup(),
         work.hasCut() ? Instant.ofEpochMilli(work.getCut().getAtMs()).toString() : null,

@@ -7,7 +7,9 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Converts between a backup's consistent cut and its form in the manifest. Pure. */
 public final class BackupCuts {
@@ -37,6 +39,37 @@ public final class BackupCuts {
                         group.getValue().getRevision(),
                         HexFormat.of().toHexDigits(group.getValue().getHistoryId())))
             .toList();
+  }
+
+  /**
+   * Leaves out the parts without keys of a tenant, so that its restore does not depend on the
+   * archives of other groups.
+   *
+   * @param tenantId by its id in the backup; 0, or one whose groups are not recorded, keeps all
+   */
+  public static BackupInfo narrowed(BackupInfo backup, int tenantId) {
+    Set<String> groups =
+        backup.tenants().stream()
+            .filter(tenant -> tenant.tenantId() == tenantId)
+            .flatMap(tenant -> tenant.groups().stream())
+            .collect(Collectors.toSet());
+    return groups.isEmpty()
+        ? backup
+        : new BackupInfo(
+            backup.format(),
+            backup.backupId(),
+            backup.clusterId(),
+            backup.tenant(),
+            backup.shards(),
+            backup.createdAt(),
+            backup.keys(),
+            backup.sizeBytes(),
+            backup.scheduled(),
+            backup.parts().stream().filter(part -> groups.contains(part.groupId())).toList(),
+            backup.tenants(),
+            backup.group(),
+            backup.stateAt(),
+            backup.history());
   }
 
   /** The parts with the keys of tenants. */

@@ -10,6 +10,7 @@ import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.config.BackupConfig;
 import io.quorate.storage.snapshot.BackgroundThrottle;
 import io.quorate.storage.snapshot.SnapshotDamagedException;
@@ -82,13 +83,18 @@ public final class BackupStore implements StoredBackups {
 
   /** Opens the configured store; if none is configured, every use fails with an explanation. */
   public BackupStore(BackupConfig config) {
-    this.encryption = new Encryption(config.keys());
-    this.files =
+    this(
         config
             .directory()
             .<BackupFiles>map(DirectoryFiles::new)
             .or(() -> config.bucket().map(S3Files::new))
-            .orElse(null);
+            .orElse(null),
+        config.keys());
+  }
+
+  BackupStore(@Nullable BackupFiles files, MasterKeySource keys) {
+    this.files = files;
+    this.encryption = new Encryption(keys);
   }
 
   BackupFiles files() {

@@ -7,9 +7,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
@@ -61,16 +59,17 @@ public final class PointInTime {
    * Returns the state at a time, or at {@link #LATEST}.
    *
    * @param tenantId the one tenant that is restored, by its id in the backup; 0: all
+   * @param isUpgraded whether all nodes that may apply the changes can read segments
    * @throws QuorateException ARCHIVE_INCOMPLETE, or a failure of the store
    */
-  public Target find(long ms, int tenantId) {
+  public Target find(long ms, int tenantId, boolean isUpgraded) {
     return store.access(
         () -> {
           ArchivedCuts cuts = new ArchivedCuts(store, backup);
           Optional<Cut> cut = ms == LATEST ? latest(cuts) : at(cuts, ms);
           return cut.isPresent()
               ? new Target(verified(cut.get(), ms, tenantId), true)
-              : new Target(verified(byClocks(ms), ms, tenantId), isOfOneGroup());
+              : new Target(verified(byClocks(ms, isUpgraded), ms, tenantId), isOfOneGroup());
         });
   }
 
@@ -100,10 +99,9 @@ public final class PointInTime {
       throw beforeBackup(ms);
     }
     Optional<ArchivedCuts.CutSpan> span =
-        cuts.last(cuts.leadingTo(ownHistory), ms, cut -> true)
-            .filter(own -> ms - own.untilMs() <= PRECISION_MS);
+        cuts.last(cuts.leadingTo(ownHistory), ms).filter(own -> ms - own.untilMs() <= PRECISION_MS);
     if (span.isEmpty()) {
-      span = cuts.last(cuts.chain().segments(), ms, cut -> true);
+      span = cuts.last(cuts.chain().segments(), ms);
       if (span.isPresent()) {
         cuts.requireNoRival(span.get());
       } else if (saved.isEmpty()) {
@@ -129,17 +127,8 @@ public final class PointInTime {
       throw tooFar();
     }
     List<Segment> own = cuts.leadingTo(ownHistory);
-    List<Segment> segments = own.isEmpty() ? cuts.chain().segments() : own;
-    // Groups archive at different moments, so the newest cuts may be ahead of some of them.
-    Map<String, Long> archived = new HashMap<>();
-
-    for (BackupInfo.Part part : BackupCuts.dataParts(backup)) {
-      SegmentChain chain = new ArchivedChanges(store, backup, part).chain();
-      // After a gap no cut is too new, so that the newest one is refused instead of passed over.
-      archived.put(part.groupId(), chain.isBroken() ? Long.MAX_VALUE : chain.lastRevision());
-    }
-    Optional<ArchivedCuts.CutSpan> span =
-        cuts.last(segments, LATEST, cut -> isArchived(cut, archived));
+    List<Segment> segments = own.isEmpty() ? cuts.chain().newestBranch() : own;
+    Optional<ArchivedCuts.CutSpan> span = newestArchived(cuts, segments);
     if (span.isPresent() && own.isEmpty()) {
       cuts.requireNoRival(span.get());
     }
@@ -155,20 +144,59 @@ public final class PointInTime {
     return Optional.of(reached);
   }
 
-  private static boolean isArchived(Cut cut, Map<String, Long> archived) {
-    return archived.entrySet().stream()
-        .allMatch(group -> cut.getGroupsOrThrow(group.getKey()).getRevision() <= group.getValue());
+  /** Groups archive at different moments, so the newest cuts may be ahead of some of them. */
+  private Optional<ArchivedCuts.CutSpan> newestArchived(ArchivedCuts cuts, List<Segment> branch)
+      throws IOException {
+    Optional<ArchivedCuts.CutSpan> span = cuts.newest(branch, cut -> true);
+    for (BackupInfo.Part part : BackupCuts.dataParts(backup)) {
+      ArchivedChanges changes = new ArchivedChanges(store, backup, part);
+      if (span.isPresent() && !changes.reaches(span.get().cut().getGroupsOrThrow(part.groupId()))) {
+        if (changes.chain().isBroken() || changes.chain().isTruncated()) {
+          throw changes.unreachable();
+        }
+        Cut ahead = span.get().cut();
+        span =
+            cuts.newest(
+                branch,
+                cut ->
+                    isNotAfter(cut, ahead)
+                        && changes.reaches(cut.getGroupsOrThrow(part.groupId())));
+      }
+    }
+    return span;
+  }
+
+  private static boolean isNotAfter(Cut cut, Cut other) {
+    return cut.getGroupsMap().entrySet().stream()
+        .allMatch(
+            group ->
+                group.getValue().getRevision()
+                    <= other.getGroupsOrThrow(group.getKey()).getRevision());
   }
 
   /** Each group's revision by its own clock, at the earliest of the times that they reach. */
-  private Cut byClocks(long ms) throws IOException {
+  private Cut byClocks(long ms, boolean isUpgraded) throws IOException {
     Cut.Builder cut = Cut.newBuilder().setAtMs(ms);
     for (BackupInfo.Part part : BackupCuts.dataParts(backup)) {
-      LegacyArchive.Reached reached =
-          new LegacyArchive(new Archive(store, backup.clusterId(), part.groupId()))
-              .revisionAt(part.revision(), store.savedMs(backup, part), ms);
-      cut.putGroups(part.groupId(), Segment.point(reached.revision(), 0))
-          .setAtMs(Math.min(cut.getAtMs(), reached.ms()));
+      // During an upgrade, upgraded leaders write segments before there are cuts.
+      ArchivedChanges changes = new ArchivedChanges(store, backup, part);
+      List<Segment> later = ms == LATEST ? changes.chain().newestBranch() : List.of();
+      if (ms == LATEST && changes.chain().isBroken()) {
+        throw changes.unreachable();
+      } else if (later.isEmpty()) {
+        LegacyArchive.Reached reached =
+            new LegacyArchive(new Archive(store, backup.clusterId(), part.groupId()))
+                .revisionAt(part.revision(), store.savedMs(backup, part), ms);
+        cut.putGroups(part.groupId(), Segment.point(reached.revision(), 0))
+            .setAtMs(Math.min(cut.getAtMs(), reached.ms()));
+      } else if (isUpgraded) {
+        Segment last = later.get(later.size() - 1);
+        cut.putGroups(part.groupId(), last.to()).setAtMs(Math.min(cut.getAtMs(), last.endMs()));
+      } else {
+        throw ErrorCode.ARCHIVE_INCOMPLETE.error(
+            "some nodes can't read the newest changes of group %s: finish the upgrade, or choose a time before it"
+                .formatted(part.groupId()));
+      }
     }
     return cut.build();
   }

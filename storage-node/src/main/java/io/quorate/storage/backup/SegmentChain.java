@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -82,13 +83,26 @@ final class SegmentChain {
     return listing.segments().stream().filter(parents::containsKey).toList();
   }
 
-  /** Whether the newest segment is beyond a gap, or belongs to another history. */
+  /**
+   * Whether the newest segment is beyond a gap, or continues a history that replaced this one. A
+   * copy of the cluster that was already running at the start is neither.
+   */
   boolean isBroken() {
-    return listing.segments().stream()
-        .reduce((a, b) -> b)
-        .filter(newest -> !parents.containsKey(newest) && newest.endMs() > startMs)
-        .filter(newest -> !newest.to().equals(start))
-        .isPresent();
+    Map<HistoryPoint, Segment> byEnd = new HashMap<>();
+    listing.segments().forEach(segment -> byEnd.put(segment.to(), segment));
+    Segment newest = listing.segments().stream().reduce((a, b) -> b).orElse(null);
+    if (newest == null
+        || parents.containsKey(newest)
+        || newest.endMs() <= startMs
+        || newest.to().equals(start)) {
+      return false;
+    }
+    for (Segment earlier = newest; earlier != null; earlier = byEnd.remove(earlier.from())) {
+      if (earlier.startMs() < startMs && startMs < earlier.endMs()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Whether the archive has later segments than fit into memory. */
@@ -96,9 +110,15 @@ final class SegmentChain {
     return listing.isTruncated();
   }
 
-  /** The last revision of the branch that was archived most recently. */
-  long lastRevision() {
-    return segments().stream().reduce((a, b) -> b).map(Segment::to).orElse(start).getRevision();
+  /** The segments of the branch that was archived most recently. */
+  List<Segment> newestBranch() {
+    Set<Segment> continued =
+        parents.values().stream().flatMap(Optional::stream).collect(Collectors.toSet());
+    return segments().stream()
+        .filter(segment -> !continued.contains(segment))
+        .reduce((a, b) -> b)
+        .map(this::pathTo)
+        .orElse(List.of());
   }
 
   /** The segments from the start to that one, which must be among {@link #segments}. */

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /**
@@ -49,15 +50,17 @@ record BackupCopier(
   void copy(
       Group group,
       JobRecord job,
-      CatalogView view,
+      Supplier<CatalogView> catalog,
       BooleanSupplier cancelled,
       LongAdder copied,
       BackupStep.Builder result) {
     store.requireIdentity();
+    CatalogView view = catalog.get();
     BackupWork work = BackupWorks.current(job);
     BackupWriter writer = new BackupWriter(store, nodeId, throttle, cancelled, copied);
     if (!work.getRestore() && isMeta(group)) {
-      result.addAllDeletedBackups(new BackupCompletion(writer, witness).complete(job, group, view));
+      result.addAllDeletedBackups(
+          new BackupCompletion(writer, witness).complete(job, group, catalog));
     } else if (!work.getRestore()) {
       result.setPart(writer.write(work, group, view));
     } else if (isMeta(group)) {

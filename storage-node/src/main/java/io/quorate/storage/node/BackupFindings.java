@@ -1,7 +1,5 @@
 package io.quorate.storage.node;
 
-import io.quorate.internal.v1.BackupSchedule;
-import io.quorate.internal.v1.BackupStoreRecord;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.TenantRecord;
@@ -75,18 +73,24 @@ final class BackupFindings {
    */
   static List<Finding> ofCatalog(CatalogView view, boolean isArchiving, long nowMs) {
     List<Finding> findings = new ArrayList<>();
-    BackupStoreRecord store = view.getCluster().getBackupStore();
-    if (isArchiving
-        && store.getLastBackupAtMs() > 0
-        && store.getLastBackupAtMs() < store.getArchiveGapAtMs()) {
-      findings.add(
-          Findings.warning(
-              "archive_gap",
-              "The archive was interrupted at %s, and no backup is newer: later times may not be restorable."
-                  .formatted(Instant.ofEpochMilli(store.getArchiveGapAtMs())),
-              "Make a new backup: quorate backup create --cluster"));
+    long gapAtMs = view.getCluster().getBackupStore().getArchiveGapAtMs();
+    boolean isClusterSaved =
+        view.getTenantsList().stream()
+            .anyMatch(tenant -> tenant.getShards() == 0 && tenant.getLastBackupAtMs() >= gapAtMs);
+    if (isArchiving && !isClusterSaved) {
+      tenants(
+              view,
+              tenant -> tenant.getLastBackupAtMs() > 0 && tenant.getLastBackupAtMs() < gapAtMs)
+          .ifPresent(
+              names ->
+                  findings.add(
+                      Findings.warning(
+                          "archive_gap",
+                          "The archive was interrupted at %s. Later times may not be restorable from the backups of %s, which are older."
+                              .formatted(Instant.ofEpochMilli(gapAtMs), names),
+                          "Back up these tenants, or all of them: quorate backup create --cluster")));
     }
-    tenants(view, BackupSchedule::getFailed)
+    tenants(view, tenant -> tenant.getBackupSchedule().getFailed())
         .ifPresent(
             names ->
                 findings.add(
@@ -96,7 +100,11 @@ final class BackupFindings {
                             + names
                             + ".",
                         "Remove the cause that the job names: quorate job list")));
-    tenants(view, schedule -> nowMs - schedule.getNextAtMs() > OVERDUE_MS)
+    tenants(
+            view,
+            tenant ->
+                tenant.hasBackupSchedule()
+                    && nowMs - tenant.getBackupSchedule().getNextAtMs() > OVERDUE_MS)
         .ifPresent(
             names ->
                 findings.add(
@@ -107,12 +115,12 @@ final class BackupFindings {
     return findings;
   }
 
-  /** Names some of the tenants whose schedules match; empty if none does. */
-  private static Optional<String> tenants(CatalogView view, Predicate<BackupSchedule> matches) {
+  /** Names some of the tenants that match; empty if none does. */
+  private static Optional<String> tenants(CatalogView view, Predicate<TenantRecord> matches) {
     List<String> names =
         view.getTenantsList().stream()
-            .filter(tenant -> tenant.hasBackupSchedule() && tenant.getRemoveAtMs() == 0)
-            .filter(tenant -> matches.test(tenant.getBackupSchedule()))
+            .filter(tenant -> tenant.getRemoveAtMs() == 0)
+            .filter(matches)
             .map(TenantRecord::getName)
             .toList();
     if (names.isEmpty()) {

@@ -229,7 +229,7 @@ final class BackupSteps {
         step.isDue = true;
         return;
       }
-      copier.copy(group, job, catalog, cancelled, step.copied, result);
+      copier.copy(group, job, () -> catalog, cancelled, step.copied, result);
       LOG.info("backup step done job={} group={}", key.jobId(), key.groupId());
       end(step, result);
     } catch (CancellationException e) {

@@ -69,7 +69,7 @@ record RestoreStart(
       return false;
     }
     recordCutSoon.run();
-    return !new PointInTime(store, backup, archiver.ownHistory(), () -> false).isArchived(untilMs);
+    return !pointInTime(work, backup, () -> false).isArchived(untilMs);
   }
 
   /**
@@ -90,7 +90,7 @@ record RestoreStart(
       // Gateways reject this too, except those of earlier versions.
       throw QuorateException.invalid("a group's backup can only be restored in place");
     }
-    PointInTime.Target target = target(work, backup, cancelled);
+    PointInTime.Target target = target(work, backup, view, cancelled);
     result.setCut(target.cut()).setByClocks(!target.isConsistent());
     target
         .cut()
@@ -126,7 +126,8 @@ record RestoreStart(
   }
 
   /** The state to restore. It names no groups if it is the backup's, so no changes are applied. */
-  private PointInTime.Target target(BackupWork work, BackupInfo backup, BooleanSupplier cancelled) {
+  private PointInTime.Target target(
+      BackupWork work, BackupInfo backup, CatalogView view, BooleanSupplier cancelled) {
     if (work.getUntilMs() == 0) {
       Optional<Cut> saved = BackupCuts.of(backup);
       long savedMs =
@@ -135,12 +136,23 @@ record RestoreStart(
           Cut.newBuilder().setAtMs(savedMs).build(),
           saved.isPresent() || BackupCuts.dataParts(backup).size() == 1);
     }
-    int tenantId =
-        work.getTenant().getShards() == 0
-            ? 0
-            : BackupReader.source(backup, work.getSource()).tenantId();
-    return new PointInTime(store, backup, archiver.ownHistory(), cancelled)
-        .find(work.getUntilMs(), tenantId);
+    return pointInTime(work, backup, cancelled)
+        .find(work.getUntilMs(), tenantId(work, backup), FormatLevel.RECOVERY.isActiveIn(view));
+  }
+
+  private PointInTime pointInTime(BackupWork work, BackupInfo backup, BooleanSupplier cancelled) {
+    return new PointInTime(
+        store,
+        BackupCuts.narrowed(backup, tenantId(work, backup)),
+        archiver.ownHistory(),
+        cancelled);
+  }
+
+  /** The restored tenant's id in the backup; 0 if all tenants are restored. */
+  private static int tenantId(BackupWork work, BackupInfo backup) {
+    return work.getTenant().getShards() == 0
+        ? 0
+        : BackupReader.source(backup, work.getSource()).tenantId();
   }
 
   /** Names or name prefixes of the records of the tenants that a backup holds completely. */

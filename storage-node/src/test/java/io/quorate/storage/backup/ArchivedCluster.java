@@ -10,12 +10,14 @@ import io.quorate.proto.op.Operation;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.group.Group;
+import io.quorate.storage.node.TestCluster;
 import io.quorate.storage.snapshot.BackgroundThrottle;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -39,8 +41,16 @@ final class ArchivedCluster implements AutoCloseable {
     this.nowMs = startMs;
     for (String groupId : List.of(META, "g1", "g2")) {
       Group group = GroupHarness.group(directory.resolve(groupId), () -> false, () -> nowMs);
-      group.markTime();
       groups.put(groupId, group);
+      // The first mark is written in the background, and must be there before the clock moves.
+      var unused =
+          TestCluster.eventually(
+              20_000,
+              "a time mark",
+              () -> {
+                group.markTime();
+                return Objects.requireNonNull(group.machine().lastTimeMark());
+              });
     }
     elect();
   }
@@ -156,7 +166,7 @@ final class ArchivedCluster implements AutoCloseable {
         0,
         false,
         parts,
-        List.of(),
+        List.of(new BackupInfo.Tenant("only-g1", 7, 1, List.of("g1"))),
         null,
         now,
         BackupCuts.history(cut));

@@ -2,9 +2,11 @@ package io.quorate.storage.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.BackupPart;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Operation;
@@ -19,6 +21,7 @@ import io.quorate.storage.snapshot.BackgroundThrottle;
 import io.quorate.storage.snapshot.SnapshotReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +31,57 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ArchiverTest {
   @TempDir Path directory;
+
+  /** The group's leader was upgraded after the backup, and the other nodes were not. */
+  @Test
+  void changesThatWereArchivedDuringAnUpgradeAreNotLeftOut() throws Exception {
+    BackupStore store = new BackupStore(new DirectoryFiles(directory), MasterKeySource.NONE);
+    try (Group group = GroupHarness.group(directory.resolve("group"), () -> false)) {
+      BackupPart part =
+          new BackupWriter(
+                  store, "n1", BackgroundThrottle.unlimited(), () -> false, new LongAdder())
+              .write(
+                  BackupWork.newBuilder().setBackupId("b").build(),
+                  group,
+                  CatalogView.getDefaultInstance());
+      BackupInfo backup =
+          new BackupInfo(
+              2,
+              "b",
+              "c1c2c3c4",
+              "a",
+              1,
+              Instant.now().toString(),
+              0,
+              0,
+              false,
+              List.of(new BackupInfo.Part(part.getFile(), "g1", 0, 0, part.getRevision(), 0, 0)),
+              List.of());
+      byte[] key = {'k'};
+      var unused =
+          group
+              .propose(
+                  new Command.Data(
+                      new Operation.Put(
+                          GroupHarness.TENANT, 0, GroupHarness.EPOCH, Condition.ALWAYS, key, key)))
+              .toCompletableFuture()
+              .join();
+      new ArchiveWriter(
+              new Archive(store, "c1c2c3c4", "g1"),
+              group,
+              BackgroundThrottle.unlimited(),
+              () -> false,
+              0)
+          .archive(System.currentTimeMillis());
+
+      PointInTime search = new PointInTime(store, backup, Optional.empty(), () -> false);
+      assertThat(
+              search.find(PointInTime.LATEST, 0, true).cut().getGroupsOrThrow("g1").getRevision())
+          .isEqualTo(part.getRevision() + 1);
+      assertThat(BackupStoreTest.failure(() -> search.find(PointInTime.LATEST, 0, false)))
+          .isEqualTo(ErrorCode.ARCHIVE_INCOMPLETE);
+    }
+  }
 
   /** The group time is a day behind, and the key has an hour left. */
   @Test

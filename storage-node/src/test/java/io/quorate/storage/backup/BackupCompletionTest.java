@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -92,10 +93,13 @@ class BackupCompletionTest {
   }
 
   private List<String> complete(JobRecord.Builder job, boolean isCancelled) {
+    return complete(job, () -> isCancelled);
+  }
+
+  private List<String> complete(JobRecord.Builder job, BooleanSupplier cancelled) {
     BackupWriter writer =
-        new BackupWriter(
-            store, "n1", BackgroundThrottle.unlimited(), () -> isCancelled, new LongAdder());
-    return new BackupCompletion(writer, witness).complete(job.build(), meta, catalog.build());
+        new BackupWriter(store, "n1", BackgroundThrottle.unlimited(), cancelled, new LongAdder());
+    return new BackupCompletion(writer, witness).complete(job.build(), meta, catalog::build);
   }
 
   /** Completes a backup and records it as the end of its job does. */
@@ -197,6 +201,22 @@ class BackupCompletionTest {
     assertThat(listed()).containsExactly(second, first);
   }
 
+  @Test
+  void aBackupStaysIfItsRestoreBeginsWhileTheNewOneIsVerified() throws IOException {
+    String first = made(job(1, true));
+    JobRecord.Builder second = job(2, true);
+    Path manifest = part(second).resolveSibling("manifest.json");
+    BooleanSupplier restoreBegins =
+        () -> {
+          if (Files.exists(manifest)) {
+            catalog.addJobsBuilder().getBackupBuilder().setBackupId(first);
+          }
+          return false;
+        };
+    assertThat(complete(second, restoreBegins)).isEmpty();
+    assertThat(listed()).contains(first);
+  }
+
   /** Names are reused, and numbers are not. */
   @Test
   void theBackupsOfAFormerTenantStay() throws IOException {
@@ -241,6 +261,19 @@ class BackupCompletionTest {
     store = reopened();
     assertThat(complete(job(2, true), false)).isEmpty();
     assertThat(part(old)).exists();
+  }
+
+  @Test
+  void requestsDoNotGrowWithTheNumberOfEarlierBackups() throws IOException {
+    catalog.getTenantsBuilder(0).getBackupScheduleBuilder().setKeep(100);
+    List<Integer> requests = new ArrayList<>();
+    for (int jobId = 1; jobId <= 20; jobId++) {
+      CountingFiles files = new CountingFiles(home);
+      store = new BackupStore(files, MasterKeySource.NONE);
+      var unused = made(job(jobId, true));
+      requests.add(files.requests);
+    }
+    assertThat(requests).containsOnly(requests.get(0));
   }
 
   @Test

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.HistoryPoint;
+import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.command.Command;
-import io.quorate.storage.config.BackupConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,6 +33,7 @@ class PointInTimeTest {
 
   @TempDir Path directory;
   private Path home;
+  private CountingFiles files;
   private BackupStore store;
   private final List<ArchivedCluster> clusters = new ArrayList<>();
   private ArchivedCluster cluster;
@@ -42,9 +43,8 @@ class PointInTimeTest {
   @BeforeEach
   void open() throws IOException {
     home = Files.createDirectory(directory.resolve("store"));
-    store =
-        new BackupStore(
-            new BackupConfig(Optional.of(home), Optional.empty(), MasterKeySource.NONE));
+    files = new CountingFiles(home);
+    store = new BackupStore(files, MasterKeySource.NONE);
     cluster = image();
     backup = cluster.backup();
   }
@@ -67,7 +67,9 @@ class PointInTimeTest {
   /** The changes that a restore applies, and the milliseconds after the start that it reaches. */
   private String restored(long ms) {
     Cut cut =
-        new PointInTime(store, backup, ownHistory, () -> false).find(ms, GroupHarness.TENANT).cut();
+        new PointInTime(store, backup, ownHistory, () -> false)
+            .find(ms, GroupHarness.TENANT, true)
+            .cut();
     List<String> changes = new ArrayList<>();
     for (BackupInfo.Part part : backup.parts()) {
       store.run(
@@ -154,7 +156,7 @@ class PointInTimeTest {
       cluster.put("g1", value);
       cluster.archive();
     }
-    Files.delete(home.resolve("changes.c1c2c3.g1").resolve(segments("g1").get(1).name()));
+    Files.delete(home.resolve("archive.v2.c1c2c3.g1").resolve(segments("g1").get(1).name()));
     assertThat(restored(START + 1_500)).isEqualTo("[a] at 1500");
     assertRefused(START + 2_500, "group g1 has a gap after");
     assertRefused(LATEST, "group g1 has a gap after");
@@ -226,6 +228,42 @@ class PointInTimeTest {
     ownHistory = Optional.empty();
     backup = later;
     assertThat(restored(START + 50_000)).isEqualTo("[original 1] at 50000");
+    assertThat(restored(LATEST)).isEqualTo("[original 1, original 2] at 122500");
+  }
+
+  @Test
+  void aCloneThatArchivedLastDoesNotHideTheOriginalsChanges() {
+    cluster.archive();
+    ArchivedCluster clone = image();
+    List.of("a", "b", "c").forEach(value -> cluster.put("g1", value));
+    cluster.archive();
+    clone.nowMs += 10_000;
+    clone.put("g1", "clone");
+    clone.archive();
+    ownHistory = cluster.writer("meta").archived();
+    assertThat(restored(LATEST)).isEqualTo("[a, b, c] at 2500");
+  }
+
+  @Test
+  void theLatestStateIsTheLastOneAlsoIfAClockWasAhead() {
+    cluster.nowMs += 3_600_000;
+    cluster.put("g1", "a");
+    cluster.archive();
+    cluster.nowMs -= 3_500_000;
+    cluster.put("g1", "b");
+    cluster.archive();
+    assertThat(restored(LATEST)).isEqualTo("[a, b] at 102000");
+  }
+
+  @Test
+  void aTenantDoesNotDependOnTheArchivesOfOtherGroups() {
+    cluster.archive();
+    cluster.propose("g2", new Command.RaiseRevision(1L << 32, 0));
+    cluster.put("g1", "a");
+    cluster.archive();
+    assertRefused(LATEST, "group g2 has a gap");
+    backup = BackupCuts.narrowed(backup, 7);
+    assertThat(restored(LATEST)).isEqualTo("[a] at 1500");
   }
 
   @Test
@@ -293,7 +331,7 @@ class PointInTimeTest {
     cluster.put("g1", "a");
     cluster.archive();
     String whole = restored(LATEST);
-    Path file = home.resolve("changes.c1c2c3.g1").resolve(segments("g1").get(0).name());
+    Path file = home.resolve("archive.v2.c1c2c3.g1").resolve(segments("g1").get(0).name());
     byte[] bytes = Files.readAllBytes(file);
     for (int i = 0; i < bytes.length; i += 5) {
       byte[] changed = bytes.clone();
@@ -309,6 +347,28 @@ class PointInTimeTest {
     }
     Files.write(file, bytes);
     assertThat(restored(LATEST)).isEqualTo(whole);
+  }
+
+  @Test
+  void aNewLeaderAndARestoreDoNotListAMonthOfEarlierFiles() {
+    cluster.archive();
+    cluster.propose("g1", new Command.Compact(cluster.point("g1").getRevision()));
+    files.crowd("archive.v2.c1c2c3.g1", START - TimeUnit.DAYS.toMillis(31), START);
+    cluster.elect();
+    cluster.put("g1", "a");
+    cluster.archive();
+    assertThat(restored(LATEST)).isEqualTo("[a] at 1500");
+    assertThat(files.listedNames).isLessThan(5_000);
+  }
+
+  /** The files were written by this test's cluster, and define the format. */
+  @Test
+  void aKeptArchiveIsRead() throws Exception {
+    Path kept = Path.of(PointInTimeTest.class.getResource("archive-format-2").toURI());
+    store = new BackupStore(new DirectoryFiles(kept), MasterKeySource.NONE);
+    backup = ApiJson.MAPPER.readValue(kept.resolve("manifest.json").toFile(), BackupInfo.class);
+    assertThat(restored(START + 3_000)).isEqualTo("[a] at 3000");
+    assertThat(restored(LATEST)).isEqualTo("[a, b] at 5000");
   }
 
   @Test

@@ -3,10 +3,10 @@ package io.quorate.storage.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.BackupSchedule;
-import io.quorate.internal.v1.BackupStoreRecord;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.NodeState;
+import io.quorate.internal.v1.TenantRecord;
 import io.quorate.storage.backup.Archiver;
 import io.quorate.storage.health.NodeStates;
 import java.util.List;
@@ -55,13 +55,15 @@ class BackupFindingsTest {
 
   @Test
   void aGapIsAFindingUntilALaterBackup() {
-    BackupStoreRecord.Builder store =
-        view.getClusterBuilder().getBackupStoreBuilder().setArchiveGapAtMs(NOW - MINUTE);
-    assertThat(codes(true)).as("without any backup").isEmpty();
-    store.setLastBackupAtMs(NOW - 2 * MINUTE);
+    view.getClusterBuilder().getBackupStoreBuilder().setArchiveGapAtMs(NOW - MINUTE);
+    TenantRecord.Builder system = view.addTenantsBuilder().setName("system");
+    TenantRecord.Builder acme = view.addTenantsBuilder().setName("acme").setShards(1);
+    view.addTenantsBuilder().setName("other").setShards(1).setLastBackupAtMs(NOW);
+    assertThat(codes(true)).as("without an older backup").isEmpty();
+    acme.setLastBackupAtMs(NOW - 2 * MINUTE);
     assertThat(codes(true)).containsExactly("archive_gap");
     assertThat(codes(false)).isEmpty();
-    store.setLastBackupAtMs(NOW);
+    system.setLastBackupAtMs(NOW);
     assertThat(codes(true)).isEmpty();
   }
 
