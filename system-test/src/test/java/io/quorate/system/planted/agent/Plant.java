@@ -87,6 +87,23 @@ public enum Plant {
   /** A keep-alive is acknowledged, and the lease has no more time than before. */
   KEEP_ALIVE_IGNORED(
       Server.NODE, new Graft("apply.LeaseTable", "begin", 3, EndBugs.KeepAliveIgnored.class)),
+  /** A node takes any directory for the backup store, and nobody looks for a backup's parts. */
+  BACKUP_UNCHECKED(
+      Server.NODE,
+      new Graft("backup.StoreMarker", "require", 1, RecoveryBugs.Unchecked.class),
+      new Graft("backup.BackupCompletion", "requireFound", 3, RecoveryBugs.Unchecked.class)),
+  /** All copies of a group have the same history id, so only revisions identify a state. */
+  HISTORIES_CONFUSED(
+      Server.NODE, new Graft("apply.TimeMark", "historyId", 0, RecoveryBugs.OneHistoryId.class)),
+  /** After a loss of history, revisions continue from the last known one. */
+  REVISIONS_REUSED(
+      Server.NODE, new Graft("catalog.CounterFloors", "revision", 2, RecoveryBugs.NoFloor.class)),
+  /** The last state whose time is known is taken for the state at the requested time. */
+  TIME_ASSUMED(
+      Server.NODE, new Graft("backup.ArchivedCuts", "add", 4, RecoveryBugs.TimeAssumed.class)),
+  /** One group contributes a revision of an earlier moment to each cut. */
+  CUT_UNCONFIRMED(
+      Server.NODE, new Graft("cut.CutParticipant", "confirmed", 4, RecoveryBugs.OwnMoment.class)),
 
   /** A watcher that falls behind goes on after what it could not take. */
   LOST_PAGE(Server.GATEWAY, new Graft("watch.WatchPage", "before", 0, WatchBugs.LostPage.class)),

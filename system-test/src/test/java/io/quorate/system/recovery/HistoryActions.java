@@ -1,0 +1,141 @@
+package io.quorate.system.recovery;
+
+import static io.quorate.system.recovery.RecoveryJudge.PRECISION_MS;
+import static io.quorate.system.recovery.RecoverySequence.millis;
+import static io.quorate.system.recovery.RecoverySequence.say;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.system.cluster.Cli;
+import io.quorate.system.cluster.Command;
+import io.quorate.system.http.Json;
+import io.quorate.system.recovery.RecoveryJudge.Success;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Scans and reverts, which need no backup. Their results go to the judge. For one thread. */
+final class HistoryActions {
+  /** One page has all keys of the writer. */
+  static final String SCAN = "/v1/kv?limit=1000&prefix=" + ChainWriter.PREFIX;
+
+  private static final Pattern CLI_ERROR = Pattern.compile("error: (\\w+):");
+
+  private final RecoverySequence sequence;
+  private final RecoveryJudge judge;
+  private final List<TenantHistory> history;
+
+  HistoryActions(RecoverySequence sequence) {
+    this.sequence = sequence;
+    this.judge = sequence.judge;
+    this.history = List.of(sequence.history);
+  }
+
+  static Map<String, String> state(JsonNode page) {
+    if (page.hasNonNull("next_page_token")) {
+      throw new IllegalStateException("the scan has more than one page: " + page);
+    }
+    Map<String, String> state = new HashMap<>();
+    for (JsonNode item : page.required("items")) {
+      state.put(item.required("key").asText(), item.required("value").asText());
+    }
+    return state;
+  }
+
+  /** The keys now; the writer must be paused. */
+  Map<String, String> current() throws InterruptedException {
+    JudgedGateway gateway = sequence.gateway();
+    JsonNode page = gateway.insist(gateway.user, "GET", SCAN, "");
+    for (JsonNode item : page.required("items")) {
+      judge
+          .numbers()
+          .read(
+              item.required("key").asText(),
+              item.required("mod_revision").asLong(),
+              item.required("value").asText());
+    }
+    return state(page);
+  }
+
+  /** Judges that no acknowledged write is lost. */
+  void checkCurrent() throws InterruptedException {
+    sequence.writer().pause();
+    Map<String, String> state = current();
+    judge.observed(Claim.at("the current state", history, state, System.currentTimeMillis()));
+    sequence.writer().resume();
+  }
+
+  private Optional<JsonNode> scan(String option) throws InterruptedException {
+    JudgedGateway gateway = sequence.gateway();
+    return JudgedGateway.body(
+        "the scan with " + option, gateway.send(gateway.user, "GET", SCAN + "&" + option, ""));
+  }
+
+  void scanSnapshot() throws InterruptedException {
+    long sentMs = System.currentTimeMillis();
+    Optional<JsonNode> page = scan("consistency=snapshot");
+    if (page.isPresent()) {
+      long nowMs = System.currentTimeMillis();
+      judge.succeeded(
+          Success.SNAPSHOT_SCAN,
+          new Claim("a snapshot scan", history, state(page.get()), sentMs, nowMs, Set.of()));
+    }
+  }
+
+  void scanAt(long ms) throws InterruptedException {
+    long sentMs = System.currentTimeMillis();
+    long ageMs = Math.max(1, sentMs - ms);
+    Optional<JsonNode> page = scan("before=" + ageMs + "ms");
+    if (page.isPresent()) {
+      String what = "the scan of " + ageMs + " ms before";
+      long reachedMs = reached(what, page.get(), sentMs, ageMs);
+      judge.succeeded(Success.SCAN_BEFORE, Claim.at(what, history, state(page.get()), reachedMs));
+    }
+  }
+
+  /** The age counts from some instant between the request and its response. */
+  private long reached(String what, JsonNode result, long sentMs, long ageMs) {
+    long reachedMs = millis(result, "as_of");
+    judge.reached(
+        what, reachedMs, sentMs - ageMs - PRECISION_MS, System.currentTimeMillis() - ageMs);
+    say(what + " reached " + Instant.ofEpochMilli(reachedMs));
+    return reachedMs;
+  }
+
+  /** Only the CLI can revert. */
+  void revertTo(long ms) throws IOException, InterruptedException {
+    sequence.writer().pause();
+    // This also renews a token that the cluster no longer accepts.
+    Map<String, String> before = current();
+    JudgedGateway gateway = sequence.gateway();
+    String token = gateway.user.authorization().substring("Bearer ".length());
+    long sentMs = System.currentTimeMillis();
+    long ageMs = Math.max(1, sentMs - ms);
+    String line =
+        "kv revert --prefix %s --before %sms --yes -o json".formatted(ChainWriter.PREFIX, ageMs);
+    Command.Ended ended =
+        Cli.runInProcess(
+            Map.of("QUORATE_URL", gateway.url.toString(), "QUORATE_TOKEN", token),
+            new byte[0],
+            List.of(line.split(" ", -1)));
+    Map<String, String> state = current();
+    String what = "the revert to " + ageMs + " ms before";
+    if (ended.exitCode() == 0) {
+      long reachedMs = reached(what, Json.parse(ended.out()), sentMs, ageMs);
+      judge.succeeded(Success.REVERT, Claim.at(what, history, state, reachedMs));
+    } else {
+      say(what + " is rejected: " + ended.err().strip());
+      Matcher code = CLI_ERROR.matcher(ended.err());
+      judge.rejected(what, code.find() ? code.group(1) : "", ended.err());
+    }
+    if (!state.equals(before)) {
+      sequence.history.replace(sentMs, System.currentTimeMillis(), state, Set.of());
+    }
+    sequence.writer().resume();
+  }
+}
