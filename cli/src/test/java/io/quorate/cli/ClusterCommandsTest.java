@@ -44,9 +44,11 @@ class ClusterCommandsTest {
         "GET /admin/v1/cluster",
         """
         {"cluster_id":"c-1","name":"dev","state":"healthy","version":"0.1.0","epoch":3,"nodes":3,
-         "nodes_up":3,"groups":5,"groups_healthy":0,"groups_serving":5,"failures_tolerated":1}""");
+         "nodes_up":3,"groups":5,"groups_healthy":0,"groups_serving":5,"failures_tolerated":1,
+         "format_level":0,"format_held_back_by":["n3"]}""");
     assertThat(cli.run("cluster", "info").out())
         .contains("cluster   dev (c-1)")
+        .contains("format    level 0, held back by n3")
         .contains("groups    5 of 5 serving, 0 without findings")
         .endsWith("It can lose 1 more node.\n");
     assertThat(cli.run("cluster", "info", "-o", "yaml").out()).contains("nodes_up: 3\n");
@@ -194,6 +196,21 @@ class ClusterCommandsTest {
     gateway.staff("GET /admin/v1/nodes", "{\"items\":[]}");
     assertThat(cli.run("cluster", "roll", "n2", "n3").err()).contains("NODE is ignored");
     assertThat(cli.run("cluster", "roll", "--dry-run").err()).contains("would continue job 7");
+  }
+
+  @Test
+  void raisingRevisionsNeedsAConfirmationAndWaitsForItsJob() {
+    String job =
+        """
+        {"job_id":"7","kind":"cluster.raise_revisions","target":"cluster","state":"%s",
+         "subject":"admin","started_at":"2026-01-01T00:00:00Z"%s}""";
+    gateway.staff("POST /admin/v1/cluster:raise-revisions", job.formatted("running", ""));
+    gateway.staff(
+        "GET /admin/v1/jobs/7", job.formatted("ok", ",\"ended_at\":\"2026-01-01T00:00:01Z\""));
+
+    assertThat(cli.run("cluster", "raise-revisions").code())
+        .isEqualTo(ExitCode.CONFIRMATION_NEEDED);
+    assertThat(cli.run("cluster", "raise-revisions", "--yes").out()).contains("cluster  ok");
   }
 
   private static String[] with(String[] command, String... more) {

@@ -46,6 +46,7 @@ import picocli.CommandLine.Parameters;
       MembershipCommand.AddGroup.class,
       MembershipCommand.Repair.class,
       MembershipCommand.Recover.class,
+      RaiseRevisionsCommand.class,
       RollCommand.class,
       BundleCommand.class
     },
@@ -312,6 +313,7 @@ public final class ClusterCommand extends CommandGroup {
     cluster   %s (%s)
     state     %s
     version   %s, routing epoch %s
+    format    %s
     nodes     %s of %s up
     groups    %s of %s serving, %s without findings
     It can lose %s more %s.\
@@ -322,6 +324,7 @@ public final class ClusterCommand extends CommandGroup {
             Colours.state(shell, cluster.state()),
             cluster.version(),
             cluster.epoch(),
+            format(cluster),
             cluster.nodesUp(),
             cluster.nodes(),
             Objects.toString(cluster.groupsServing(), "-"),
@@ -329,6 +332,17 @@ public final class ClusterCommand extends CommandGroup {
             cluster.groupsHealthy(),
             cluster.failuresTolerated(),
             cluster.failuresTolerated() == 1 ? "node" : "nodes");
+  }
+
+  private static String format(ClusterInfo cluster) {
+    List<String> nodes = cluster.formatHeldBackBy();
+    return "level "
+        + Objects.toString(cluster.formatLevel(), "unknown")
+        + (nodes.isEmpty()
+            ? ""
+            : ", held back by "
+                + String.join(", ", nodes)
+                + ": upgrade, start or remove these nodes");
   }
 
   private String text(Health health) {

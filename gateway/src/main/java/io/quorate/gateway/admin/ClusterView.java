@@ -7,6 +7,8 @@ import io.quorate.client.admin.Health;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.NodeInfo;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.NodeRecord;
+import io.quorate.internal.v1.NodeStatus;
 import java.lang.module.ModuleDescriptor.Version;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -66,9 +68,23 @@ record ClusterView(
             groups.size(),
             (int) groups.stream().filter(group -> HealthState.HEALTHY.is(group.state())).count(),
             (int) groups.stream().filter(ClusterView::isServing).count(),
-            groups.stream().mapToInt(GroupInfo::failuresTolerated).min().orElse(0));
+            groups.stream().mapToInt(GroupInfo::failuresTolerated).min().orElse(0),
+            catalog.getCluster().getFormatLevel(),
+            holdingFormatBack(observation));
     return new ClusterView(
         checkedAt, cluster, new Health(state, checkedAt, findings), nodes, groups, jobs);
+  }
+
+  /** The nodes that lack a format level that another node has, and the cluster does not. */
+  private static List<String> holdingFormatBack(ClusterObservation observation) {
+    int highest = observation.answers().mapToInt(NodeStatus::getFormatLevel).max().orElse(0);
+    if (highest <= observation.catalog().getCluster().getFormatLevel()) {
+      return List.of();
+    }
+    return observation.catalog().getNodesList().stream()
+        .map(NodeRecord::getNodeId)
+        .filter(id -> observation.statusOf(id).map(NodeStatus::getFormatLevel).orElse(0) < highest)
+        .toList();
   }
 
   static boolean isReachable(NodeInfo node) {

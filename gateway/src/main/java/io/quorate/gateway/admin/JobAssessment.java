@@ -38,11 +38,13 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
     return List.copyOf(jobs);
   }
 
-  /** Describes the dry run of a rolling restart. */
+  /** Describes the dry run of a rolling restart, or of a raise of revisions. */
   static JobInfo planned(JobRecord job) {
     return info(
         job.toBuilder().clearJobId().build(),
-        "would restart " + String.join(", ", job.getRestartsList()),
+        job.getRaising()
+            ? "would raise all revisions to " + job.getRevisionFloor()
+            : "would restart " + String.join(", ", job.getRestartsList()),
         null);
   }
 
@@ -89,6 +91,9 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
     if (job.getRestartsCount() > 0) {
       return restarting(job, job.getRestarts(0));
     }
+    if (job.getRaising()) {
+      return info(job, raising(job), null);
+    }
     if (job.hasBackup()) {
       return info(job, copying(job), null);
     }
@@ -100,6 +105,15 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
       parts.add("then %s more".formatted(job.getStepsCount()));
     }
     return info(job, String.join("; ", parts), null);
+  }
+
+  private String raising(JobRecord job) {
+    List<String> left =
+        groups.stream()
+            .filter(group -> group.leader() == null || group.revision() < job.getRevisionFloor())
+            .map(GroupInfo::groupId)
+            .toList();
+    return left.isEmpty() ? "finishing" : "waiting for the leaders of " + String.join(", ", left);
   }
 
   /** Progress of a backup or restore, such as {@code copying the keys of g1 (12000 keys), g2}. */

@@ -14,6 +14,7 @@ import io.quorate.client.admin.MemberRequests.DrainNode;
 import io.quorate.client.admin.MemberRequests.GetJob;
 import io.quorate.client.admin.MemberRequests.ListJobs;
 import io.quorate.client.admin.MemberRequests.PromoteMember;
+import io.quorate.client.admin.MemberRequests.RaiseRevisions;
 import io.quorate.client.admin.MemberRequests.RecoverGroup;
 import io.quorate.client.admin.MemberRequests.RemoveMember;
 import io.quorate.client.admin.MemberRequests.RemoveNode;
@@ -35,6 +36,7 @@ import io.quorate.internal.v1.CreateGroupRequest;
 import io.quorate.internal.v1.CreateJoinTokenRequest;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.RaiseRevisionsRequest;
 import io.quorate.internal.v1.RemoveNodeRequest;
 import io.quorate.internal.v1.RestartNodesRequest;
 import io.quorate.internal.v1.UpdateNodeRequest;
@@ -83,6 +85,7 @@ record MemberActions(
         (q, plan) -> plan.replace(q.node(), q.with()));
     serve(routes, RepairMember.class, "member.repair", (q, plan) -> plan.repair(q.node()));
     serve(routes, RecoverGroup.class, "group.recover", (q, plan) -> plan.recover());
+    routes.serve(RaiseRevisions.class, this::raiseRevisions);
     routes.serve(CreateGroup.class, this::createGroup);
     routes.serve(DrainNode.class, this::drain);
     routes.serve(UpdateNode.class, call -> update(call).mapEmpty());
@@ -276,6 +279,16 @@ record MemberActions(
     RestartNodesRequest restart =
         RestartNodesRequest.newBuilder().addAllNodeIds(call.request().nodes()).build();
     return changed(call, CatalogChange.newBuilder().setRestartNodes(restart))
+        .map(CatalogChanged::getJob)
+        .map(job -> call.request().dryRun() ? JobAssessment.planned(job) : JobAssessment.info(job));
+  }
+
+  private Future<JobInfo> raiseRevisions(Call<RaiseRevisions> call) {
+    return newestViews
+        .get()
+        .map(view -> view.groups().stream().mapToLong(GroupInfo::revision).max().orElse(0))
+        .map(highest -> RaiseRevisionsRequest.newBuilder().setHighestRevision(highest))
+        .compose(raise -> changed(call, CatalogChange.newBuilder().setRaiseRevisions(raise)))
         .map(CatalogChanged::getJob)
         .map(job -> call.request().dryRun() ? JobAssessment.planned(job) : JobAssessment.info(job));
   }

@@ -115,7 +115,7 @@ final class AdminRoutesTest {
                 """
                 {"cluster_id":"c-1","name":"test","state":"healthy","version":"0.1.0","epoch":3,
                  "nodes":3,"nodes_up":3,"groups":2,"groups_healthy":2,
-                 "groups_serving":2,"failures_tolerated":1}
+                 "groups_serving":2,"failures_tolerated":1,"format_level":0,"format_held_back_by":[]}
                 """));
   }
 
@@ -721,6 +721,19 @@ final class AdminRoutesTest {
     String body = "{\"publish_for\":\"0s\"}";
     assertThat(post("/admin/v1/signing-keys:rotate", "admin", body).statusCode()).isEqualTo(400);
     assertThat(nodes.changes).isEmpty();
+  }
+
+  @Test
+  void revisionsAreRaisedAboveTheHighestThatAGroupReports() {
+    assertThat(post("/admin/v1/cluster:raise-revisions", "operator", "").statusCode())
+        .isEqualTo(403);
+    assertThat(post("/admin/v1/cluster:raise-revisions", "admin", "").statusCode())
+        .isEqualTo(201);
+
+    assertThat(nodes.changes)
+        .singleElement()
+        .satisfies(
+            change -> assertThat(change.getRaiseRevisions().getHighestRevision()).isPositive());
   }
 
   @Test

@@ -273,6 +273,15 @@ final class ClusterViewTest {
   }
 
   @Test
+  void nodesThatAreDownOrNotUpgradedHoldTheFormatLevelBack() {
+    TestCluster cluster = new TestCluster(3).silence("n3");
+    assertThat(cluster.view().cluster().formatHeldBackBy()).isEmpty();
+
+    ClusterInfo upgrading = cluster.node("n1", node -> node.setFormatLevel(3)).view().cluster();
+    assertThat(upgrading.formatHeldBackBy()).containsExactly("n2", "n3");
+  }
+
+  @Test
   void aGroupThatLacksAReplicaServes() {
     ClusterInfo cluster = new TestCluster(3).silence("n3").view().cluster();
     assertThat(cluster.groupsServing()).isEqualTo(2);

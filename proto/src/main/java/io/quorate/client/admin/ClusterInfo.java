@@ -1,5 +1,6 @@
 package io.quorate.client.admin;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A summary of the cluster. */
@@ -17,7 +18,44 @@ public record ClusterInfo(
     int groups,
     @Schema("Groups with all replicas up and no findings") int groupsHealthy,
     @Schema("Groups with a leader and a quorum; null: unknown") @Nullable Integer groupsServing,
-    @Schema("How many more nodes can fail before a group loses its quorum") int failuresTolerated) {
+    @Schema("How many more nodes can fail before a group loses its quorum") int failuresTolerated,
+    @Schema("The format level that all nodes understand; null: unknown")
+        @Nullable Integer formatLevel,
+    @Schema("The nodes that keep the format level from rising: they are down, or not upgraded")
+        List<String> formatHeldBackBy) {
+
+  public ClusterInfo {
+    formatHeldBackBy = Lists.copyOrEmpty(formatHeldBackBy);
+  }
+
+  /** Creates a summary in which the format level is unknown. */
+  public ClusterInfo(
+      String clusterId,
+      String name,
+      String state,
+      String version,
+      long epoch,
+      int nodes,
+      int nodesUp,
+      int groups,
+      int groupsHealthy,
+      @Nullable Integer groupsServing,
+      int failuresTolerated) {
+    this(
+        clusterId,
+        name,
+        state,
+        version,
+        epoch,
+        nodes,
+        nodesUp,
+        groups,
+        groupsHealthy,
+        groupsServing,
+        failuresTolerated,
+        null,
+        List.of());
+  }
 
   /** Creates a summary in which the number of serving groups is unknown. */
   public ClusterInfo(

@@ -143,6 +143,19 @@ public interface MemberRequests {
     }
   }
 
+  @RequiredPermission(Permission.CLUSTER_RECOVER)
+  @AdminRoute(
+      value = "POST /admin/v1/cluster:raise-revisions",
+      summary = "Raise all revisions after the disks of the cluster were rolled back",
+      description =
+          "Raises the revisions of all groups, the routing epoch, job ids and tenant ids above any"
+              + " that were issued before the rollback. All history is compacted, and locks get new"
+              + " fencing tokens. The job ends when every group has its new revision.",
+      status = 201)
+  record RaiseRevisions(
+      @Schema(value = "Only return the job, in state `planned`", example = "true") boolean dryRun)
+      implements AdminRequest<JobInfo> {}
+
   @RequiredPermission(Permission.CLUSTER_OPERATE)
   @AdminRoute(
       value = "POST /admin/v1/groups",

@@ -18,7 +18,7 @@ public enum Permission {
   DATA_USE(Role.OWNER, Role.WRITER, Role.READER),
   CLUSTER_VIEW(Role.ADMIN, Role.OPERATOR, Role.VIEWER, Role.BACKUP),
   CLUSTER_OPERATE(Role.ADMIN, Role.OPERATOR),
-  /** Recovering a group that has no quorum, which loses data. */
+  /** Recovering a group that has no quorum, which loses data; raising all revisions. */
   CLUSTER_RECOVER(Role.ADMIN),
   SNAPSHOT_CREATE(Role.ADMIN, Role.OPERATOR, Role.BACKUP),
   /** This and the next three cover the backups of the caller's tenant; for staff, of all. */

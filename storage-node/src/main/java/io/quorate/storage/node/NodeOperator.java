@@ -20,6 +20,7 @@ import io.quorate.internal.v1.TransferLeaderRequest;
 import io.quorate.internal.v1.TransferLeaderResponse;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.catalog.BackupWorks;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.metrics.MetricsHistory;
@@ -88,6 +89,7 @@ record NodeOperator(
   private NodeStatus status(StatusRequest request) {
     NodeStatus.Builder status =
         NodeStatus.newBuilder()
+            .setFormatLevel(FormatLevel.SUPPORTED.number())
             .setNodeId(config.node().id())
             .setAddress(config.node().advertise().toString())
             .setMetricsAddress(config.node().metricsListen().toString())

@@ -108,7 +108,8 @@ record RestoreStart(
     // A tenant that was made during the backup may lack keys, unless the archive adds them.
     Set<String> complete = recordsOf(backup);
     RestoreCatalogRequest.Builder batch = RestoreCatalogRequest.newBuilder();
-    batch.setHighestRevision(result.getRevisionsMap().values().stream().reduce(0L, Math::max));
+    long saved = backup.parts().stream().mapToLong(BackupInfo.Part::revision).max().orElse(0);
+    batch.setHighestRevision(result.getRevisionsMap().values().stream().reduce(saved, Math::max));
     new BackupContents(store, backup)
         .forEachCatalogRecord(
             (name, record) -> {

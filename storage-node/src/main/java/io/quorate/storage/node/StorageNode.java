@@ -68,6 +68,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -113,6 +114,7 @@ public final class StorageNode {
   private final JRaftEngine raft;
   private final Replicas replicas;
   private final RevisionFloors floors;
+  private final FormatLevelGuard levels;
   private final NodeReadiness readiness;
   private final NodeBackups backups;
   private final Reconciler reconciler;
@@ -128,7 +130,9 @@ public final class StorageNode {
   private final NodeMetrics metrics;
 
   /** Takes ownership of the directory, and closes it on stop. */
-  private StorageNode(NodeConfig config, DataDirectory directory, SharedLog log) {
+  private StorageNode(
+      NodeConfig config, DataDirectory directory, SharedLog log, FormatLevelGuard levels) {
+    this.levels = levels;
     this.directory = directory;
     String nodeId = config.node().id();
     String secret = config.cluster().secret().reveal();
@@ -318,6 +322,7 @@ public final class StorageNode {
             CutRecorder.INTERVAL_MS,
             TimeUnit.MILLISECONDS);
     everySecond("checking the backup store", 0, backups.watch::tick);
+    everySecond("checking the format level", 0, () -> feed.current().ifPresent(levels::observe));
     everySecond("checking free disk space", 1, disk::look);
     everySecond("connecting to nodes", 1, () -> network.followCatalog(raft.transport()));
     everySecond(
@@ -381,14 +386,16 @@ public final class StorageNode {
     DataDirectory directory =
         DataDirectory.open(config.node().dataDir(), config.node().id(), config.cluster().name());
     SharedLog log;
+    FormatLevelGuard levels;
     try {
+      levels = new FormatLevelGuard(directory.path());
       config.requireSignIn(directory.identity().clusterId());
       log = SharedLog.open(directory.path().resolve("log"));
     } catch (RuntimeException e) {
       directory.close();
       throw e;
     }
-    StorageNode node = new StorageNode(config, directory, log);
+    StorageNode node = new StorageNode(config, directory, log, levels);
     LOG.info(
         "node {} of cluster {} listens on {} (native transport: {}), metrics on {}",
         config.node().id(),
@@ -397,6 +404,13 @@ public final class StorageNode {
         node.vertx.isNativeTransportEnabled(),
         config.node().metricsListen());
     return node;
+  }
+
+  /**
+   * Completes with the reason if the cluster has a format level that this version does not know.
+   */
+  CompletionStage<String> refusal() {
+    return levels.refusal();
   }
 
   private void bind(

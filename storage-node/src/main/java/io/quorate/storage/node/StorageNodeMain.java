@@ -81,7 +81,14 @@ public final class StorageNodeMain {
     LOG.info("version {}, configuration: {}", SoftwareVersion.current(), config.settings());
     try {
       StorageNode node = StorageNode.start(config);
-      Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "stop"));
+      Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, 0), "stop"));
+      var unused =
+          node.refusal()
+              .thenAcceptAsync(
+                  reason -> {
+                    LOG.error("{}", reason);
+                    stop(node, MISUSED);
+                  });
     } catch (ConfigException e) {
       // An address may become available later, and systemd does not restart after MISUSED.
       LOG.error("{}", e.getMessage());
@@ -108,11 +115,14 @@ public final class StorageNodeMain {
     System.setProperty("java.io.tmpdir", directory.toAbsolutePath().toString());
   }
 
-  /** Halts with 0 after a clean shutdown; otherwise the JVM's exit code would report the signal. */
-  private static void stop(StorageNode node) {
+  /**
+   * Halts with the given code after a clean shutdown; otherwise the JVM's exit code would report
+   * the signal.
+   */
+  private static void stop(StorageNode node, int cleanCode) {
     Thread stopping = new Thread(node::stop, "stopping");
     stopping.start();
-    int code = 0;
+    int code = cleanCode;
     try {
       stopping.join(STOP_MS);
       if (stopping.isAlive()) {

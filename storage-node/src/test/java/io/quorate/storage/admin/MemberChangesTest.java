@@ -228,6 +228,44 @@ class MemberChangesTest {
     assertThat(job.getJobId()).isEqualTo(1_001);
   }
 
+  /** The lost nodes hold the cluster's format level back. */
+  @Test
+  void duringAnUpgradeARecoveredGroupTakesOnlyUpgradedNodes() {
+    for (String node : List.of("n2", "n3", "n4")) {
+      catalog.put(CatalogKeys.node(node), NodeRecord.newBuilder().setNodeId(node).build());
+    }
+    WantedMembers outdated = members("g1", List.of("n2")).toBuilder().setSurvivor("n2").build();
+    rejects(ErrorCode.CONFLICT, "upgrade and start n2 first", change(THREE, outdated));
+
+    WantedMembers alone = members("g1", List.of("n1")).toBuilder().setSurvivor("n1").build();
+    var unused = end(done(change(THREE, alone)).getJob(), group().getChange().getEpoch());
+    assertThat(group().getRevisionFloor()).isGreaterThan(1L << 32);
+    rejects(
+        ErrorCode.CONFLICT,
+        "upgrade and start n4 first",
+        change(List.of("n1", "n4"), List.of("n1")));
+  }
+
+  @Test
+  void aReportFromTheLostEpochsDoesNotEndAJobOfTheRecoveredCatalog() {
+    JobRecord job = replaceN3();
+    long reported = group().getChange().getEpoch();
+    recoverMeta();
+
+    assertThatThrownBy(() -> end(job, reported)).hasMessageContaining("cancelled");
+    assertThat(group().getKnownEpoch()).isEqualTo(reported);
+    assertThat(end(job, group().getChange().getEpoch()).getResult()).isEqualTo("ok");
+    assertThat(group().getKnownEpoch()).isZero();
+  }
+
+  private void recoverMeta() {
+    catalog.put(
+        CatalogKeys.group("meta"),
+        GroupRecord.newBuilder().setGroupId("meta").addAllReplicas(THREE).build());
+    WantedMembers alone = members("meta", List.of("n1")).toBuilder().setSurvivor("n1").build();
+    var unused = done(change(THREE, alone));
+  }
+
   private long number(String name) {
     return CatalogNumbers.read(catalog.get(name).orElseThrow().value());
   }
@@ -306,6 +344,10 @@ class MemberChangesTest {
       var unused = end(last, group().getChange().getEpoch());
     }
     assertThat(last.getJobId()).isEqualTo(1_001);
+    assertThat(catalog.list(CatalogKeys.ENDED_JOBS, "", 2_000)).hasSize(1_000);
+
+    recoverMeta();
+    var unused = end(done(change(THREE, THREE)).getJob(), group().getChange().getEpoch());
     assertThat(catalog.list(CatalogKeys.ENDED_JOBS, "", 2_000)).hasSize(1_000);
   }
 
