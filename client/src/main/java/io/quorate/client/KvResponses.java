@@ -9,6 +9,8 @@ import io.quorate.client.TransactionResult.Wrote;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Entry;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +34,16 @@ final class KvResponses {
     return new Page(
         list(json, "items", KvResponses::keyValue),
         json.path("next_page_token").textValue(),
-        revisions);
+        revisions,
+        json.has("as_of") ? time(json.path("as_of").asText()) : null);
+  }
+
+  private static Instant time(String text) {
+    try {
+      return Instant.parse(text);
+    } catch (DateTimeParseException e) {
+      throw unreadable("as_of is not a time: " + e.getMessage());
+    }
   }
 
   static List<BatchResult> batch(byte[] body, int expected) {

@@ -1,12 +1,15 @@
 package io.quorate.client;
 
+import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An iterator over the rows of a scan that fetches pages lazily. It holds one page and no server
@@ -17,6 +20,7 @@ public final class Scan implements Iterator<KeyValue> {
   private ScanPosition position;
   private List<KeyValue> rows = List.of();
   private int next;
+  private @Nullable Instant asOf;
 
   Scan(Kv kv, ScanRequest request) {
     this.kv = kv;
@@ -30,6 +34,7 @@ public final class Scan implements Iterator<KeyValue> {
         return false;
       }
       Page page = kv.page(position.request(), position.rows(), position.pageToken());
+      asOf = position.pageToken() == null ? page.asOf() : asOf;
       position = position.after(page);
       rows = page.items();
       next = 0;
@@ -43,6 +48,17 @@ public final class Scan implements Iterator<KeyValue> {
       throw new NoSuchElementException();
     }
     return rows.get(next++);
+  }
+
+  /**
+   * Returns the time that a snapshot scan or a scan of the past reached; empty for other scans, and
+   * with gateways of earlier versions. Fetches the first page if that has not happened yet.
+   */
+  public Optional<Instant> asOf() {
+    if (position.pageToken() == null) {
+      var unused = hasNext();
+    }
+    return Optional.ofNullable(asOf);
   }
 
   /**

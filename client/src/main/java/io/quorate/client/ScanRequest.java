@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
  * @param end exclusive; empty for no upper bound
  * @param limit the maximum number of rows; 0 for no limit
  * @param pageSize the number of rows to request at a time
- * @param before how far in the past to read, accurate to about ten seconds; zero reads the present
+ * @param before how far in the past to read, exact to a second; zero reads the present
+ * @param snapshot reads all groups as they were at one instant; can't be combined with {@code
+ *     before}
  */
 public record ScanRequest(
     byte[] prefix,
@@ -22,7 +24,8 @@ public record ScanRequest(
     int pageSize,
     boolean keysOnly,
     boolean reverse,
-    Duration before) {
+    Duration before,
+    boolean snapshot) {
   /** The default number of rows per page. The server also limits the bytes of a page. */
   public static final int DEFAULT_PAGE_SIZE = 1_000;
 
@@ -32,9 +35,25 @@ public record ScanRequest(
     if (prefix.length > 0 && (start.length > 0 || end.length > 0)) {
       throw new IllegalArgumentException("set a prefix, or start and end, not both");
     }
+    if (snapshot && !before.isZero()) {
+      throw new IllegalArgumentException("a snapshot scan reads the present: don't set before");
+    }
     if (limit < 0) {
       throw new IllegalArgumentException("limit must not be negative: " + limit);
     }
+  }
+
+  /** Creates a request that reads each group at an instant of its own. */
+  public ScanRequest(
+      byte[] prefix,
+      byte[] start,
+      byte[] end,
+      long limit,
+      int pageSize,
+      boolean keysOnly,
+      boolean reverse,
+      Duration before) {
+    this(prefix, start, end, limit, pageSize, keysOnly, reverse, before, false);
   }
 
   /** Creates a request that reads the current state. */
@@ -62,26 +81,40 @@ public record ScanRequest(
   }
 
   public ScanRequest withLimit(long newLimit) {
-    return new ScanRequest(prefix, start, end, newLimit, pageSize, keysOnly, reverse, before);
+    return new ScanRequest(
+        prefix, start, end, newLimit, pageSize, keysOnly, reverse, before, snapshot);
   }
 
   public ScanRequest withPageSize(int newPageSize) {
-    return new ScanRequest(prefix, start, end, limit, newPageSize, keysOnly, reverse, before);
+    return new ScanRequest(
+        prefix, start, end, limit, newPageSize, keysOnly, reverse, before, snapshot);
   }
 
   public ScanRequest withKeysOnly(boolean newKeysOnly) {
-    return new ScanRequest(prefix, start, end, limit, pageSize, newKeysOnly, reverse, before);
+    return new ScanRequest(
+        prefix, start, end, limit, pageSize, newKeysOnly, reverse, before, snapshot);
   }
 
   public ScanRequest withReverse(boolean newReverse) {
-    return new ScanRequest(prefix, start, end, limit, pageSize, keysOnly, newReverse, before);
+    return new ScanRequest(
+        prefix, start, end, limit, pageSize, keysOnly, newReverse, before, snapshot);
   }
 
   /**
    * Returns a request that reads the keys as they were that long ago, within the history window.
    */
   public ScanRequest withBefore(Duration newBefore) {
-    return new ScanRequest(prefix, start, end, limit, pageSize, keysOnly, reverse, newBefore);
+    return new ScanRequest(
+        prefix, start, end, limit, pageSize, keysOnly, reverse, newBefore, snapshot);
+  }
+
+  /**
+   * Returns a request that reads all groups as they were at one instant. Such a scan never shows a
+   * write without one that was acknowledged before it was sent. It may delay writes briefly.
+   */
+  public ScanRequest withSnapshot(boolean newSnapshot) {
+    return new ScanRequest(
+        prefix, start, end, limit, pageSize, keysOnly, reverse, before, newSnapshot);
   }
 
   /** The URL query for one page. */
@@ -98,6 +131,9 @@ public record ScanRequest(
     }
     if (before.toMillis() > 0) {
       query.append("&before=").append(TimeSpan.text(before.toMillis()));
+    }
+    if (snapshot) {
+      query.append("&consistency=snapshot");
     }
     if (pageToken != null) {
       query.append("&page_token=").append(PercentEncoding.query(pageToken));

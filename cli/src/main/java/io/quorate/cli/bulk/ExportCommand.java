@@ -5,12 +5,14 @@ import io.quorate.cli.Signals;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ConnectionOptions;
 import io.quorate.cli.context.GatewayCommand;
+import io.quorate.cli.kv.ConsistencyOption;
 import io.quorate.client.ScanRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code quorate kv export}: writes records in key order, each group at one revision. */
@@ -49,6 +51,8 @@ public final class ExportCommand extends GatewayCommand {
       description = "Save progress in this file (default: FILE.export-state).")
   @Nullable Path state;
 
+  @Mixin ConsistencyOption consistency = new ConsistencyOption();
+
   @Option(names = "--restart", description = "Start from the beginning; ignore saved progress.")
   boolean restart;
 
@@ -62,7 +66,10 @@ public final class ExportCommand extends GatewayCommand {
             ? ScanRequest.all()
             : ScanRequest.prefix(prefix.getBytes(StandardCharsets.UTF_8));
     Exporter exporter =
-        new Exporter(target.client().kv(), request, new Progress(shell, "exported", 0));
+        new Exporter(
+            target.client().kv(),
+            request.withSnapshot(consistency.isSnapshot()),
+            new Progress(shell, "exported", 0));
     if (file == null) {
       exporter.toStream(shell.out());
       if (exporter.skipped() > 0) {
@@ -74,7 +81,11 @@ public final class ExportCommand extends GatewayCommand {
         state == null ? file.resolveSibling(file.getFileName() + ".export-state") : state;
     StateFile<ExportState> kept =
         new StateFile<>(
-            stateFile, ExportState.class, target.label() + " " + (prefix == null ? "" : prefix));
+            stateFile,
+            ExportState.class,
+            target.label()
+                + (consistency.isSnapshot() ? "#snapshot " : " ")
+                + (prefix == null ? "" : prefix));
     Thread onSignal =
         new Thread(
             () -> shell.say("\ninterrupted; the same command resumes (state: " + stateFile + ")"),

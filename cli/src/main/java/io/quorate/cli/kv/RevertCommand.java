@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
     header = "Restore the keys with a prefix to what they were some time ago.",
     description = {
       "Needs no backup, but reaches back only as far as the history (default: 10 minutes, and",
-      "less after very many writes), and is accurate to about 10 seconds. The old values are written",
+      "less after very many writes), and is exact to a second. The old values are written one by one,",
       "as new revisions. Skips keys that another client writes during the revert, keys that have",
       "a lease now, such as locks, and keys whose old version had a TTL or a lease."
     },
@@ -66,12 +66,13 @@ final class RevertCommand extends ResultCommand {
    *
    * @param deleted keys that were created after the target time
    * @param skipped keys that could not be reverted
+   * @param asOf the time that was reached; null with a gateway of an earlier version
    */
-  private record Reverted(long restored, long deleted, long skipped) {
+  private record Reverted(long restored, long deleted, long skipped, @Nullable String asOf) {
     @Override
     public String toString() {
-      return "%s restored, %s deleted that were created since, %s left alone"
-          .formatted(restored, deleted, skipped);
+      return "%s restored, %s deleted that were created since, %s left alone%s"
+          .formatted(restored, deleted, skipped, asOf == null ? "" : "; as of " + asOf);
     }
   }
 
@@ -79,14 +80,16 @@ final class RevertCommand extends ResultCommand {
   public Integer call() {
     QuorateClient client = client();
     Kv kv = client.kv();
-    Instant time = Instant.now().minus(before).truncatedTo(ChronoUnit.SECONDS);
-    Reverted plan = revert(kv, false);
+    Instant wanted = Instant.now().minus(before);
+    Reverted plan = revert(kv, null);
     if (!dryRun && plan.restored() + plan.deleted() > 0) {
       confirmation.ask(shell, "Keys: " + plan + ".", prefix.isEmpty() ? "all keys" : prefix);
+      Instant reached = plan.asOf() == null ? wanted : Instant.parse(plan.asOf());
+      Instant time = reached.truncatedTo(ChronoUnit.SECONDS);
       RevertAudit audit = new RevertAudit(shell, client.admin(), keys.bytes(prefix), time);
       audit.begun();
       try {
-        plan = revert(kv, true);
+        plan = revert(kv, plan);
       } catch (RuntimeException e) {
         audit.failed();
         throw e;
@@ -97,15 +100,21 @@ final class RevertCommand extends ResultCommand {
     return ExitCode.OK;
   }
 
-  /** Merges a historical scan with a current scan; changes keys only if {@code write}. */
-  private Reverted revert(Kv kv, boolean write) {
+  /** Merges a historical scan with a current scan; changes keys only with a confirmed plan. */
+  private Reverted revert(Kv kv, @Nullable Reverted plan) {
+    boolean write = plan != null;
     ScanRequest range = ScanRequest.prefix(keys.bytes(prefix));
+    // The current scan goes first, so that signing in and connecting do not move the target time.
+    Scan present = kv.scan(range.withKeysOnly(true));
+    KeyValue now = next(present);
     // The plan and the revert read at the same point in time, however long the prompt took.
     Duration age = before.plusNanos(System.nanoTime() - startNanos);
     Scan old = kv.scan(range.withBefore(age));
-    Scan present = kv.scan(range.withKeysOnly(true));
+    String asOf = old.asOf().map(Instant::toString).orElse(null);
+    if (plan != null) {
+      requireSameTime(plan.asOf(), asOf);
+    }
     KeyValue then = next(old);
-    KeyValue now = next(present);
     long restored = 0;
     long deleted = 0;
     long skipped = 0;
@@ -131,7 +140,19 @@ final class RevertCommand extends ResultCommand {
         deleted++;
       }
     }
-    return new Reverted(restored, deleted, skipped);
+    return new Reverted(restored, deleted, skipped, asOf);
+  }
+
+  /** An age that is delayed or retried on its way to the gateway means a later time. */
+  private static void requireSameTime(@Nullable String planned, @Nullable String reached) {
+    if (planned != null
+        && reached != null
+        && Duration.between(Instant.parse(planned), Instant.parse(reached)).abs().toMillis()
+            > 1_000) {
+      throw ErrorCode.CONFLICT.error(
+          "nothing was reverted: the plan was for %s, but a delayed request reached %s; run the command again"
+              .formatted(planned, reached));
+    }
   }
 
   private static @Nullable KeyValue next(Scan scan) {

@@ -41,6 +41,7 @@ final class ScanCommand extends ResultCommand {
       KEYS.text("VALUE", row -> RecordFormatter.shortText(row.requireValue()));
 
   @Mixin RangeOptions keys = new RangeOptions();
+  @Mixin ConsistencyOption consistency = new ConsistencyOption();
 
   @Option(
       names = "--limit",
@@ -67,9 +68,13 @@ final class ScanCommand extends ResultCommand {
         keys.prefix == null || !keys.isRange(),
         "--prefix can't be combined with --start and --end");
     UsageChecks.check("--limit", limit, 0, Long.MAX_VALUE);
+    UsageChecks.check(
+        before.isZero() || !consistency.isSnapshot(),
+        "--before can't be combined with --consistency snapshot, which reads the present");
     ScanRequest range = keys.select(ScanRequest::prefix, ScanRequest::range);
     range = range.withLimit(limit).withKeysOnly(keysOnly).withReverse(reverse);
-    Scan scan = client().kv().scan(range.withBefore(before));
+    Scan scan = client().kv().scan(range.withBefore(before).withSnapshot(consistency.isSnapshot()));
+    scan.asOf().ifPresent(time -> shell.say("as of " + time));
     try (RowWriter<KeyValue> rows = rows(keysOnly ? KEYS : ROWS)) {
       // Stop when stdout is closed, for example by `head`.
       while (scan.hasNext() && !shell.out().checkError()) {

@@ -8,6 +8,7 @@ import io.quorate.gateway.routing.TenantRoute;
 import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
 import io.quorate.gateway.upstream.NodeClient;
+import io.quorate.internal.v1.Cut;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.Shards;
@@ -48,6 +49,7 @@ public final class Dispatcher {
   private final GroupBatcher.Shared shared;
   private final TenantLoad load;
   private final LongPolls longPolls;
+  private final CutRequests cuts;
   private final ResponseSizes values = new ResponseSizes();
   private final ResponseSizes pages = new ResponseSizes();
   private final ResponseSizes outcomes = new ResponseSizes();
@@ -80,6 +82,7 @@ public final class Dispatcher {
             new BatchCoalescer());
     this.load = new TenantLoad(limits, timer);
     this.longPolls = new LongPolls(nodes, timer);
+    this.cuts = new CutRequests(nodes, timer);
     timer.schedule(SWEEP_MS, this::sweep);
   }
 
@@ -222,6 +225,17 @@ public final class Dispatcher {
       GroupRoute group, ReadOperation.Scan scan, boolean stale, long deadlineNanos) {
     ReadBatches type = stale ? ReadBatches.STALE_SCANS : ReadBatches.SCANS;
     return submit(group, type, scan.tenantId(), scan, deadlineNanos);
+  }
+
+  /** Finds the revision that the given group had at a past time. */
+  public Future<ReadResult> revisionAt(
+      GroupRoute group, ReadOperation.RevisionAt at, long deadlineNanos) {
+    return submit(group, ReadBatches.SCANS, at.tenantId(), at, deadlineNanos);
+  }
+
+  /** Gets a consistent cut of a tenant's keys in one or more groups. */
+  public Future<Cut> cut(int tenantId, List<GroupRoute> routes, long deadlineNanos) {
+    return cuts.take(tenantId, routes, deadlineNanos);
   }
 
   /** Reads changes in the given group without waiting for any; as {@link #scan}. */

@@ -67,6 +67,9 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
       int bounds = changes.start().length + changes.end().length;
       return OVERHEAD_BYTES + bounds + 3 * changes.shards().length;
     }
+    if (operation instanceof ReadOperation.RevisionAt) {
+      return OVERHEAD_BYTES;
+    }
     if (operation instanceof ReadOperation.OfLeases) {
       return OVERHEAD_BYTES + Limits.MAX_KEY_BYTES;
     }

@@ -36,8 +36,14 @@ public final class GrpcScan {
     this.call = call;
     this.range = range(request);
     Authorizer.requireRead(call.caller(), range.start(), range.end());
+    if (request.getSnapshot() && request.getStale()) {
+      throw invalid("set either stale or snapshot");
+    }
+    int tenantId = call.caller().tenantId();
     this.scanner =
-        Scanner.begin(plane.dispatcher(), call.caller().tenantId(), range, request.getStale());
+        request.getSnapshot()
+            ? Scanner.beginSnapshot(plane.dispatcher(), tenantId, range)
+            : Scanner.begin(plane.dispatcher(), tenantId, range, request.getStale());
     this.left = request.getLimit() == 0 ? Long.MAX_VALUE : request.getLimit() & 0xFFFF_FFFFL;
     this.endNanos = timeoutMs <= 0 ? Long.MAX_VALUE : plane.nanoTime() + timeoutMs * 1_000_000;
   }
@@ -96,6 +102,7 @@ public final class GrpcScan {
     if (!begun) {
       begun = true;
       message.putAllRevisions(scanner.revisions());
+      scanner.asOf().ifPresent(asOf -> message.setAsOfMs(asOf.toEpochMilli()));
     }
     left -= chunk.rows().size();
     send(message.build(), left == 0 || !chunk.more());

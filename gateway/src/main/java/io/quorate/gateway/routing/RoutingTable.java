@@ -5,6 +5,7 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RoutingTable {
   private final long epoch;
+  private final boolean hasCutsAndTimes;
   private final Map<String, HostPort> nodes = new HashMap<>();
   private final Map<String, GroupRoute> groups = new HashMap<>();
   private final Map<Integer, TenantRoute> tenants = new HashMap<>();
@@ -31,8 +33,9 @@ public final class RoutingTable {
   /** Tenants that are not served: suspended, scheduled for removal or removed. */
   private final Set<Integer> suspended = new HashSet<>();
 
-  private RoutingTable(long epoch) {
-    this.epoch = epoch;
+  private RoutingTable(CatalogView view) {
+    this.epoch = view.getEpoch();
+    this.hasCutsAndTimes = FormatLevel.RECOVERY.isActiveIn(view);
   }
 
   /**
@@ -41,7 +44,7 @@ public final class RoutingTable {
    * @throws IllegalArgumentException if the catalog is inconsistent
    */
   public static RoutingTable of(CatalogView view) {
-    RoutingTable table = new RoutingTable(view.getEpoch());
+    RoutingTable table = new RoutingTable(view);
     for (NodeRecord node : view.getNodesList()) {
       table.nodes.put(node.getNodeId(), HostPort.parse(node.getAddress()));
     }
@@ -75,6 +78,11 @@ public final class RoutingTable {
           }
         });
     return table;
+  }
+
+  /** Whether all nodes can take consistent cuts and find the revision of a past time. */
+  public boolean hasCutsAndTimes() {
+    return hasCutsAndTimes;
   }
 
   /** The epoch that operations routed by this table carry. */

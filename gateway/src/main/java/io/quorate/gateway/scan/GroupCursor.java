@@ -21,20 +21,20 @@ final class GroupCursor {
   private List<Entry> rows = List.of();
   private int next;
 
-  /**
-   * Creates a cursor before the first row.
-   *
-   * @param pinnedRevision the revision of an earlier page, or -1 for a new scan
-   * @param ageMs how far in the past a new scan reads; 0 for the latest revision
-   */
-  GroupCursor(GroupShards part, ScanRange range, long pinnedRevision, long ageMs) {
+  /** Creates a cursor before the first row. */
+  GroupCursor(GroupShards part, ScanRange range) {
     this.part = part;
     this.rest = range;
-    this.pinned = pinnedRevision >= 0;
-    this.revision = pinned ? pinnedRevision : -ageMs;
-    // A group is at revision 0 before its first write; that can't be requested and has no rows. A
-    // new scan always fetches, even for an empty range: the reply pins the revision.
-    this.more = !pinned || (revision > 0 && !range.empty());
+    // A new scan always fetches, even for an empty range: the reply pins the revision.
+    this.more = true;
+  }
+
+  /** Sets the revision of all fetches, before the first one. */
+  void pin(long chosen) {
+    pinned = true;
+    revision = chosen;
+    // A group is at revision 0 before its first write; that can't be requested and has no rows.
+    more = chosen > 0 && !rest.empty();
   }
 
   GroupRoute group() {

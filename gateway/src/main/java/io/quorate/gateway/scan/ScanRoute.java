@@ -23,6 +23,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,18 @@ public final class ScanRoute {
   static final int DEFAULT_LIMIT = 100;
 
   private static final Set<String> PARAMETERS =
-      Set.of("prefix", "start", "end", "limit", "keys_only", "reverse", "page_token", "before");
+      Set.of(
+          "prefix",
+          "start",
+          "end",
+          "limit",
+          "keys_only",
+          "reverse",
+          "page_token",
+          "before",
+          "consistency");
+
+  private static final String AS_OF = "Quorate-As-Of";
 
   /**
    * A page ends with the row that fills its buffer reservation, at most this size, or on timeout.
@@ -62,7 +74,7 @@ public final class ScanRoute {
       ScanRange range,
       int limit,
       @Nullable PageToken token,
-      long ageMs,
+      @Nullable ReadPoint point,
       long deadlineNanos) {}
 
   /**
@@ -76,21 +88,34 @@ public final class ScanRoute {
     ScanRange range = ScanRange.of(query, query.flag("keys_only"), query.flag("reverse"));
     Authorizer.requireRead(caller, range.start(), range.end());
     String token = query.text("page_token");
+    ReadPoint point = readPoint(query);
+    long fingerprint = Scanner.fingerprint(range, point);
     Page page =
         new Page(
             exchange,
             caller.tenantId(),
             range,
             (int) query.number("limit", 1, Limits.MAX_SCAN_ROWS, DEFAULT_LIMIT),
-            token == null ? null : PageToken.decode(token, caller.tenantId(), range.fingerprint()),
-            ageMs(query),
+            token == null ? null : PageToken.decode(token, caller.tenantId(), fingerprint),
+            point,
             plane.deadline());
     if (MediaTypes.accepts(exchange.request(), MediaTypes.NDJSON)) {
       Scanner scanner = scanner(page);
       Runnable stillMay =
           () -> plane.requireStillReads(caller, exchange, range.start(), range.end());
       LineStream lines = new LineStream(plane, scanner, page.limit(), stillMay);
-      new LineResponse(exchange, "no-cache", lines::next).send();
+      new LineResponse(
+              exchange,
+              "no-cache",
+              () ->
+                  lines
+                      .next()
+                      .map(
+                          piece -> {
+                            stateTime(exchange, scanner);
+                            return piece;
+                          }))
+          .send();
     } else {
       answer(page);
     }
@@ -98,7 +123,7 @@ public final class ScanRoute {
 
   private Scanner scanner(Page page) {
     return new Scanner(
-        plane.dispatcher(), page.tenantId(), page.range(), false, page.token(), page.ageMs());
+        plane.dispatcher(), page.tenantId(), page.range(), false, page.token(), page.point());
   }
 
   private void answer(Page page) {
@@ -157,27 +182,35 @@ public final class ScanRoute {
     }
     String next = chunk.more() && !chunk.rows().isEmpty() ? scanner.pageToken() : null;
     exchange.response().putHeader(HttpHeaders.CACHE_CONTROL, "no-cache");
-    return exchange
-        .json(json(chunk.rows(), page.range().keysOnly(), next, scanner.revisions()))
-        .otherwiseEmpty();
+    stateTime(exchange, scanner);
+    return exchange.json(json(chunk.rows(), next, scanner)).otherwiseEmpty();
   }
 
-  private static Buffer json(
-      List<Entry> rows, boolean keysOnly, @Nullable String next, Map<String, Long> revisions) {
+  private static void stateTime(Exchange exchange, Scanner scanner) {
+    if (exchange.open() && !exchange.response().headWritten()) {
+      scanner.asOf().ifPresent(asOf -> exchange.response().putHeader(AS_OF, asOf.toString()));
+    }
+  }
+
+  private static Buffer json(List<Entry> rows, @Nullable String next, Scanner scanner) {
+    Instant asOf = scanner.asOf().orElse(null);
     return JsonWriter.write(
         256 + 128 * rows.size(),
         (out, json) -> {
           json.writeStartObject();
           json.writeArrayFieldStart("items");
           for (Entry row : rows) {
-            item(out, json, row, keysOnly);
+            item(out, json, row, scanner.keysOnly());
           }
           json.writeEndArray();
           if (next != null) {
             json.writeStringField("next_page_token", next);
           }
+          if (asOf != null) {
+            json.writeStringField("as_of", asOf.toString());
+          }
           json.writeObjectFieldStart("revisions");
-          for (Map.Entry<String, Long> revision : revisions.entrySet()) {
+          for (Map.Entry<String, Long> revision : scanner.revisions().entrySet()) {
             json.writeNumberField(revision.getKey(), revision.getValue());
           }
           json.writeEndObject();
@@ -192,11 +225,24 @@ public final class ScanRoute {
     json.writeEndObject();
   }
 
-  private static long ageMs(RawQuery query) {
+  private static @Nullable ReadPoint readPoint(RawQuery query) {
     String before = query.text("before");
-    if (before == null) {
-      return 0;
+    String consistency = query.text("consistency");
+    if (consistency == null || consistency.equals("linearizable")) {
+      return before == null
+          ? null
+          : new ReadPoint.Past(
+              System.currentTimeMillis() - ageMs(before), System::currentTimeMillis);
+    } else if (!consistency.equals("snapshot")) {
+      throw invalid("'consistency' of a scan must be linearizable or snapshot");
+    } else if (before != null) {
+      throw invalid(
+          "'before' can't be combined with consistency=snapshot, which reads the present");
     }
+    return new ReadPoint.Snapshot();
+  }
+
+  private static long ageMs(String before) {
     return TimeSpan.parseMs(before).stream()
         .filter(ageMs -> ageMs > 0 && ageMs <= ReadOperation.Scan.MAX_AGE_MS)
         .findFirst()

@@ -12,10 +12,12 @@ import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +50,9 @@ public final class Scanner {
   private final Comparator<byte[]> order;
   private byte @Nullable [] lastKey;
   private int emptyFetches;
+  // Null once the revisions are chosen.
+  private @Nullable ReadPoint unchosen;
+  private @Nullable Instant asOf;
 
   /**
    * Rows in order.
@@ -67,7 +72,7 @@ public final class Scanner {
    * Starts or resumes a scan.
    *
    * @param token where an earlier page ended, or null
-   * @param ageMs how far in the past a scan without a token reads; 0 for the latest revision
+   * @param point chooses the revisions of a scan without a token; null for the latest ones
    * @throws QuorateException REVISION_COMPACTED when shards have moved since that page,
    *     PAGE_TOKEN_INVALID
    */
@@ -77,7 +82,7 @@ public final class Scanner {
       ScanRange asked,
       boolean stale,
       @Nullable PageToken token,
-      long ageMs) {
+      @Nullable ReadPoint point) {
     // An empty range is read only for its revisions; its bounds may be inverted.
     ScanRange range =
         asked.empty()
@@ -93,13 +98,18 @@ public final class Scanner {
     this.epoch = table.epoch();
     this.routeEpoch = tenant.epoch();
     this.keysOnly = asked.keysOnly();
-    this.fingerprint = asked.fingerprint();
+    this.fingerprint = fingerprint(asked, point);
+    this.unchosen = token == null ? point : null;
     this.stale = stale;
     this.order = range.reverse() ? (a, b) -> Arrays.compareUnsigned(b, a) : Arrays::compareUnsigned;
     ScanRange rest = token == null ? range : range.after(token.lastKey());
     // Route by the whole range: the rest may be narrower, but the token lists all its groups.
     for (TenantRoute.GroupShards part : tenant.groups(range.start(), range.end())) {
-      cursors.add(new GroupCursor(part, rest, pinned(token, part.group().groupId()), ageMs));
+      GroupCursor cursor = new GroupCursor(part, rest);
+      if (token != null) {
+        cursor.pin(pinned(token, part.group().groupId()));
+      }
+      cursors.add(cursor);
     }
     if (token != null
         && (token.routeEpoch() != routeEpoch || token.revisions().size() != cursors.size())) {
@@ -109,7 +119,17 @@ public final class Scanner {
 
   /** Starts a scan at the beginning of its range; used by streams. */
   public static Scanner begin(Dispatcher dispatcher, int tenantId, ScanRange range, boolean stale) {
-    return new Scanner(dispatcher, tenantId, range, stale, null, 0);
+    return new Scanner(dispatcher, tenantId, range, stale, null, null);
+  }
+
+  /** Starts a scan of a state that all groups had at one instant; used by streams. */
+  public static Scanner beginSnapshot(Dispatcher dispatcher, int tenantId, ScanRange range) {
+    return new Scanner(dispatcher, tenantId, range, false, null, new ReadPoint.Snapshot());
+  }
+
+  /** Identifies a scan in its tokens: a snapshot scan can't continue from another scan's token. */
+  static long fingerprint(ScanRange range, @Nullable ReadPoint point) {
+    return point instanceof ReadPoint.Snapshot ? ~range.fingerprint() : range.fingerprint();
   }
 
   /**
@@ -122,7 +142,7 @@ public final class Scanner {
   public static Scanner resume(
       Dispatcher dispatcher, int tenantId, ScanRange range, boolean stale, String token) {
     PageToken decoded = PageToken.decode(token, tenantId, range.fingerprint());
-    return new Scanner(dispatcher, tenantId, range, stale, decoded, 0);
+    return new Scanner(dispatcher, tenantId, range, stale, decoded, null);
   }
 
   static QuorateException moved() {
@@ -136,9 +156,39 @@ public final class Scanner {
   }
 
   public Future<Chunk> next(Budget budget) {
+    ReadPoint point = unchosen;
+    if (point != null) {
+      long deadlineNanos = dispatcher.timer().nanoTime() + budget.fetchTimeoutNanos();
+      return point
+          .choose(
+              dispatcher,
+              tenantId,
+              cursors.stream().map(GroupCursor::group).toList(),
+              deadlineNanos)
+          .compose(
+              chosen -> {
+                pin(chosen);
+                return next(budget);
+              });
+    }
     Run run = new Run(budget);
     run.step();
     return run.promise.future();
+  }
+
+  private void pin(ReadPoint.Chosen chosen) {
+    for (int i = 0; i < cursors.size(); i++) {
+      cursors.get(i).pin(chosen.revisions().get(i));
+    }
+    asOf = chosen.asOf();
+    unchosen = null;
+  }
+
+  /**
+   * The time that a snapshot or past scan reached; known after the first chunk of its first page.
+   */
+  public Optional<Instant> asOf() {
+    return Optional.ofNullable(asOf);
   }
 
   boolean keysOnly() {
@@ -163,10 +213,7 @@ public final class Scanner {
     return new PageToken(tenantId, routeEpoch, fingerprint, last, revisions()).encode();
   }
 
-  private long pinned(@Nullable PageToken token, String groupId) {
-    if (token == null) {
-      return -1;
-    }
+  private static long pinned(PageToken token, String groupId) {
     Long revision = token.revisions().get(groupId);
     if (revision == null) {
       throw moved();

@@ -8,16 +8,21 @@ import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.batch.LoopTimer;
 import io.quorate.gateway.fake.FakeGroup;
 import io.quorate.gateway.metrics.GatewayMetrics;
+import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.routing.CurrentRouting;
 import io.quorate.gateway.routing.RoutingTable;
 import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
@@ -25,11 +30,14 @@ import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.rpc.Method;
+import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -37,13 +45,56 @@ import java.util.Deque;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Merged pages against a sorted map, for many random scans. */
 final class ScannerTest {
   private static final int SHARDS = 16;
+  private static final long NOW_MS = 1_700_000_000_000L;
+  private static final ScanRange ALL = ScanRange.ofPrefix(new byte[0], false, false);
+  private static final ReadPoint PAST = new ReadPoint.Past(NOW_MS - 6_000, () -> NOW_MS);
+
+  @Test
+  void aSnapshotScanReadsAtACutEvenIfTheFirstRequestForItIsLost() {
+    World world = new World(3, new SplittableRandom(1)).withHistory();
+    world.lostCuts = 1;
+    Scanner scanner = world.scanner(new ReadPoint.Snapshot());
+
+    assertThat(world.read(scanner).result().rows()).hasSize(20);
+    assertThat(scanner.asOf()).contains(Instant.ofEpochMilli(NOW_MS));
+  }
+
+  @Test
+  void aScanOfThePastStatesTheEarliestTimeThatAGroupReached() {
+    World world = new World(3, new SplittableRandom(1)).withHistory();
+    Scanner scanner = world.scanner(PAST);
+
+    assertThat(world.read(scanner).result().rows()).hasSize(20);
+    assertThat(scanner.asOf()).contains(Instant.ofEpochMilli(NOW_MS - 6_100));
+  }
+
+  @Test
+  void aScanOfThePastIsRefusedIfClocksDisagree() {
+    World world = new World(3, new SplittableRandom(1)).withHistory();
+    for (long skewMs : new long[] {-751, 751}) {
+      world.leaderClockMs = NOW_MS + skewMs;
+      assertThat(world.read(world.scanner(PAST)).cause()).hasMessageContaining("differ by 751 ms");
+    }
+  }
+
+  @Test
+  void snapshotsAndThePastAreRefusedUntilAllNodesAreUpgraded() {
+    World world = new World(3, new SplittableRandom(1), 0).withHistory();
+
+    assertThat(Problems.codeOf(world.read(world.scanner(PAST)).cause()))
+        .isEqualTo(ErrorCode.REVISION_COMPACTED);
+    assertThat(Problems.codeOf(world.read(world.scanner(new ReadPoint.Snapshot())).cause()))
+        .isEqualTo(ErrorCode.UNAVAILABLE);
+  }
 
   @Test
   void pagesAreWhatASortedMapHolds() {
@@ -123,7 +174,7 @@ final class ScannerTest {
       List<String> found = new ArrayList<>();
       PageToken token = null;
       while (true) {
-        Scanner scanner = new Scanner(world.dispatcher, 2, range, false, token, 0);
+        Scanner scanner = new Scanner(world.dispatcher, 2, range, false, token, null);
         boolean more = true;
         int chunks = random.nextInt(1, 4);
         for (int i = 0; i < chunks && more; i++) {
@@ -184,9 +235,20 @@ final class ScannerTest {
     private final Dispatcher dispatcher;
     private int rowsRead;
 
+    /** What nodes reply when asked for a cut or a past time. */
+    private final Map<String, Long> chosen = new TreeMap<>();
+
+    private long leaderClockMs = NOW_MS;
+    private int lostCuts;
+
     World(int groupCount, SplittableRandom random) {
+      this(groupCount, random, FormatLevel.RECOVERY.number());
+    }
+
+    World(int groupCount, SplittableRandom random, int formatLevel) {
       this.random = random;
       CatalogView.Builder view = CatalogView.newBuilder().setRevision(1).setEpoch(1);
+      view.getClusterBuilder().setFormatLevel(formatLevel);
       view.addTenants(TenantRecord.newBuilder().setTenantId(2).setName("t").setShards(SHARDS));
       for (int i = 0; i < groupCount; i++) {
         FakeGroup group = new FakeGroup();
@@ -217,6 +279,45 @@ final class ScannerTest {
               Traces.OFF);
     }
 
+    private Future<Cut> cut() {
+      if (lostCuts-- > 0) {
+        return Future.failedFuture(ErrorCode.OUTCOME_UNKNOWN.error("the node is paused"));
+      }
+      Cut.Builder cut = Cut.newBuilder().setAtMs(NOW_MS);
+      chosen.forEach(
+          (id, at) -> cut.putGroups(id, HistoryPoint.newBuilder().setRevision(at).build()));
+      return Future.succeededFuture(cut.build());
+    }
+
+    private ReadResult past(String groupId, ReadOperation.RevisionAt at) {
+      long reachedMs = at.timeMs() - (groupId.equals("g1") ? 100 : 0);
+      return new ReadResult.PastRevision(
+          chosen.getOrDefault(groupId, 0L), reachedMs, leaderClockMs);
+    }
+
+    Future<Scanner.Chunk> read(Scanner scanner) {
+      Future<Scanner.Chunk> chunk = scanner.next(budget(1_000, 1 << 20));
+      run();
+      return chunk;
+    }
+
+    Scanner scanner(@Nullable ReadPoint point) {
+      return new Scanner(dispatcher, 2, ALL, false, null, point);
+    }
+
+    /** Writes 20 keys, notes the revisions as the chosen ones, and writes 20 more. */
+    World withHistory() {
+      for (int i = 0; i < 40; i++) {
+        if (i == 20) {
+          Scanner latest = scanner(null);
+          var unused = read(latest);
+          chosen.putAll(latest.revisions());
+        }
+        put(new byte[] {(byte) i}, new byte[1]);
+      }
+      return this;
+    }
+
     void put(byte[] key, byte[] value) {
       int shard = Shards.shardOf(key, SHARDS);
       groups
@@ -237,9 +338,19 @@ final class ScannerTest {
     @Override
     @SuppressWarnings("unchecked")
     public <Q, R> Future<R> call(String nodeId, Method<Q, R> method, Q request, long timeoutMs) {
+      if (method.equals(Methods.CUTS_TAKE)) {
+        return (Future<R>) cut();
+      }
       ReadFrames.Request frame = ReadFrames.readRequest(CallFrames.reader((Buffer) request));
       FakeGroup group = groups.get(Integer.parseInt(frame.groupId().substring(1)));
-      List<ReadResult> results = frame.operations().stream().map(group::read).toList();
+      List<ReadResult> results =
+          frame.operations().stream()
+              .map(
+                  read ->
+                      read instanceof ReadOperation.RevisionAt at
+                          ? past(frame.groupId(), at)
+                          : group.read(read))
+              .toList();
       for (ReadResult result : results) {
         rowsRead += result instanceof ReadResult.Page page ? page.entries().size() : 0;
       }
@@ -272,7 +383,12 @@ final class ScannerTest {
       }
 
       @Override
-      public void schedule(long delayMs, Runnable task) {}
+      public void schedule(long delayMs, Runnable task) {
+        // First retries run; the periodic sweep would never end.
+        if (delayMs < 20) {
+          tasks.addLast(task);
+        }
+      }
 
       @Override
       public void scheduleNanos(long delayNanos, Runnable task) {

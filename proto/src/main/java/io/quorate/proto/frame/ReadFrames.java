@@ -27,11 +27,13 @@ import java.util.List;
  *           | 4 tenant:varint shard:varint epoch:varint lease:varint keys:varint
  *             afterShard:varint afterKey:bytes
  *           | 5 tenant:varint shard:varint epoch:varint afterLease:varint limit:varint
+ *           | 6 tenant:varint epoch:varint timeMs:varint
  * response  = as in {@link WriteFrames}, with results
  * result    = 0 entry | 1 revision:varint | 2 revision:varint more:u8 count:varint entry{count}
  *           | 3 error:u8 detail:string | 4 upTo:varint count:varint change{count}
  *           | 5 lease more:u8 count:varint (shard:varint key:bytes){count}
  *           | 6 more:u8 count:varint lease{count} | 7 after:varint compactRevision:varint
+ *           | 8 revision:varint reachedMs:varint clockMs:varint
  * entry     = key:bytes record
  * record    = value:bytes mod:varint create:varint version:varint end
  * end       = 0 (never) | n:varint [lease:varint when n is odd]
@@ -47,6 +49,7 @@ public final class ReadFrames {
   private static final int CHANGES = 3;
   private static final int LEASE = 4;
   private static final int LEASES = 5;
+  private static final int REVISION_AT = 6;
   private static final int FOUND = 0;
   private static final int ABSENT = 1;
   private static final int PAGE = 2;
@@ -55,6 +58,7 @@ public final class ReadFrames {
   private static final int COMPACTED = 7;
   private static final int LEASE_FOUND = 5;
   private static final int LEASE_PAGE = 6;
+  private static final int PAST_REVISION = 8;
 
   private ReadFrames() {}
 
@@ -113,6 +117,8 @@ public final class ReadFrames {
       LeaseFrames.write(lease, out.u8(LEASE));
     } else if (operation instanceof ReadOperation.Leases leases) {
       LeaseFrames.write(leases, out.u8(LEASES));
+    } else if (operation instanceof ReadOperation.RevisionAt at) {
+      out.u8(REVISION_AT).varint(at.tenantId()).varint(at.epoch()).varint(at.timeMs());
     }
   }
 
@@ -147,6 +153,9 @@ public final class ReadFrames {
       case CHANGES -> readChanges(in);
       case LEASE -> LeaseFrames.lease(in);
       case LEASES -> LeaseFrames.leases(in);
+      case REVISION_AT ->
+          new ReadOperation.RevisionAt(
+              in.boundedVarint("tenant", Integer.MAX_VALUE), in.varint(), in.varint());
       default -> throw new MalformedException("unknown read kind " + kind);
     };
   }
@@ -221,6 +230,8 @@ public final class ReadFrames {
       LeaseFrames.write(found, out.u8(LEASE_FOUND));
     } else if (result instanceof ReadResult.LeasePage page) {
       LeaseFrames.write(page, out.u8(LEASE_PAGE));
+    } else if (result instanceof ReadResult.PastRevision past) {
+      out.u8(PAST_REVISION).varint(past.revision()).varint(past.reachedMs()).varint(past.clockMs());
     }
   }
 
@@ -239,6 +250,7 @@ public final class ReadFrames {
       case REFUSED -> new ReadResult.Refused(ErrorCode.ofId(in.u8()), in.string("detail", 1 << 16));
       case LEASE_FOUND -> LeaseFrames.found(in);
       case LEASE_PAGE -> LeaseFrames.page(in);
+      case PAST_REVISION -> new ReadResult.PastRevision(in.varint(), in.varint(), in.varint());
       default -> throw new MalformedException("unknown result kind " + kind);
     };
   }

@@ -19,7 +19,8 @@ public sealed interface ReadOperation {
 
   /**
    * Reads a range of keys of several shards of the group, merged in key order. A negative revision
-   * is an age in milliseconds: the revision of that time, or a little earlier.
+   * is an age in milliseconds, which gateways of earlier versions send instead of a {@link
+   * RevisionAt}.
    *
    * @param shards the shards to read; the group must own all of them
    * @param start first key, inclusive
@@ -69,6 +70,18 @@ public sealed interface ReadOperation {
       int maxBytes,
       int waitMs)
       implements ReadOperation {
+    @Override
+    public long revision() {
+      return 0;
+    }
+  }
+
+  /**
+   * Finds the revision that the group had at a past time.
+   *
+   * @param timeMs Unix time
+   */
+  record RevisionAt(int tenantId, long epoch, long timeMs) implements ReadOperation {
     @Override
     public long revision() {
       return 0;

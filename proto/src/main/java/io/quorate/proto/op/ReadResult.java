@@ -20,6 +20,15 @@ public sealed interface ReadResult {
   record Page(long revision, boolean more, List<Entry> entries) implements ReadResult {}
 
   /**
+   * The revision of a past time.
+   *
+   * @param reachedMs the Unix time at which the group had that revision: the requested time, or a
+   *     fraction of a second earlier
+   * @param clockMs the leader's Unix time when it replied
+   */
+  record PastRevision(long revision, long reachedMs, long clockMs) implements ReadResult {}
+
+  /**
    * Changes, ascending by revision and then by key. A revision's changes are never split.
    *
    * @param upTo the changes are complete up to this revision; continue after it

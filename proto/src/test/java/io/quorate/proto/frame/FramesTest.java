@@ -207,6 +207,23 @@ class FramesTest {
           entry("read-reply-changed", ReadFrames::readReply));
 
   @Test
+  void theRevisionOfAPastTimeKeepsItsBytes() {
+    ReadFrames.Request request =
+        new ReadFrames.Request("g1", false, List.of(new ReadOperation.RevisionAt(7, 2, 300)));
+    Reply<ReadResult> reply = new Reply.Results<>(List.of(new ReadResult.PastRevision(9, 300, 5)));
+    ByteWriter requestBytes = new ByteWriter(16);
+    ByteWriter replyBytes = new ByteWriter(16);
+    ReadFrames.writeRequest(request, requestBytes);
+    ReadFrames.writeReply(reply, replyBytes);
+
+    assertThat(requestBytes.toByteArray()).asHexString().isEqualTo("010267310001060702AC02");
+    assertThat(replyBytes.toByteArray()).asHexString().endsWith("010809AC0205");
+    assertThat(ReadFrames.readRequest(new ByteReader(requestBytes.toByteArray())))
+        .isEqualTo(request);
+    assertThat(ReadFrames.readReply(replyBytes.toByteArray())).isEqualTo(reply);
+  }
+
+  @Test
   void theBytesAreThoseOfTheVectors() {
     assertThat(Vectors.lines(frames())).isEqualTo(Vectors.read("frame-vectors.txt"));
   }

@@ -4,8 +4,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Retention of history, by age and by number of revisions, whichever limit is reached first. Also
- * maps a past time to its revision.
+ * Retention of history, by age and by number of revisions, whichever limit is reached first.
  *
  * <p>It keeps a bounded number of (time, revision) samples. So times are accurate to a fraction of
  * the window, at worst a minute, and history is kept slightly longer rather than shorter. One
@@ -46,14 +45,6 @@ final class CompactionWindow {
   /** The revision up to which history may be compacted, 0 for none. */
   long compactRevision(long nowMs, long revision) {
     return Math.max(presentAt(nowMs - windowMs), Math.max(0, revision - windowRevisions));
-  }
-
-  /**
-   * As {@link #presentAt}, but 0 in a gap, where a sample is overdue by more than {@code lateMs}.
-   */
-  long sampledAt(long atMs, long lateMs) {
-    Map.Entry<Long, Long> sample = revisionByMs.floorEntry(atMs);
-    return sample == null || atMs - sample.getKey() > spacingMs + lateMs ? 0 : sample.getValue();
   }
 
   /** The revision that was current at a time, or an earlier one; 0 when unknown. */

@@ -33,8 +33,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntToLongFunction;
-import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -314,15 +312,9 @@ public final class Group implements AutoCloseable {
     }
   }
 
-  /**
-   * Sets the limits of historical reads. Any thread may call both functions, at each such read.
-   *
-   * @param oldestReadable a tenant's oldest readable revision; 0 for no limit
-   * @param revisionBefore the revision that was current that many milliseconds ago, or slightly
-   *     earlier; 0 when unknown
-   */
-  void readHistory(IntToLongFunction oldestReadable, LongUnaryOperator revisionBefore) {
-    reader.readHistory(oldestReadable, revisionBefore);
+  /** Sets the tenants' limits on historical reads. */
+  void limitHistory(ReadExecutor.HistoryWindows windows) {
+    reader.limitHistory(windows);
   }
 
   /** Sets the admission rules for all further operations. */

@@ -5,7 +5,6 @@ import io.quorate.storage.apply.Checkpoint;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.mvcc.Position;
-import io.quorate.storage.raft.RaftReplica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
@@ -21,16 +20,23 @@ import org.slf4j.LoggerFactory;
  * Periodic maintenance of a group. Every replica reclaims disk space and times out long polls; the
  * leader also proposes compactions and checksum checkpoints.
  *
- * <p>Every replica samples revisions, so that a new leader knows the retention window at once, and
- * so that each can reject reads that are older than a tenant's own window. An idle group gets no
- * more entries once its history is compacted and its last checksum is compared. The scheduler runs
- * one tick at a time.
+ * <p>The age of a revision is known from the group's time marks, which outlast restarts, and from
+ * this replica's samples, which need neither marks nor a sound wall clock. Whichever shows it to be
+ * older counts, for retention and for a tenant's own window. An idle group gets no more entries
+ * once its history is compacted and its last checksum is compared. The scheduler runs one tick at a
+ * time.
  */
 public final class Housekeeping implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
 
   /** How often long polls are checked for timeouts. */
   private static final long WAITS_EVERY_MS = 1_000;
+
+  /**
+   * After an outage, all history is old by the time marks. Backups, the archive and watchers get
+   * this long to resume before a new leader compacts by them.
+   */
+  private static final long NEW_LEADER_GRACE_MS = 60_000;
 
   /**
    * Maintenance intervals and history retention.
@@ -60,9 +66,10 @@ public final class Housekeeping implements AutoCloseable {
   private final AtomicInteger underWay = new AtomicInteger();
   private boolean hasCheckpointed;
   private long lastCheckpointMs;
-  // As of the previous tick; Long.MAX_VALUE: no leader was known.
-  private long knownCommitIndex = Long.MAX_VALUE;
-  private long copiedBytes;
+  // The wall clock less the monotonic time, when the replica was opened.
+  private final long wallOffsetMs;
+  // The last tick at which this replica did not lead.
+  private long ledSinceMs;
 
   /**
    * Creates the maintenance of a group, and installs its limits on historical reads.
@@ -77,17 +84,20 @@ public final class Housekeeping implements AutoCloseable {
     this.tenantWindowMs = tenantWindowMs;
     this.monotonicMs = monotonicMs;
     this.window = new CompactionWindow(settings.windowMs(), settings.windowRevisions());
-    group.readHistory(this::oldestReadable, this::revisionBefore);
+    this.wallOffsetMs = group.clock().wallMs() - monotonicMs.getAsLong();
+    this.ledSinceMs = monotonicMs.getAsLong();
+    group.limitHistory(this::oldestReadable);
   }
 
-  /** The oldest revision that a tenant may read; 0 for no limit. For any thread. */
-  private long oldestReadable(int tenantId) {
+  private long oldestReadable(StateView view, int tenantId, long revision) {
     long windowMs = tenantWindowMs.applyAsLong(tenantId);
-    return windowMs == 0 ? 0 : window.presentAt(monotonicMs.getAsLong() - windowMs);
-  }
-
-  private long revisionBefore(long ageMs) {
-    return window.sampledAt(monotonicMs.getAsLong() - ageMs, 2 * settings.intervalMs());
+    if (windowMs == 0) {
+      return 0;
+    }
+    long wallMs = group.clock().wallMs();
+    return Math.max(
+        window.presentAt(monotonicMs.getAsLong() - windowMs),
+        new Timeline(view).revisionAbove(revision, wallMs - windowMs, wallMs));
   }
 
   public synchronized void start(ScheduledExecutorService scheduler) {
@@ -105,11 +115,10 @@ public final class Housekeeping implements AutoCloseable {
   public synchronized void tick() {
     long nowMs = monotonicMs.getAsLong();
     Position position = group.machine().position();
-    if (isUpToDate()) {
-      window.sample(nowMs, position.revision());
-    }
+    window.sample(nowMs, position.revision());
     group.machine().reclaimSpace();
     if (group.machine().failure() != null || !group.replica().isLeader()) {
+      ledSinceMs = nowMs;
       return;
     }
     if (underWay.get() > 0) {
@@ -125,29 +134,26 @@ public final class Housekeeping implements AutoCloseable {
     }
   }
 
-  /**
-   * Whether this replica has the group's latest revision. A partitioned or lagging follower must
-   * not sample its stale revision, or it would read too far back after it is elected.
-   */
-  private boolean isUpToDate() {
-    RaftReplica replica = group.replica();
-    RaftReplica.Status status = replica.status();
-    boolean follows =
-        status.leaderId() != null
-            && status.appliedIndex() >= knownCommitIndex
-            && replica.copiedBytes() == copiedBytes;
-    knownCommitIndex = status.leaderId() == null ? Long.MAX_VALUE : status.committedIndex();
-    copiedBytes = replica.copiedBytes();
-    return follows || replica.isLeader();
-  }
-
   /** The compact revision that satisfies the limits on the age and size of the history. */
   private long compactRevision(long nowMs) {
     try (StateView view = group.machine().view()) {
       return Math.max(
-          window.compactRevision(nowMs, view.position().revision()),
-          view.compactRevisionFor(settings.windowBytes()));
+          markedRevision(view, nowMs),
+          Math.max(
+              window.compactRevision(nowMs, view.position().revision()),
+              view.compactRevisionFor(settings.windowBytes())));
     }
+  }
+
+  /** The revision at the start of the retention window by the time marks; 0 when unknown. */
+  private long markedRevision(StateView view, long nowMs) {
+    if (nowMs - ledSinceMs < NEW_LEADER_GRACE_MS) {
+      return 0;
+    }
+    // A clock that jumps ahead must not expire the history.
+    long wallMs = group.clock().wallMs();
+    long startMs = Math.min(wallMs, nowMs + wallOffsetMs) - settings.windowMs();
+    return new Timeline(view).at(startMs, wallMs).map(Timeline.Point::revision).orElse(0L);
   }
 
   private void checkpoint(long nowMs, Position position) {

@@ -15,8 +15,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.IntToLongFunction;
-import java.util.function.LongUnaryOperator;
 
 /**
  * Executes reads on the published state. Thread-safe; the caller ensures that the state is fresh.
@@ -28,10 +26,7 @@ final class ReadExecutor {
   private final GroupLimits limits;
   private final GroupClock clock;
 
-  /** By tenant. */
-  private volatile IntToLongFunction oldestReadable = tenantId -> 0;
-
-  private volatile LongUnaryOperator revisionBefore = ageMs -> 0;
+  private volatile HistoryWindows windows = (view, tenantId, revision) -> 0;
 
   private volatile Admission admission = Admission.FREE;
 
@@ -41,9 +36,14 @@ final class ReadExecutor {
     this.clock = clock;
   }
 
-  void readHistory(IntToLongFunction newOldestReadable, LongUnaryOperator newRevisionBefore) {
-    oldestReadable = newOldestReadable;
-    revisionBefore = newRevisionBefore;
+  /** The tenants' own limits on how far back they read. For any thread. */
+  interface HistoryWindows {
+    /** A tenant's oldest readable revision; may be 0 if that is not above {@code revision}. */
+    long oldestReadable(StateView view, int tenantId, long revision);
+  }
+
+  void limitHistory(HistoryWindows newWindows) {
+    windows = newWindows;
   }
 
   void admitBy(Admission rules) {
@@ -78,8 +78,11 @@ final class ReadExecutor {
       try (StateView view = machine.view()) {
         return read(view, operation, maxBytes);
       } catch (RevisionException e) {
-        // A concurrent compaction can remove the revision of a read of the latest state.
-        if (operation.revision() != 0 || attempt == ATTEMPTS) {
+        // A concurrent compaction can remove the revision of a read of the latest state, or
+        // the time marks that a search was reading.
+        boolean isGone =
+            operation.revision() > 0 && operation.revision() < e.position().compactRevision();
+        if (isGone || attempt == ATTEMPTS) {
           return e.isCompacted()
               ? compacted(operation.revision(), e.position().compactRevision())
               : ChangePages.inFuture(operation.revision(), e.position());
@@ -91,13 +94,15 @@ final class ReadExecutor {
   private ReadResult read(StateView view, ReadOperation operation, int maxBytes) {
     Position position = view.position();
     long wanted = operation.revision();
+    if (operation instanceof ReadOperation.RevisionAt at) {
+      return revisionAt(view, at.timeMs());
+    }
     if (operation instanceof ReadOperation.Scan && ReadOperation.Scan.isAge(wanted)) {
-      wanted = revisionBefore.applyAsLong(-wanted);
-      if (wanted == 0) {
-        return refused(
-            ErrorCode.REVISION_COMPACTED,
-            "can't read at that time: the history was compacted, or the group's leader was down or cut off then; use another 'before'");
+      ReadResult found = revisionAt(view, clock.wallMs() + wanted);
+      if (!(found instanceof ReadResult.PastRevision past)) {
+        return found;
       }
+      wanted = past.revision();
     }
     // Revisions are unsigned in frames: a negative one is in the future.
     if (Long.compareUnsigned(wanted, position.revision()) > 0) {
@@ -105,8 +110,11 @@ final class ReadExecutor {
     }
     if (wanted != 0) {
       // Checked once, before the page starts, so that the moving window cannot cut it off.
+      long compact = position.compactRevision();
       long oldest =
-          Math.max(position.compactRevision(), oldestReadable.applyAsLong(operation.tenantId()));
+          Math.max(
+              compact,
+              windows.oldestReadable(view, operation.tenantId(), Math.max(wanted, compact)));
       if (wanted < oldest) {
         return compacted(wanted, oldest);
       }
@@ -120,6 +128,21 @@ final class ReadExecutor {
       return new LeaseReader(view, clock.nowMs(position), maxBytes).read(leases);
     }
     return scan(view, (ReadOperation.Scan) operation, revision, maxBytes);
+  }
+
+  private ReadResult revisionAt(StateView view, long timeMs) {
+    long nowMs = clock.wallMs();
+    return new Timeline(view)
+        .at(timeMs, nowMs)
+        .<ReadResult>map(
+            point -> new ReadResult.PastRevision(point.revision(), point.reachedMs(), nowMs))
+        .orElseGet(
+            () ->
+                refused(
+                    ErrorCode.REVISION_COMPACTED,
+                    "can't read at that time: the history was compacted, the group did not record"
+                        + " times yet, or its leader's clock has gone back since; use a shorter"
+                        + " 'before'"));
   }
 
   private ReadResult get(StateView view, ReadOperation.Get get, long revision) {

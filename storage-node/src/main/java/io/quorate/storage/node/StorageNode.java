@@ -432,7 +432,7 @@ public final class StorageNode {
                     operator,
                     raft.transport()::bind),
                 List.of(
-                    new KvService(feed, replicas, deletions, registry),
+                    new KvService(feed, replicas, deletions, cutService.cuts()::take, registry),
                     new HealthService(readiness::current)))
             .recover(e -> notBound("node.listen", config.node().listen(), e))
             .compose(port -> metricsServer.start())

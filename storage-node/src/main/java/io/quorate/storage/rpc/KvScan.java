@@ -1,5 +1,6 @@
 package io.quorate.storage.rpc;
 
+import io.quorate.internal.v1.Cut;
 import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -19,12 +20,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One {@code Kv/Scan}: reads pages of all groups of the tenant, merges them in key order, and
  * streams them with backpressure. Each group's pages are read at the revision of its first one, so
- * the stream is a consistent snapshot per group. Memory is bounded by a page per group and the
- * stream's write queue.
+ * the stream is a consistent snapshot per group; a snapshot scan reads at the revisions of a cut.
+ * Memory is bounded by a page per group and the stream's write queue.
  *
  * <p>All fields belong to the call's event loop.
  */
@@ -34,15 +38,21 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
   private static final int CHUNK_ROWS = 1_000;
   private static final int CHUNK_BYTES = 256 << 10;
 
+  private final BiFunction<List<String>, Integer, CompletionStage<Cut>> cuts;
   private final List<Cursor> cursors = new ArrayList<>();
   private ScanRequest request = ScanRequest.getDefaultInstance();
   private KeyRange range = new KeyRange(new byte[0], new byte[0]);
   private long rowsLeft;
   private int pagesUnderWay;
   private boolean revisionsSent;
+  private long asOfMs;
 
-  KvScan(KvSession session, GrpcServerRequest<ScanRequest, ScanResponse> grpc) {
+  KvScan(
+      KvSession session,
+      GrpcServerRequest<ScanRequest, ScanResponse> grpc,
+      BiFunction<List<String>, Integer, CompletionStage<Cut>> cuts) {
     super(session, grpc);
+    this.cuts = cuts;
   }
 
   /** The scan's position in one group. */
@@ -106,6 +116,30 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
         range.end(),
         message.getStale(),
         (groupId, shards) -> cursors.add(new Cursor(groupId, shards, range)));
+    if (!message.getSnapshot()) {
+      proceed();
+    } else if (message.getStale()) {
+      throw QuorateException.invalid("set either stale or snapshot");
+    } else {
+      pagesUnderWay = 1;
+      cuts.apply(cursors.stream().map(cursor -> cursor.groupId).toList(), session.tenantId())
+          .whenComplete(
+              (cut, error) -> context.runOnContext(ignored -> attempt(() -> pin(cut, error))));
+    }
+  }
+
+  private void pin(Cut cut, @Nullable Throwable error) {
+    if (error != null) {
+      fail(GrpcFailure.of(CatalogService.unwrap(error), "taking a cut for a scan"));
+      return;
+    }
+    for (Cursor cursor : cursors) {
+      cursor.revision = cut.getGroupsOrThrow(cursor.groupId).getRevision();
+      // A read at revision 0 would return the latest state, not the empty one.
+      cursor.more = cursor.revision > 0;
+    }
+    asOfMs = cut.getAtMs();
+    pagesUnderWay = 0;
     proceed();
   }
 
@@ -166,6 +200,7 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
     ScanResponse.Builder chunk = ScanResponse.newBuilder();
     if (!revisionsSent) {
       cursors.forEach(cursor -> chunk.putRevisions(cursor.groupId, cursor.revision));
+      chunk.setAsOfMs(asOfMs);
     }
     int bytes = 0;
     while (rowsLeft > 0 && chunk.getKvsCount() < CHUNK_ROWS && bytes < CHUNK_BYTES) {

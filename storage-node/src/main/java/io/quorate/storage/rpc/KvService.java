@@ -3,6 +3,7 @@ package io.quorate.storage.rpc;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.Cut;
 import io.quorate.proto.audit.KeyEvents;
 import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.auth.Authorizer;
@@ -31,6 +32,8 @@ import io.quorate.v1.TxnRequest;
 import io.quorate.v1.TxnResponse;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerRequest;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -42,13 +45,23 @@ import org.jspecify.annotations.Nullable;
  * lead is rejected with the leader's address, and so is a batch or scan that touches such a group.
  *
  * <p>The token is verified from the call's headers, before its message is read.
+ *
+ * @param cuts takes a consistent cut of some groups for a tenant
  */
 public record KvService(
-    CatalogFeed feed, Groups groups, RangeDeletionJournal deletions, Counter calls)
+    CatalogFeed feed,
+    Groups groups,
+    RangeDeletionJournal deletions,
+    BiFunction<List<String>, Integer, CompletionStage<Cut>> cuts,
+    Counter calls)
     implements Service {
   public KvService(
-      CatalogFeed feed, Groups groups, RangeDeletionJournal deletions, MeterRegistry registry) {
-    this(feed, groups, deletions, FrameMeters.counter(registry, "direct"));
+      CatalogFeed feed,
+      Groups groups,
+      RangeDeletionJournal deletions,
+      BiFunction<List<String>, Integer, CompletionStage<Cut>> cuts,
+      MeterRegistry registry) {
+    this(feed, groups, deletions, cuts, FrameMeters.counter(registry, "direct"));
   }
 
   @Override
@@ -80,7 +93,10 @@ public record KvService(
       unary(Methods.LEASE_REVOKE, Permission.DATA_WRITE, writeLate, KvLeases::revoke);
       unary(Methods.LEASE_TIME_TO_LIVE, Permission.DATA_READ, readLate, KvLeases::timeToLive);
       stream(Methods.LEASE_KEEP_ALIVE, Permission.DATA_WRITE, KvKeepAlive::new);
-      stream(Methods.KV_SCAN, Permission.DATA_READ, KvScan::new);
+      stream(
+          Methods.KV_SCAN,
+          Permission.DATA_READ,
+          (session, grpc) -> new KvScan(session, grpc, cuts));
       stream(Methods.WATCH, Permission.DATA_READ, KvWatch::new);
     }
 

@@ -96,60 +96,100 @@ class HousekeepingTest {
     assertThat(read(16)).isInstanceOf(ReadResult.Found.class);
   }
 
+  /** Moves the wall clock and the monotonic one. */
+  private void pass(long ms) {
+    nowMs += ms;
+    fixture.clockMs.addAndGet(ms);
+  }
+
+  /** As after a restart: the group has its marks, and no samples. */
+  private void restart() {
+    housekeeping = new Housekeeping(fixture.group, SETTINGS, id -> tenantWindowMs, () -> nowMs);
+  }
+
+  /** Revisions 3 to 12 at one time, and 13 to 17 ten seconds later. */
+  private void writeMarked() {
+    fixture.markTime();
+    write(10);
+    pass(10_000);
+    write(5);
+  }
+
   @Test
   void aScanCanBeginSomeTimeAgo() {
-    write(10);
-    tickAfter(10_000);
-    write(5);
-    tickAfter(50_000);
-    assertThat(scan(-50_000))
+    writeMarked();
+    pass(50_000);
+    restart();
+    assertThat(scan(-50_001))
         .isInstanceOfSatisfying(
             ReadResult.Page.class,
             page -> {
-              assertThat(page.revision()).isEqualTo(11);
+              assertThat(page.revision()).isEqualTo(12);
               assertThat(page.entries().get(0).value()).asString().isEqualTo("v9");
             });
     assertThat(scan(-60_001))
         .isInstanceOfSatisfying(
             ReadResult.Refused.class,
             refused -> assertThat(refused.code()).isEqualTo(ErrorCode.REVISION_COMPACTED));
-    nowMs += 25_000;
-    tenantWindowMs = 20_000;
-    assertKeptSince(scan(-75_000), 16);
   }
 
-  /** The group may have had writes meanwhile, which a revert to that time must keep. */
+  /** A revision that a replica sampled as it resumed from a pause may be far older than that. */
   @Test
-  void aScanCanNotBeginWhenThisReplicaWasCutOff() {
+  void aScanInThePastDoesNotRelyOnSamples() {
     write(10);
     tickAfter(10_000);
-    fixture.replica.leader = false;
-    fixture.replica.leaderId = null;
-    for (int tick = 0; tick < 6; tick++) {
-      tickAfter(10_000);
-    }
-    fixture.replica.leaderId = "n1";
-    fixture.replica.leader = true;
     write(5);
-    tickAfter(10_000);
 
-    assertThat(scan(-70_000)).isInstanceOf(ReadResult.Page.class);
-    assertThat(scan(-30_000))
-        .isInstanceOfSatisfying(
-            ReadResult.Refused.class,
-            refused -> assertThat(refused.code()).isEqualTo(ErrorCode.REVISION_COMPACTED));
+    nowMs += 6_000;
+    assertThat(scan(-5_000)).isInstanceOf(ReadResult.Refused.class);
   }
 
   @Test
-  void aFollowerSamplesForTheTimeWhenItLeads() {
-    write(10);
-    fixture.replica.leader = false;
-    for (int tick = 0; tick < 6; tick++) {
-      tickAfter(10_000);
-    }
-    fixture.replica.leader = true;
+  void aTenantsWindowOutlastsARestart() {
+    writeMarked();
+    pass(15_000);
+    restart();
+    tenantWindowMs = 20_000;
 
-    assertThat(scan(-30_000)).isInstanceOf(ReadResult.Page.class);
+    assertKeptSince(read(11), 12);
+    assertThat(read(12)).isInstanceOf(ReadResult.Found.class);
+    assertThat(read(14)).isInstanceOf(ReadResult.Found.class);
+    pass(6_000);
+    assertKeptSince(scan(-25_000), 17);
+  }
+
+  @Test
+  void retentionByAgeOutlastsARestart() {
+    writeMarked();
+    pass(535_000);
+    restart();
+    pass(60_000);
+    tickAfter(0);
+
+    assertThat(fixture.machine.position().compactRevision()).isEqualTo(12);
+  }
+
+  @Test
+  void historyOutlastsALongOutageByAMinute() {
+    writeMarked();
+    pass(3_600_000);
+    restart();
+    pass(59_000);
+    tickAfter(0);
+    assertThat(fixture.machine.position().compactRevision()).isZero();
+
+    pass(1_000);
+    tickAfter(0);
+    assertThat(fixture.machine.position().compactRevision()).isEqualTo(17);
+  }
+
+  @Test
+  void aClockThatJumpsAheadCompactsNothing() {
+    writeMarked();
+    fixture.clockMs.addAndGet(3_600_000);
+    tickAfter(60_000);
+
+    assertThat(fixture.machine.position().compactRevision()).isZero();
   }
 
   private ReadResult scan(long revision) {
@@ -278,8 +318,6 @@ class HousekeepingTest {
     write(5);
     fixture.replica.leader = false;
     long index = fixture.log.lastIndex();
-    // A follower samples once it has applied what was committed at its previous tick.
-    tickAfter(1_000);
     tickAfter(1_000);
     tickAfter(600_000);
     assertThat(fixture.log.lastIndex()).isEqualTo(index);

@@ -395,6 +395,7 @@ class ClusterLifeTest {
     assertThat(answer.getResults(501).getError().getCode()).isEqualTo("invalid_argument");
 
     assertThat(scan(token, ScanRequest.newBuilder(), names.size())).isEqualTo(names);
+    assertThat(scan(token, ScanRequest.newBuilder().setSnapshot(true), 0)).isEqualTo(names);
     List<String> backwards = new ArrayList<>(names);
     backwards.sort(Comparator.reverseOrder());
     assertThat(scan(token, ScanRequest.newBuilder().setReverse(true), 0)).isEqualTo(backwards);

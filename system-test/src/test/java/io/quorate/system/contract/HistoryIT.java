@@ -138,7 +138,7 @@ final class HistoryIT {
             new byte[0],
             List.of("kv", "revert", "--prefix", prefix, "--before", agoMs + "ms", "--yes"));
     assertThat(reverted.orFail().out())
-        .contains("2 restored, 1 deleted that were created since, 0 left alone");
+        .contains("2 restored, 1 deleted that were created since, 0 left alone; as of ");
     assertThat(http.scan(prefix)).isEqualTo(Map.of(prefix + "a", "one", prefix + "b", "two"));
   }
 

@@ -1,8 +1,11 @@
 package io.quorate.system.contract;
 
+import static io.quorate.system.contract.Problems.expectProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.system.cluster.Cli;
+import io.quorate.system.cluster.Command;
 import io.quorate.system.cluster.DevCluster;
 import io.quorate.system.cluster.KvApi;
 import io.quorate.system.cluster.SharedCluster;
@@ -13,13 +16,17 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -120,6 +127,65 @@ final class ScanIT {
     }
     assertThat(errors).isEmpty();
     assertThat(seen).isEqualTo(rows);
+  }
+
+  /** The writer counts up in keys of all groups, in key order, each write after the one before. */
+  @Test
+  void aSnapshotScanHasNoWriteWithoutTheOnesBeforeIt() throws Exception {
+    List<String> keys = IntStream.range(10, 26).mapToObj(i -> prefix + i).toList();
+    http.putAll(keys.stream().collect(Collectors.toMap(key -> key, key -> "0")));
+    AtomicBoolean isStopped = new AtomicBoolean();
+    FutureTask<Long> writer =
+        new FutureTask<>(
+            () -> {
+              long count = 0;
+              try (KvApi other = new KvApi(cluster)) {
+                while (!isStopped.get()) {
+                  count++;
+                  for (String key : keys) {
+                    other.put(key, Long.toString(count));
+                  }
+                }
+              }
+              return count;
+            });
+    new Thread(writer).start();
+    try {
+      for (int scan = 0; scan < 100; scan++) {
+        List<JsonNode> pages = pages("consistency=snapshot&limit=9&prefix=" + prefix);
+        Map<String, String> rows = new TreeMap<>();
+        pages.forEach(page -> collect(page, rows));
+        List<Long> counts = rows.values().stream().map(Long::valueOf).toList();
+        assertThat(counts).hasSameSizeAs(keys).isSortedAccordingTo(Comparator.reverseOrder());
+        assertThat(counts.get(0) - counts.get(keys.size() - 1)).isLessThanOrEqualTo(1);
+        assertThat(pages.get(0).has("as_of")).isTrue();
+      }
+    } finally {
+      isStopped.set(true);
+    }
+    assertThat(writer.get()).isGreaterThan(1);
+  }
+
+  @Test
+  void aSnapshotScanStatesItsTimeAndContinuesOnlyItself() throws Exception {
+    fill(3);
+    String scan = "/v1/kv?limit=1&prefix=" + prefix;
+    String snapshot = scan + "&consistency=snapshot";
+    String token = Targets.percentEncode(http.page(scan).required("next_page_token").asText());
+
+    Response lines = http.send("GET", snapshot, NONE, "Accept", "application/x-ndjson");
+    Command.Ended exported =
+        Cli.runInProcess(
+            new Cli(cluster, cluster.session()).environment(),
+            NONE,
+            List.of("kv", "export", "--prefix", prefix, "--consistency", "snapshot"));
+
+    assertThat(lines.header("Quorate-As-Of")).isNotNull();
+    assertThat(exported.orFail().out().lines()).hasSize(3);
+    expectProblem(
+        http.send("GET", snapshot + "&page_token=" + token, NONE), 400, "page_token_invalid");
+    expectProblem(http.send("GET", snapshot + "&before=1s", NONE), 400, "invalid_argument");
+    expectProblem(http.send("GET", scan + "&consistency=stale", NONE), 400, "invalid_argument");
   }
 
   private static void collect(JsonNode page, Map<String, String> rows) {

@@ -96,7 +96,7 @@ final class ReferenceGroup {
         expected.add(state.apply(command));
         kinds.append(kinds.length() == 0 ? "" : " ").append(nameOf(command));
       }
-      state.end();
+      state.end(entry.wallMs(), record.term());
       positions.put(index, state.position(index, record.term()));
       state
           .endedEarly()

@@ -56,6 +56,12 @@ final class ReferenceState {
   private boolean remembers;
   private @Nullable String twice;
   private long revision;
+  private long revisionBeforeEntry;
+
+  /** The time and term of the last time mark; 0 without one. */
+  private long markedMs;
+
+  private long markedTerm;
   private long compactRevision;
   private long stampMs;
   private long keys;
@@ -128,6 +134,7 @@ final class ReferenceState {
   /** Before the first command of an entry that was made in that time. */
   void begin(long entryStampMs, long firstNanos, long lastNanos) {
     stampMs = Math.max(stampMs, entryStampMs);
+    revisionBeforeEntry = revision;
     firstMadeNanos = firstNanos;
     lastMadeNanos = lastNanos;
   }
@@ -253,9 +260,21 @@ final class ReferenceState {
   }
 
   /** After the last command of an entry. */
-  void end() {
+  void end(long wallMs, long term) {
     revision += remembers ? 1 : 0;
     remembers = false;
+    if (wallMs == 0 || revision == 0) {
+      return;
+    }
+    if (markedMs == 0 || markedMs - wallMs > 1_000) {
+      // Only a mark that starts the mapping may take a revision.
+      revision = Math.max(revision, revisionBeforeEntry + 1);
+      markedMs = wallMs;
+      markedTerm = term;
+    } else if (revision > revisionBeforeEntry && (term != markedTerm || wallMs - markedMs >= 250)) {
+      markedMs = Math.max(markedMs, wallMs);
+      markedTerm = term;
+    }
   }
 
   private Outcome apply(Operation operation) {

@@ -82,6 +82,10 @@ record SimulatedReplica(String nodeId, Group group, SimulatedRaft raft, Path sta
             HOUSEKEEPING.intervalMs() * MS,
             "housekeeping",
             () -> {
+              // Marks add entries, and would move the seeds at which rare mistakes show.
+              if (site.mistake() == Mistake.NONE) {
+                group.markTime();
+              }
               housekeeping.tick();
               group.endLongWaits();
               tick(site, housekeeping, group);

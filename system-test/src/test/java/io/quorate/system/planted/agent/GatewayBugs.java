@@ -63,11 +63,9 @@ final class GatewayBugs {
   static final class PageUnpinned {
     private PageUnpinned() {}
 
-    @Advice.OnMethodExit
-    static void exit(@Advice.Return(readOnly = false) long revision) {
-      if (revision >= 0 && Switch.strikes(Plant.PAGE_UNPINNED)) {
-        revision = -1;
-      }
+    @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
+    static boolean enter() {
+      return Switch.strikes(Plant.PAGE_UNPINNED);
     }
   }
 }

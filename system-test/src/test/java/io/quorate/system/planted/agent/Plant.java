@@ -124,7 +124,7 @@ public enum Plant {
       Server.GATEWAY, new Graft("batch.Dispatcher", "get", 7, GatewayBugs.FollowerRead.class)),
   /** Each page of a scan is read at the revision of its own time. */
   PAGE_UNPINNED(
-      Server.GATEWAY, new Graft("scan.Scanner", "pinned", 2, GatewayBugs.PageUnpinned.class)),
+      Server.GATEWAY, new Graft("scan.GroupCursor", "pin", 1, GatewayBugs.PageUnpinned.class)),
 
   /** Fault: some applied entries are reported as lost, as when a leader steps down. */
   LOST_ANSWER(Server.NODE, new Graft("group.EntryInFlight", "applied", 1, Faults.LostAnswer.class)),

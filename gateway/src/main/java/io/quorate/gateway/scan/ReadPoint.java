@@ -1,0 +1,107 @@
+package io.quorate.gateway.scan;
+
+import io.quorate.gateway.batch.Dispatcher;
+import io.quorate.gateway.routing.GroupRoute;
+import io.quorate.gateway.routing.RoutingTable;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.op.Refusals;
+import io.vertx.core.Future;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/**
+ * Chooses the revisions of a scan before its first fetch. A scan without a read point reads each
+ * group at the revision of its first fetch. Used on one event loop.
+ */
+sealed interface ReadPoint {
+  /**
+   * The chosen revisions.
+   *
+   * @param revisions in the order of the groups
+   * @param asOf the state has all writes that were acknowledged before this time
+   */
+  record Chosen(List<Long> revisions, Instant asOf) {}
+
+  Future<Chosen> choose(
+      Dispatcher dispatcher, int tenantId, List<GroupRoute> groups, long deadlineNanos);
+
+  /** One current instant in all groups: a consistent cut. */
+  record Snapshot() implements ReadPoint {
+    @Override
+    public Future<Chosen> choose(
+        Dispatcher dispatcher, int tenantId, List<GroupRoute> groups, long deadlineNanos) {
+      if (!dispatcher.routing().table().hasCutsAndTimes()) {
+        return Future.failedFuture(
+            ErrorCode.UNAVAILABLE.error(
+                "can't scan a snapshot: some nodes run a version without snapshot scans; retry"
+                    + " when all nodes are upgraded"));
+      }
+      return dispatcher
+          .cut(tenantId, groups, deadlineNanos)
+          .map(
+              cut ->
+                  new Chosen(
+                      groups.stream()
+                          .map(group -> cut.getGroupsOrThrow(group.groupId()).getRevision())
+                          .toList(),
+                      Instant.ofEpochMilli(cut.getAtMs())));
+    }
+  }
+
+  /**
+   * A past time, by each group's time marks. The time is fixed when the request arrives, so retries
+   * do not move it. It means the same to a leader only if both clocks agree, which is checked.
+   *
+   * @param timeMs by {@code wallClockMs}
+   */
+  record Past(long timeMs, LongSupplier wallClockMs) implements ReadPoint {
+    /** With the spacing of the marks, this keeps the error below a second. */
+    private static final long MAX_CLOCK_SKEW_MS = 750;
+
+    @Override
+    public Future<Chosen> choose(
+        Dispatcher dispatcher, int tenantId, List<GroupRoute> groups, long deadlineNanos) {
+      RoutingTable table = dispatcher.routing().table();
+      if (!table.hasCutsAndTimes()) {
+        return Future.failedFuture(
+            ErrorCode.REVISION_COMPACTED.error(
+                "can't read at that time: groups record times only once all nodes run a version"
+                    + " that does; finish the upgrade"));
+      }
+      ReadOperation.RevisionAt at = new ReadOperation.RevisionAt(tenantId, table.epoch(), timeMs);
+      long sentMs = wallClockMs.getAsLong();
+      List<Future<ReadResult.PastRevision>> replies =
+          groups.stream()
+              .map(
+                  group ->
+                      dispatcher
+                          .revisionAt(group, at, deadlineNanos)
+                          .map(result -> checked(group, result, sentMs)))
+              .toList();
+      return Future.all(replies).map(all -> chosen(replies.stream().map(Future::result).toList()));
+    }
+
+    private ReadResult.PastRevision checked(GroupRoute group, ReadResult result, long sentMs) {
+      if (!(result instanceof ReadResult.PastRevision past)) {
+        throw Refusals.of(result);
+      }
+      long skewMs = Math.max(sentMs - past.clockMs(), past.clockMs() - wallClockMs.getAsLong());
+      if (skewMs > MAX_CLOCK_SKEW_MS) {
+        throw ErrorCode.UNAVAILABLE.error(
+            "can't read at that time: the clocks of this gateway and of the leader of group %s differ by %s ms; synchronize them"
+                .formatted(group.groupId(), skewMs));
+      }
+      return past;
+    }
+
+    private Chosen chosen(List<ReadResult.PastRevision> found) {
+      return new Chosen(
+          found.stream().map(ReadResult.PastRevision::revision).toList(),
+          Instant.ofEpochMilli(
+              found.stream().mapToLong(ReadResult.PastRevision::reachedMs).min().orElse(timeMs)));
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package io.quorate.storage.group;
+
+import io.quorate.storage.apply.StateView;
+import io.quorate.storage.apply.TimeMark;
+import io.quorate.storage.mvcc.RevisionException;
+import io.quorate.storage.mvcc.Version;
+import java.util.Optional;
+
+/**
+ * Maps wall-clock times to revisions by a binary search in a group's {@link TimeMark}s. Its methods
+ * throw {@link RevisionException} if a compaction overtakes them. Valid while the view is open.
+ */
+record Timeline(StateView view) {
+  /**
+   * A past state of the group.
+   *
+   * @param reachedMs a time at which the group had that revision
+   */
+  record Point(long revision, long reachedMs) {}
+
+  private record Mark(long revision, TimeMark value) {}
+
+  /**
+   * The state at a time, or less than {@link TimeMark#SPACING_MS} earlier; never a later one. Its
+   * revision may be compacted.
+   *
+   * @param nowMs the time by the clock that {@code timeMs} is of
+   * @return empty if the time is before the oldest retained mark, or before a clock went back
+   */
+  Optional<Point> at(long timeMs, long nowMs) {
+    long current = view.position().revision();
+    Mark newest = markAt(current).orElse(null);
+    if (newest == null || newest.value().isAheadOf(nowMs)) {
+      return Optional.empty();
+    } else if (newest.value().wallMs() <= timeMs) {
+      return Optional.of(point(newest, current, timeMs));
+    }
+    long low = Math.max(newest.value().orderedFrom(), view.position().compactRevision());
+    Mark before = markAt(low).orElseThrow();
+    if (before.value().wallMs() > timeMs) {
+      return Optional.empty();
+    }
+    // "before" is the mark of revision "low" and is not after the time; "after" is after it.
+    Mark after = newest;
+    while (after.revision() - low > 1) {
+      long middle = low + (after.revision() - low) / 2;
+      Mark found = markAt(middle).orElseThrow();
+      if (found.value().wallMs() <= timeMs) {
+        low = middle;
+        before = found;
+      } else {
+        after = found;
+      }
+    }
+    return Optional.of(point(before, after.value().revisionBefore(), timeMs));
+  }
+
+  /**
+   * The revision that had been reached at a time, if it is above a given one; else 0. For a recent
+   * revision this takes one look-up.
+   */
+  long revisionAbove(long revision, long timeMs, long nowMs) {
+    boolean isRecent =
+        revision == view.position().revision()
+            || markAt(revision).filter(mark -> mark.value().wallMs() > timeMs).isPresent();
+    return isRecent
+        ? 0
+        : at(timeMs, nowMs).map(Point::revision).filter(found -> found > revision).orElse(0L);
+  }
+
+  /**
+   * The revisions after a mark, up to {@code last}, count only once all their times have passed.
+   */
+  private static Point point(Mark mark, long last, long timeMs) {
+    long markMs = mark.value().wallMs();
+    return last == mark.revision() || timeMs - markMs >= TimeMark.SPACING_MS
+        ? new Point(last, timeMs)
+        : new Point(mark.revision(), markMs);
+  }
+
+  private Optional<Mark> markAt(long revision) {
+    Version version = view.get(TimeMark.storeKey(), revision);
+    return Optional.ofNullable(version)
+        .map(found -> new Mark(found.modRevision(), TimeMark.read(found.value())));
+  }
+}
