@@ -72,6 +72,19 @@
               </arguments>
             </configuration>
           </execution>
+          <execution>
+            <!-- Debian requires a compressed changelog. -->
+            <id>compress-changelog</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>gzip</executable>
+              <commandlineArgs>-9nc package/changelog</commandlineArgs>
+              <outputFile>${project.build.directory}/changelog.gz</outputFile>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -200,7 +213,7 @@
                 <data>
                   <type>link</type>
                   <linkName>/usr/bin/quorate</linkName>
-                  <linkTarget>/usr/share/quorate/bin/quorate</linkTarget>
+                  <linkTarget>../share/quorate/bin/quorate</linkTarget>
                   <symlink>true</symlink>
                 </data>
                 <data>
@@ -253,7 +266,16 @@
                   </mapper>
                 </data>
                 <data>
-                  <src>${project.basedir}/../LICENSE</src>
+                  <src>${project.build.directory}/changelog.gz</src>
+                  <dst>/usr/share/doc/quorate/changelog.gz</dst>
+                  <type>file</type>
+                  <mapper>
+                    <type>perm</type>
+                    <filemode>644</filemode>
+                  </mapper>
+                </data>
+                <data>
+                  <src>${project.basedir}/package/copyright</src>
                   <dst>/usr/share/doc/quorate/copyright</dst>
                   <type>file</type>
                   <mapper>
