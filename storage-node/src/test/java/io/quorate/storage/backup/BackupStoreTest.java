@@ -340,7 +340,8 @@ abstract class BackupStoreTest {
                 + "\"group_id\":\"g1\",\"first_shard\":0,\"last_shard\":0,\"revision\":7,\"keys\":1,"
                 + "\"size_bytes\":4},{\"file\":\"g2-n3-3.qsnap\",\"group_id\":\"g2\","
                 + "\"first_shard\":1,\"last_shard\":1,\"revision\":8,\"keys\":2,\"size_bytes\":5}],"
-                + "\"tenants\":[{\"name\":\"acme\",\"tenant_id\":3,\"shards\":2}],\"group\":null}");
+                + "\"tenants\":[{\"name\":\"acme\",\"tenant_id\":3,\"shards\":2,\"groups\":[]}],\"group\":null,"
+                + "\"state_at\":null,\"history\":[]}");
     assertThat(Files.readAllLines(home.resolve("SHA256SUMS")))
         .contains("48a53f0774c8ceff574a1fdcb0d470dbd382b3db273cff4344b6d39d5379c923  g1-n2-2.qsnap")
         .hasSize(3);
