@@ -5,6 +5,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.internal.v1.NodeRecord;
+import io.quorate.internal.v1.NodeState;
 import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
@@ -426,7 +427,8 @@ public final class StorageNode {
                 List.of(
                     new DataService(replicas, registry),
                     catalogService,
-                    new UsageService(feed, replicas, clusterUsage, nodeStates, raft.transport()),
+                    new UsageService(
+                        feed, replicas, clusterUsage, nodeStates, this::refusalAsDuplicate),
                     new RatesService(feed, replicas, new RateShares(System::nanoTime)),
                     cutService,
                     operator,
@@ -454,6 +456,12 @@ public final class StorageNode {
                     known.joined().getOrDefault(replica.getKey(), 0L)));
     reconciler.start();
     follower.start();
+  }
+
+  private Optional<String> refusalAsDuplicate(NodeState state) {
+    NodeRecord node = state.getNode();
+    return raft.transport()
+        .refusalAsDuplicate(node.getNodeId(), state.getProcessId(), node.getAddress());
   }
 
   private static Future<Integer> notBound(String key, HostPort address, Throwable error) {

@@ -1,7 +1,6 @@
 package io.quorate.storage.rpc;
 
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.TenantUsageRequest;
 import io.quorate.internal.v1.UsageReport;
@@ -12,18 +11,23 @@ import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.health.NodeStates;
 import io.quorate.storage.quota.ClusterUsage;
-import io.quorate.storage.raft.transport.RaftTransport;
 import io.vertx.grpc.server.GrpcServer;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * {@code quorate.internal.v1.Usage}, at the leader of {@code meta}.
  *
  * @param states receives the node states in the reports
- * @param transport knows which process is a node
+ * @param duplicates says why a report is from a second process of its node, if it is
  */
 public record UsageService(
-    CatalogFeed feed, Groups groups, ClusterUsage usage, NodeStates states, RaftTransport transport)
+    CatalogFeed feed,
+    Groups groups,
+    ClusterUsage usage,
+    NodeStates states,
+    Function<NodeState, Optional<String>> duplicates)
     implements Service {
 
   @Override
@@ -50,9 +54,8 @@ public record UsageService(
 
   /** A second process must not replace the node's address in the catalog, nor its reports. */
   private void requireOnlyProcess(NodeState state) {
-    NodeRecord node = state.getNode();
-    transport
-        .refusalAsDuplicate(node.getNodeId(), state.getProcessId(), node.getAddress())
+    duplicates
+        .apply(state)
         .ifPresent(
             refusal -> {
               throw ErrorCode.CONFLICT.error(refusal);
