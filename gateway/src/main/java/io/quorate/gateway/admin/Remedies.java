@@ -26,10 +26,12 @@ record Remedies(ClusterObservation observation) {
 
   /** For a node that does not respond. */
   String unreachable(String nodeId) {
-    String removal = removal(nodeId);
-    return prohibition(nodeId)
-        .map(reason -> "%s Instead, %s".formatted(reason, removal))
-        .orElse("Start %s, or fix its network. If it is lost, %s".formatted(nodeId, removal));
+    String advice =
+        isGivenUp(nodeId)
+            ? "Do not start %s with its old data: a group was recovered without it. Instead, "
+                .formatted(nodeId)
+            : "Start %s, or fix its network. If it is lost, ".formatted(nodeId);
+    return advice + removal(nodeId);
   }
 
   /** For a group that needs so many more of its voters that are down. */
@@ -38,7 +40,7 @@ record Remedies(ClusterObservation observation) {
       return "Start none of its lost nodes. Wait for its recovery: quorate job follow "
           + group.getChange().getJobId();
     }
-    List<String> startable = down.stream().filter(node -> prohibition(node).isEmpty()).toList();
+    List<String> startable = down.stream().filter(node -> !isGivenUp(node)).toList();
     String recovery = recovery(group.getGroupId());
     if (startable.size() < needed) {
       return "Its nodes must not be started, because a recovery has given them up. Recover it: "
@@ -74,25 +76,13 @@ record Remedies(ClusterObservation observation) {
             .noneMatch(NodeAssessment::isRejected);
   }
 
-  /** Why a node must not be started: with other old voters it could form a second quorum. */
-  private Optional<String> prohibition(String nodeId) {
-    if (observation.catalog().getNodesList().stream()
-        .anyMatch(node -> node.getNodeId().equals(nodeId) && node.getLost())) {
-      return Optional.of(
-          "Do not start %s with its old data: meta was recovered without it.".formatted(nodeId));
-    }
-    return groupsOf(nodeId).stream()
-        .filter(group -> isRecoveredWithout(nodeId, group))
-        .findFirst()
-        .map(
-            group ->
-                "Do not start %s before job %s has ended, which recovers a group without it."
-                    .formatted(nodeId, group.getChange().getJobId()));
-  }
-
-  private static boolean isRecoveredWithout(String nodeId, GroupRecord group) {
-    String survivor = group.getChange().getWanted().getSurvivor();
-    return !survivor.isEmpty() && !survivor.equals(nodeId);
+  /**
+   * Whether a recovery has given a node up: with other old voters it could form a second quorum.
+   */
+  private boolean isGivenUp(String nodeId) {
+    return observation.statusOf(nodeId).isEmpty()
+        && observation.catalog().getNodesList().stream()
+            .anyMatch(node -> node.getNodeId().equals(nodeId) && node.getLost());
   }
 
   /** The next step towards a cluster without this node, as the end of a sentence. */

@@ -43,7 +43,7 @@ final class RemediesTest {
   }
 
   @Test
-  void nodesThatTheRecoveryOfMetaGaveUpAreNotToBeStarted() {
+  void nodesThatARecoveryGaveUpAreNotToBeStarted() {
     TestCluster cluster =
         new TestCluster(3)
             .replica("meta", "n1", n1 -> n1.removeMembers(2).removeMembers(1))
@@ -57,20 +57,21 @@ final class RemediesTest {
         .anyMatch(remedy -> remedy.endsWith("quorate cluster recover g1"));
   }
 
-  private static void giveUpTwo(CatalogView.Builder catalog) {
+  private static CatalogView.Builder giveUpTwo(CatalogView.Builder catalog) {
     catalog.getNodesBuilder(1).setLost(true);
     catalog.getNodesBuilder(2).setLost(true);
+    return catalog;
   }
 
   @Test
-  void noNodeIsToBeStartedWhileAGroupIsRecoveredWithoutIt() {
+  void whileAGroupIsRecoveredItsJobIsToBeFollowed() {
     ClusterView view =
         new TestCluster(3)
             .replica("meta", "n1", n1 -> n1.removeMembers(2).removeMembers(1))
             .silence("n2", "n3")
             .view(
                 catalog ->
-                    catalog
+                    giveUpTwo(catalog)
                         .getGroupsBuilder(1)
                         .getChangeBuilder()
                         .setJobId(4)

@@ -9,7 +9,6 @@ import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.JobRecordOrBuilder;
-import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
@@ -42,6 +41,9 @@ final class MemberChanges {
         catalog.detail(step.getGroupId() + ".learners", String.join(",", step.getLearnersList()));
       }
       requireValid(step, catalog);
+      if (!step.getSurvivor().isEmpty()) {
+        NodeChanges.markLost(group(step.getGroupId(), catalog), step.getSurvivor(), catalog);
+      }
     }
     LostHistory.beforeMembersChange(request, catalog);
     Set<String> lost =
@@ -125,9 +127,6 @@ final class MemberChanges {
   private static void begin(
       WantedMembers wanted, JobRecordOrBuilder job, CatalogTransaction catalog) {
     GroupRecord group = group(wanted.getGroupId(), catalog);
-    if (group.getGroupId().equals(CatalogKeys.GROUP) && !wanted.getSurvivor().isEmpty()) {
-      markLost(group, wanted.getSurvivor(), catalog);
-    }
     long epoch = CatalogNumbers.nextEpoch(catalog);
     GroupChange.Builder change =
         GroupChange.newBuilder()
@@ -148,15 +147,6 @@ final class MemberChanges {
         .filter(nodeId -> !group.getReplicasList().contains(nodeId))
         .forEach(nodeId -> next.addReplicas(nodeId).putJoined(nodeId, epoch));
     catalog.put(CatalogKeys.group(group.getGroupId()), next.build());
-  }
-
-  /** Marks the other members of {@code meta}, so that health never advises to start them. */
-  private static void markLost(GroupRecord meta, String survivor, CatalogTransaction catalog) {
-    for (NodeRecord node : catalog.nodes()) {
-      if (meta.getReplicasList().contains(node.getNodeId()) && !node.getNodeId().equals(survivor)) {
-        catalog.put(CatalogKeys.node(node.getNodeId()), node.toBuilder().setLost(true).build());
-      }
-    }
   }
 
   /**

@@ -165,6 +165,19 @@ final class NodeChanges {
     return updated;
   }
 
+  /**
+   * Marks the members that a recovery gives up, so that health does not advise to start them. The
+   * next report of a node that runs clears its mark.
+   */
+  static void markLost(GroupRecord group, String survivor, CatalogTransaction catalog) {
+    for (NodeRecord node : catalog.nodes()) {
+      String nodeId = node.getNodeId();
+      if (group.getReplicasList().contains(nodeId) && !nodeId.equals(survivor)) {
+        catalog.put(CatalogKeys.node(nodeId), node.toBuilder().setLost(true).build());
+      }
+    }
+  }
+
   static NodeRecord remove(String nodeId, CatalogTransaction catalog) {
     catalog.describe("node.remove", "node/" + nodeId);
     NodeRecord node = node(nodeId, catalog);

@@ -15,6 +15,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The state of each node and of the groups that it leads, as reported to the leader of {@code meta}
@@ -26,6 +28,7 @@ public final class NodeStates {
   // All guarded by this.
   private final Map<String, NodeState> nodes = new HashMap<>();
   private final Map<String, Led> groups = new HashMap<>();
+  private Set<String> lost = Set.of();
   private long term;
 
   private record Led(LedGroup group, long atMs) {}
@@ -44,6 +47,19 @@ public final class NodeStates {
     }
     nodes.put(state.getNode().getNodeId(), state);
     state.getGroupsList().forEach(led -> groups.put(led.getGroupId(), new Led(led, nowMs)));
+  }
+
+  /**
+   * Discards the reports that nodes sent before a recovery gave them up: they are no sign of life.
+   */
+  public synchronized void forgetLost(CatalogView view) {
+    Set<String> now =
+        view.getNodesList().stream()
+            .filter(NodeRecord::getLost)
+            .map(NodeRecord::getNodeId)
+            .collect(Collectors.toSet());
+    now.stream().filter(nodeId -> !lost.contains(nodeId)).forEach(nodes::remove);
+    lost = now;
   }
 
   /** The configured records of the nodes that have reported. */

@@ -84,6 +84,7 @@ final class MetaLeader {
     if (migration.isPresent()) {
       step.begin(meta.propose(migration.get()), "migrating names with digits that are not ASCII");
     } else {
+      states.forgetLost(catalog.view());
       NodeRecordPlan.plan(catalog, peers.firstSeen(), states.nodes())
           .ifPresent(change -> step.begin(meta.propose(change), "recording nodes"));
       if (step.isDone()) {

@@ -262,6 +262,41 @@ class ClusterMembersTest {
     assertThat(get()).isEqualTo("after");
   }
 
+  /** The leader of meta still has the last report of the lost node, which is no sign of life. */
+  @Test
+  void aLearnerSurvivesItsOnlyVoterWhichIsMarkedAsLost() {
+    put("before");
+    String voter = follower(group("g1"));
+    String learner =
+        group("g1").getReplicasList().stream()
+            .filter(node -> !node.equals(voter))
+            .findFirst()
+            .orElseThrow();
+    JobRecord shrink =
+        change(group("g1"), WantedMembers.newBuilder().addVoters(voter).addLearners(learner));
+    assertThat(ended(shrink).getResult()).isEqualTo("ok");
+    cluster.stop(learner);
+    cluster.start(learner);
+    TestCluster.eventually(
+        20_000,
+        "its leader",
+        () -> assertThat(cluster.replica(learner, "g1").getLeaderId()).isEqualTo(voter));
+    cluster.stop(voter);
+
+    JobRecord job =
+        TestCluster.eventually(
+            20_000,
+            "a job",
+            () ->
+                change(
+                    group("g1"),
+                    WantedMembers.newBuilder().addVoters(learner).setSurvivor(learner)));
+
+    assertThat(ended(job).getResult()).isEqualTo("ok");
+    assertThat(get()).isEqualTo("before");
+    assertThat(lostNodes()).containsExactly(voter);
+  }
+
   private String recoverMeta(String nodeId, String typed) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     PrintStream text = new PrintStream(out, true, StandardCharsets.UTF_8);

@@ -298,46 +298,20 @@ final class JRaftReplica implements RaftReplica {
   public CompletionStage<Boolean> changeMembers(Set<String> voters, Set<String> learners) {
     // JRaft takes the node's lock, which may be held while a vote is synced. Its configuration is
     // ahead of the log's while an entry is being written.
-    return CompletableFuture.supplyAsync(this::activeConfiguration, scheduler)
+    return CompletableFuture.supplyAsync(node::getCurrentConf, scheduler)
         .thenCompose(
             now ->
                 new MembershipChange(groupId, node, progress, scheduler).to(now, voters, learners));
   }
 
-  private Configuration activeConfiguration() {
-    Configuration active = node.getCurrentConf();
-    return active == null ? configuration() : active;
-  }
-
   @Override
   public void becomeOnlyMember() {
-    scheduler.execute(this::resetToSelf);
-  }
-
-  private synchronized void resetToSelf() {
-    PeerId self = PeerIds.of(selfId);
-    Configuration alone = new Configuration(List.of(self));
-    if (activeConfiguration().equals(alone)) {
-      if (node.isLeader()) {
-        return;
-      }
-      // JRaft compares only the new half of a joint configuration, and would keep the old half.
-      // Any other configuration drops that, and nobody can be elected in this one.
-      reset(new Configuration(List.of(self, PeerIds.of(selfId + "-lost"))));
-    }
-    if (reset(alone)) {
-      lacksElectionTimer = false;
-      // Each reset restarts the election timer, which so might never expire.
-      FastFailover.stand(node, log.vote().term());
-    }
-  }
-
-  private boolean reset(Configuration members) {
-    var status = node.resetPeers(members);
-    if (!status.isOk()) {
-      LOG.warn("group {} was not recovered yet: {}", groupId, status.getErrorMsg());
-    }
-    return status.isOk();
+    scheduler.execute(
+        () -> {
+          if (node.becomeOnlyMember(() -> log.vote().term())) {
+            lacksElectionTimer = false;
+          }
+        });
   }
 
   /** Starts fast failover if the node whose process is gone was the leader. */

@@ -1,5 +1,7 @@
 package io.quorate.storage.raft.jraft;
 
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.error.RaftException;
@@ -7,14 +9,22 @@ import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.google.protobuf.Message;
+import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * JRaft's node, with what JRaft lacks: a follower knows when it last heard from a leader, its
- * heartbeat replies carry its applied index, and a shutdown can't deadlock. Thread-safe.
+ * heartbeat replies carry its applied index, a survivor can leave any configuration, and a shutdown
+ * can't deadlock. Thread-safe.
  */
 final class ReplicaNode extends NodeImpl {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaNode.class);
+
+  private final Object resetting = new Object();
   private final BooleanSupplier stopped;
   private volatile long heardTerm;
   private volatile long heardNanos = System.nanoTime();
@@ -27,6 +37,41 @@ final class ReplicaNode extends NodeImpl {
   /** The time since the last AppendEntries request of the newest known leader. */
   long leaderSilentMs() {
     return (System.nanoTime() - heardNanos) / 1_000_000;
+  }
+
+  /**
+   * Makes this node the only member, and starts its election. Blocks while the term is synced.
+   *
+   * @param term supplies the current term
+   * @return whether the configuration was reset
+   */
+  boolean becomeOnlyMember(LongSupplier term) {
+    PeerId self = getServerId().copy();
+    Configuration alone = new Configuration(List.of(self));
+    synchronized (resetting) {
+      if (alone.equals(getCurrentConf())) {
+        if (isLeader()) {
+          return false;
+        }
+        // JRaft compares only the new half of a joint configuration, and would keep the old half.
+        // Any other configuration drops that, and nobody can be elected in this one.
+        reset(new Configuration(List.of(self, PeerIds.of(PeerIds.nodeId(self) + "-lost"))));
+      }
+      if (!reset(alone)) {
+        return false;
+      }
+      // Each reset restarts the election timer, so repeated calls could keep it from expiring.
+      FastFailover.stand(this, term.getAsLong());
+      return true;
+    }
+  }
+
+  private boolean reset(Configuration members) {
+    Status status = resetPeers(members);
+    if (!status.isOk()) {
+      LOG.warn("group {} was not recovered yet: {}", getGroupId(), status.getErrorMsg());
+    }
+    return status.isOk();
   }
 
   @Override
