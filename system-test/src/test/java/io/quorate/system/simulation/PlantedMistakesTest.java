@@ -38,7 +38,7 @@ final class PlantedMistakesTest {
             Invariant.REPLICAS_AGREE,
             Invariant.NOTHING_ACKNOWLEDGED_IS_LOST),
         foundFrom(
-            320,
+            370,
             Mistake.ACKNOWLEDGED_BEFORE_SYNC,
             500,
             Invariant.REPLICAS_AGREE,
@@ -47,7 +47,7 @@ final class PlantedMistakesTest {
         found(Mistake.VOTE_FORGOTTEN, 100, Invariant.ONE_LEADER_A_TERM),
         found(Mistake.LOST_TRUNCATION, 50, Invariant.REPLICAS_AGREE),
         foundFrom(
-            440,
+            680,
             Mistake.READ_WITHOUT_ROUND,
             2_000,
             Invariant.REVISIONS_ARE_MONOTONIC,
