@@ -373,10 +373,12 @@ final class Applier {
   private CommandResult raise(Command.RaiseRevision raise) {
     if (raise.floor() > revision) {
       boolean hasLeases = leases.firstMs() != ExpirationIndex.NEVER;
+      boolean isDoubtful = raise.certainUpTo() < revision;
       revision =
-          hasLeases || raise.certainUpTo() < revision
-              ? new KeyRenumbering(store, writer).apply(raise)
-              : raise.floor();
+          hasLeases || isDoubtful ? new KeyRenumbering(store, writer).apply(raise) : raise.floor();
+      if (isDoubtful) {
+        requests.forgetOutcomesAfter(raise.certainUpTo(), revision);
+      }
       compactRevision = revision;
     }
     return CommandResult.DONE;

@@ -1,5 +1,6 @@
 package io.quorate.storage.apply;
 
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.RequestId;
@@ -129,12 +130,16 @@ final class DeduplicationTable {
     if (place == null || place.row().tenantId() != tenantId) {
       return null;
     }
-    byte[] storeKey = place.row().storeKey();
-    Version version = writer.present(storeKey);
+    RequestRow row = RequestRow.read(place.row().storeKey(), stored(place.row()).value());
+    return row.requests().get(place.number());
+  }
+
+  private Version stored(RequestRow.Key key) {
+    Version version = writer.present(key.storeKey());
     if (version == null) {
-      throw new IllegalStateException("no deduplication record at " + place);
+      throw new IllegalStateException("no deduplication record at " + key);
     }
-    return RequestRow.read(storeKey, version.value()).requests().get(place.number());
+    return version;
   }
 
   /** Adds a request that {@link #find} did not find. */
@@ -208,6 +213,37 @@ final class DeduplicationTable {
     rows.put(row.key(), row);
     newest = row;
     bytes += row.bytes();
+  }
+
+  /**
+   * Replaces the outcomes that were recorded after a revision by {@code OUTCOME_UNKNOWN}. Their
+   * requests stay, so that a retry is not applied again.
+   */
+  void forgetOutcomesAfter(long certainUpTo, long revision) {
+    List<Row> kept =
+        rows.values().stream().map(row -> withCertainOutcomes(row, certainUpTo, revision)).toList();
+    // The sizes have changed, and eviction must go by the same ones as after a restart.
+    rows.clear();
+    tenants.clear();
+    byBytes.clear();
+    bytes = 0;
+    kept.forEach(this::index);
+  }
+
+  private Row withCertainOutcomes(Row row, long certainUpTo, long revision) {
+    byte[] storeKey = row.key().storeKey();
+    Version version = stored(row.key());
+    if (version.modRevision() <= certainUpTo) {
+      return row;
+    }
+    Outcome unknown = new Outcome.Refused(ErrorCode.OUTCOME_UNKNOWN);
+    List<AppliedRequest> requests =
+        RequestRow.read(storeKey, version.value()).requests().stream()
+            .map(request -> AppliedRequest.of(request.requestId(), request.fingerprint(), unknown))
+            .toList();
+    RequestRow next = new RequestRow(row.key(), row.stampMs(), row.steadyMs(), requests);
+    writer.write(storeKey, version, KeyWriter.next(version, 0, 0, next.value(), revision));
+    return row(next);
   }
 
   /** Removes rows of one tenant; returns how many. */

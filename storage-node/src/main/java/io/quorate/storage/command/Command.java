@@ -140,7 +140,8 @@ public sealed interface Command {
    * changes nothing.
    *
    * @param certainUpTo keys that were written after this revision get a new mod revision, since the
-   *     lost history may have issued theirs for other values
+   *     lost history may have issued theirs for other values; retries of those writes get {@code
+   *     OUTCOME_UNKNOWN}
    */
   record RaiseRevision(long floor, long certainUpTo) implements Command {
     /** Revisions are JSON numbers, which are exact up to 2^53. This leaves 2^48 for writes. */

@@ -2,6 +2,7 @@ package io.quorate.storage.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.RequestId;
@@ -60,6 +61,20 @@ class DeduplicationTableTest {
   private void reload() {
     writer = new KeyWriter(store, new UsageCounts(), key -> {});
     requests = new DeduplicationTable(store, writer, 1_000 * TEN);
+  }
+
+  @Test
+  void aForgottenOutcomeIsUnknownAfterAReloadToo() {
+    add(1, 1, 0);
+    add(1, 2, 0);
+    requests.forgetOutcomesAfter(1, index + 1);
+    write(0);
+    reload();
+
+    assertThat(isKnown(1, 1)).isTrue();
+    assertThat(requests.find(1, id(1, 2)))
+        .extracting(AppliedRequest::outcome)
+        .isEqualTo(new Outcome.Refused(ErrorCode.OUTCOME_UNKNOWN));
   }
 
   @Test

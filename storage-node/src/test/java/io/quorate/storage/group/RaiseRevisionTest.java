@@ -17,6 +17,7 @@ import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.op.RequestId;
 import io.quorate.storage.command.Command.RaiseRevision;
 import io.quorate.storage.group.GroupFixture.Answers;
 import io.quorate.storage.mvcc.Position;
@@ -102,6 +103,22 @@ class RaiseRevisionTest {
         .containsExactly(new Outcome.ConditionFailed(FLOOR));
     assertThat(entry("b").value()).isEqualTo(utf8("2"));
     assertThat(entry("a").modRevision()).isEqualTo(certain);
+  }
+
+  /** The lost leader may have given its revision to another client, as a fencing token. */
+  @Test
+  void theRetryOfAWriteThatMayNotHaveBeenCommittedLearnsNoRevision() {
+    Operation committed = new Operation.Once(new RequestId(1, 1), 1, put(0, "a", "1"));
+    Operation doubtful = new Operation.Once(new RequestId(2, 2), 2, put(0, "b", "2"));
+    long first = write(committed);
+    long certain = position().revision();
+    var unused = write(doubtful);
+    raise(new RaiseRevision(FLOOR, certain));
+
+    assertThat(fixture.write(doubtful))
+        .containsExactly(new Outcome.Refused(ErrorCode.OUTCOME_UNKNOWN));
+    assertThat(entry("b").version()).isEqualTo(1);
+    assertThat(write(committed)).isEqualTo(first);
   }
 
   @Test
