@@ -135,6 +135,7 @@ final class LostHistory {
       }
       put(next, catalog);
     }
+    MemberChanges.cancelRecoveries(catalog);
     ClusterRecord cluster = catalog.cluster();
     long nowMs = Math.max(catalog.nowMs(), cluster.getRecoveredAtMs() + 1);
     catalog.put(CatalogKeys.CLUSTER, cluster.toBuilder().setRecoveredAtMs(nowMs).build());

@@ -51,7 +51,7 @@ final class MemberChanges {
             .filter(step -> !step.getSurvivor().isEmpty())
             .map(WantedMembers::getGroupId)
             .collect(Collectors.toSet());
-    List<JobRecord> running = Jobs.running(catalog);
+    List<JobRecord> running = runningJobs(catalog);
     running.forEach(other -> takeOver(lost, other, catalog));
     request.getPlannedForList().stream()
         .filter(planned -> !lost.contains(planned.getGroupId()))
@@ -59,6 +59,32 @@ final class MemberChanges {
     JobRecord.Builder job = Jobs.create(catalog).addAllSteps(request.getStepsList());
     beginSteps(job, catalog);
     return Jobs.save(job, catalog);
+  }
+
+  /**
+   * Cancels the recoveries of data groups, in a catalog that went back. They may have ended in the
+   * lost epochs, and a survivor that reset its group again would split it.
+   */
+  static void cancelRecoveries(CatalogTransaction catalog) {
+    List<JobRecord> running = runningJobs(catalog);
+    Set<String> recovering =
+        Stream.concat(
+                catalog.groups().stream().map(group -> group.getChange().getWanted()),
+                running.stream().flatMap(job -> job.getStepsList().stream()))
+            .filter(step -> !step.getSurvivor().isEmpty())
+            .map(WantedMembers::getGroupId)
+            .filter(groupId -> !groupId.equals(CatalogKeys.GROUP))
+            .collect(Collectors.toSet());
+    running.forEach(job -> takeOver(recovering, job, catalog));
+    for (String groupId : recovering) {
+      catalog.put(
+          CatalogKeys.group(groupId), group(groupId, catalog).toBuilder().clearChange().build());
+    }
+  }
+
+  /** Unlike {@link Jobs#running}, this sees what the transaction has done to them. */
+  private static List<JobRecord> runningJobs(CatalogTransaction catalog) {
+    return catalog.listWritten(CatalogKeys.RUNNING_JOBS, JobRecord.parser());
   }
 
   /** Removes groups that have lost their quorum from a job, which can't make progress on them. */
@@ -143,9 +169,13 @@ final class MemberChanges {
       change.setOther(wanted);
     }
     GroupRecord.Builder next = group.toBuilder().setChange(change);
+    // A node deletes a replica that is older than its joined epoch. It must keep one from the lost
+    // epochs, which may have a vote, and a survivor must keep whichever it has.
+    long joinedEpoch = group.getKnownEpoch() == 0 ? epoch : group.getKnownEpoch();
     Stream.concat(wanted.getVotersList().stream(), wanted.getLearnersList().stream())
         .filter(nodeId -> !group.getReplicasList().contains(nodeId))
-        .forEach(nodeId -> next.addReplicas(nodeId).putJoined(nodeId, epoch));
+        .forEach(nodeId -> next.addReplicas(nodeId).putJoined(nodeId, joinedEpoch));
+    next.removeJoined(wanted.getSurvivor());
     catalog.put(CatalogKeys.group(group.getGroupId()), next.build());
   }
 

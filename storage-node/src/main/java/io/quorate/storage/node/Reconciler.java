@@ -177,11 +177,15 @@ final class Reconciler {
               directory.recordLeaving(epoch);
               replicas.delete(left);
             });
-    if (isMember && directory.identity().mayOpen(group.getGroupId(), epoch)) {
+    // A survivor with a new, empty replica would report the recovery of nothing as a success.
+    boolean isSurvivor = group.getChange().getWanted().getSurvivor().equals(nodeId);
+    if (isMember && !isSurvivor && directory.identity().mayOpen(group.getGroupId(), epoch)) {
       // Initial members that left in the lost epochs must not found the group again, empty.
       boolean founds =
           joinedEpoch == 0 && directory.identity().mayOpen(group.getGroupId(), knownEpoch);
-      replicas.open(group.getGroupId(), founds ? group.getReplicasList() : List.of(), joinedEpoch);
+      // A new replica is newer than the lost epochs, so a stale view from them can't delete it.
+      long since = joinedEpoch == group.getKnownEpoch() && joinedEpoch > 0 ? epoch : joinedEpoch;
+      replicas.open(group.getGroupId(), founds ? group.getReplicasList() : List.of(), since);
     }
   }
 

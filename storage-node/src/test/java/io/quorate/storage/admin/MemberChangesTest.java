@@ -24,7 +24,9 @@ import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.MasterKeySource;
+import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -256,6 +258,49 @@ class MemberChangesTest {
     assertThat(group().getKnownEpoch()).isEqualTo(reported);
     assertThat(end(job, group().getChange().getEpoch()).getResult()).isEqualTo("ok");
     assertThat(group().getKnownEpoch()).isZero();
+  }
+
+  /** A node deletes a replica that is older than its joined epoch in the catalog. */
+  @Test
+  void aSurvivorThatTheRecoveredCatalogDoesNotListKeepsItsReplica() {
+    var unused = end(done(change(THREE, THREE)).getJob(), group().getChange().getEpoch());
+    recoverMeta();
+
+    WantedMembers alone = members("g1", List.of("n4")).toBuilder().setSurvivor("n4").build();
+    JobRecord job = done(change(THREE, alone, members("g1", List.of("n4", "n1")))).getJob();
+    assertThat(group().getReplicasList()).contains("n4");
+    assertThat(group().getJoinedMap()).isEmpty();
+
+    // The replica on n1 is of the history that was given up.
+    unused = end(job, group().getChange().getEpoch());
+    assertThat(group().getJoinedMap()).isEqualTo(Map.of("n1", group().getChange().getEpoch()));
+  }
+
+  @Test
+  void aNodeThatMayHaveBecomeAVoterInTheLostEpochsKeepsItsReplica() {
+    var unused = end(done(change(THREE, THREE)).getJob(), group().getChange().getEpoch());
+    long lastKnown = number(CatalogKeys.EPOCH);
+    recoverMeta();
+
+    JobRecord job = replaceN3();
+    assertThat(group().getJoinedMap()).isEqualTo(Map.of("n4", lastKnown));
+    unused = end(job, group().getChange().getEpoch());
+    assertThat(group().getJoinedMap()).isEqualTo(Map.of("n4", lastKnown));
+  }
+
+  /** It may have ended in the lost epochs, and a second reset would split the group. */
+  @Test
+  void aRecoveredCatalogCancelsTheRecoveryOfADataGroup() throws IOException {
+    WantedMembers alone = members("g1", List.of("n3")).toBuilder().setSurvivor("n3").build();
+    long jobId = done(change(THREE, alone, members("g1", List.of("n3", "n4")))).getJob().getJobId();
+    recoverMeta();
+
+    assertThat(group().hasChange()).isFalse();
+    assertThat(group().getKnownEpoch()).isPositive();
+    assertThat(group("meta").getChange().getWanted().getSurvivor()).isEqualTo("n1");
+    assertThat(catalog.get(CatalogKeys.runningJob(jobId))).isEmpty();
+    byte[] ended = catalog.get(CatalogKeys.endedJob(jobId)).orElseThrow().value();
+    assertThat(JobRecord.parseFrom(ended).getResult()).isEqualTo("cancelled");
   }
 
   private void recoverMeta() {
