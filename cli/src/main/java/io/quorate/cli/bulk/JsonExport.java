@@ -1,6 +1,5 @@
 package io.quorate.cli.bulk;
 
-import java.util.regex.Pattern;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -15,6 +14,7 @@ import io.quorate.proto.admin.ApiJson;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.util.Base64;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -174,7 +174,10 @@ final class JsonExport {
     }
     hasValues |= value != null && value.length > 0;
     return new ForeignRecord(
-        key, value == null ? new byte[0] : value, leaseId, flags != null && !ZERO.matcher(flags).matches());
+        key,
+        value == null ? new byte[0] : value,
+        leaseId,
+        flags != null && !ZERO.matcher(flags).matches());
   }
 
   /** Equal keys of different namespaces would overwrite each other. */

@@ -10,6 +10,7 @@ import io.quorate.cli.ExitCode;
 import io.quorate.cli.PrivateFiles;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
+import io.quorate.proto.config.YamlText;
 import io.quorate.proto.file.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,10 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.DumperOptions;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
 
 /**
  * The configuration files of a dev cluster: written at creation and updated at each start. Their
@@ -258,7 +255,12 @@ final class Configs {
   }
 
   private static ObjectNode load(Path file) throws IOException {
-    Object loaded = new Yaml(new SafeConstructor(new LoaderOptions())).load(TextFile.read(file));
+    Object loaded;
+    try {
+      loaded = YamlText.parse(TextFile.read(file));
+    } catch (ConfigException e) {
+      throw malformed(file, "it " + e.getMessage());
+    }
     if (YAML.valueToTree(loaded) instanceof ObjectNode config) {
       return config;
     }
@@ -289,9 +291,7 @@ final class Configs {
   }
 
   private static void write(Path file, ObjectNode config) throws IOException {
-    DumperOptions options = new DumperOptions();
-    options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
     Files.createDirectories(file.getParent());
-    PrivateFiles.write(file, new Yaml(options).dump(YAML.convertValue(config, Map.class)));
+    PrivateFiles.write(file, YamlText.format(YAML.convertValue(config, Map.class)));
   }
 }

@@ -100,6 +100,19 @@ class TopologyTest {
   }
 
   @Test
+  void anUpdateKeepsTheUsersTextAsWritten() throws IOException {
+    Configs configs = new Configs(new DevLayout(directory));
+    Topology topology = Topology.plan(1, 1, 8_080, false, new Ports());
+    configs.create(topology, "h");
+    Path file = directory.resolve("gateway/config.yaml");
+    Files.writeString(file, Files.readString(file).replace("name: dev", "name: no"));
+
+    configs.update(topology.withGatewayPort(9_090, new Ports()));
+
+    assertThat(Files.readString(file)).contains("127.0.0.1:9090", "name: no\n");
+  }
+
+  @Test
   void portsAreFreeAndNotGivenTwice() throws IOException {
     Ports ports = new Ports();
     assertThat(IntStream.generate(ports).limit(50).distinct()).hasSize(50);

@@ -15,13 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.yaml.snakeyaml.DumperOptions;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
-import org.yaml.snakeyaml.nodes.Tag;
-import org.yaml.snakeyaml.representer.Representer;
-import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
  * Declares and parses the gateway's configuration file; {@link GatewayConfig} explains the values.
@@ -131,26 +124,7 @@ public final class GatewayConfigFile {
   private GatewayConfigFile() {}
 
   static GatewayConfig read(Path file, Map<String, String> environment) {
-    return Settings.read(
-        file, GatewayConfigFile::yaml, environment, SETTINGS, GatewayConfigFile::config);
-  }
-
-  private static Object yaml(String text) {
-    LoaderOptions options = new LoaderOptions();
-    options.setAllowDuplicateKeys(false);
-    Resolver textAsWritten =
-        new Resolver() {
-          @Override
-          protected void addImplicitResolvers() {
-            addImplicitResolver(Tag.MERGE, MERGE, "<");
-            addImplicitResolver(Tag.NULL, NULL, "~nN\0");
-            addImplicitResolver(Tag.NULL, EMPTY, null);
-          }
-        };
-    DumperOptions unused = new DumperOptions();
-    return new Yaml(
-            new SafeConstructor(options), new Representer(unused), unused, options, textAsWritten)
-        .load(text);
+    return Settings.read(file, environment, SETTINGS, GatewayConfigFile::config);
   }
 
   private static GatewayConfig config(Settings settings) {

@@ -19,7 +19,6 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,19 +70,17 @@ public final class Settings {
   /**
    * Loads a configuration file.
    *
-   * @param yaml parses text into a tree of maps, lists and strings
    * @param schema the keys of this kind of process, in addition to {@link #OF_ALL}
    * @param type builds the typed configuration; its errors are prefixed with the file name
    */
   public static <T> T read(
       Path file,
-      Function<String, @Nullable Object> yaml,
       Map<String, String> environment,
       List<Setting> schema,
       Function<Settings, T> type) {
     Path absolute = file.toAbsolutePath().normalize();
     try {
-      if (!(parse(TextFile.read(absolute), yaml) instanceof Map<?, ?> tree)) {
+      if (!(YamlText.parse(TextFile.read(absolute)) instanceof Map<?, ?> tree)) {
         throw new ConfigException("holds no settings");
       }
       Settings settings = new Settings(absolute.resolveSibling(""), schema);
@@ -94,14 +91,6 @@ public final class Settings {
       throw new ConfigException(file + ": can't be read: " + e.getMessage(), e);
     } catch (ConfigException e) {
       throw new ConfigException(file + ": " + e.getMessage(), e);
-    }
-  }
-
-  private static @Nullable Object parse(String text, Function<String, @Nullable Object> yaml) {
-    try {
-      return yaml.apply(text);
-    } catch (RuntimeException e) {
-      throw new ConfigException("is not YAML: " + e.getMessage(), e);
     }
   }
 
@@ -223,6 +212,13 @@ public final class Settings {
       path = directory.resolve(text).normalize();
     } catch (InvalidPathException e) {
       throw new ConfigException(key + " can't be a path: " + e.getMessage(), e);
+    }
+    // Earlier releases kept the data of "data_dir: 010" in "8". The node must not start empty.
+    Optional<Path> former = YamlText.retyped(text).map(directory::resolve).filter(Files::exists);
+    if (former.isPresent() && !Files.exists(path)) {
+      throw new ConfigException(
+          "%s is \"%s\", which does not exist, but an earlier release read that value as %s; rename that path, or create %s"
+              .formatted(key, text, former.get(), path));
     }
     return path;
   }

@@ -13,13 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import org.yaml.snakeyaml.DumperOptions;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
-import org.yaml.snakeyaml.nodes.Tag;
-import org.yaml.snakeyaml.representer.Representer;
-import org.yaml.snakeyaml.resolver.Resolver;
 
 /** Parses a node's configuration file; {@link NodeConfig} documents the values. */
 public final class NodeConfigFile {
@@ -120,25 +113,7 @@ public final class NodeConfigFile {
 
   /** Reads a configuration file; environment variables override it. */
   public static NodeConfig read(Path file, Map<String, String> environment) {
-    return Settings.read(file, NodeConfigFile::yaml, environment, SETTINGS, NodeConfigFile::config);
-  }
-
-  private static Object yaml(String text) {
-    LoaderOptions options = new LoaderOptions();
-    options.setAllowDuplicateKeys(false);
-    Resolver textAsWritten =
-        new Resolver() {
-          @Override
-          protected void addImplicitResolvers() {
-            addImplicitResolver(Tag.MERGE, MERGE, "<");
-            addImplicitResolver(Tag.NULL, NULL, "~nN\0");
-            addImplicitResolver(Tag.NULL, EMPTY, null);
-          }
-        };
-    DumperOptions unused = new DumperOptions();
-    return new Yaml(
-            new SafeConstructor(options), new Representer(unused), unused, options, textAsWritten)
-        .load(text);
+    return Settings.read(file, environment, SETTINGS, NodeConfigFile::config);
   }
 
   private static NodeConfig config(Settings settings) {

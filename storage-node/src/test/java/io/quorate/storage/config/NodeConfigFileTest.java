@@ -293,6 +293,14 @@ class NodeConfigFileTest {
     assertThat(config.raft().historyMs()).isEqualTo(5_000);
   }
 
+  @Test
+  void doesNotStartEmptyBesideTheDataOfAnEarlierRelease() throws IOException {
+    Files.createDirectory(directory.resolve("8"));
+
+    assertThatThrownBy(() -> read(GOOD.replace("data_dir: data", "data_dir: 010"), Map.of()))
+        .hasMessageContaining("an earlier release read that value as " + directory.resolve("8"));
+  }
+
   private NodeConfig readUnchecked(String yaml) {
     try {
       return read(yaml, Map.of());
