@@ -265,7 +265,9 @@ class ClusterLifeTest {
     for (ListCatalogResponse.Row row : log.getRowsList()) {
       byte[] line = row.getRecord().toByteArray();
       chain.accept(line);
-      assertThat(AuditLine.read(line).getActor().getSubject()).isEqualTo("test");
+      // A new cluster adopts its backup store by itself.
+      boolean isOwn = AuditLine.read(line).getAction().equals("backup.adopt_store");
+      assertThat(AuditLine.read(line).getActor().getSubject()).isEqualTo(isOwn ? "quorate" : "test");
     }
   }
 
