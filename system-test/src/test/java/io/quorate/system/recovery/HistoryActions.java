@@ -93,18 +93,30 @@ final class HistoryActions {
     Optional<JsonNode> page = scan("before=" + ageMs + "ms");
     if (page.isPresent()) {
       String what = "the scan of " + ageMs + " ms before";
-      long reachedMs = reached(what, page.get(), sentMs, ageMs);
-      judge.succeeded(Success.SCAN_BEFORE, Claim.at(what, history, state(page.get()), reachedMs));
+      judgePast(Success.SCAN_BEFORE, what, page.get(), state(page.get()), sentMs - ageMs, ageMs);
     }
   }
 
-  /** The age counts from some instant between the request and its response. */
-  private long reached(String what, JsonNode result, long sentMs, long ageMs) {
+  /**
+   * A read of the past is no consistent cut: each group is read at an instant of its own, between
+   * the stated and the requested time. The age counts from an instant before the response.
+   */
+  private void judgePast(
+      Success kind,
+      String what,
+      JsonNode result,
+      Map<String, String> state,
+      long wantedMs,
+      long ageMs) {
     long reachedMs = millis(result, "as_of");
-    judge.reached(
-        what, reachedMs, sentMs - ageMs - PRECISION_MS, System.currentTimeMillis() - ageMs);
+    long latestMs = System.currentTimeMillis() - ageMs;
+    judge.reached(what, reachedMs, wantedMs - PRECISION_MS, latestMs);
     say(what + " reached " + Instant.ofEpochMilli(reachedMs));
-    return reachedMs;
+    judge.succeeded(kind);
+    new Claim(
+            what, history, state, reachedMs, Math.min(latestMs, reachedMs + PRECISION_MS), Set.of())
+        .perKey(ChainWriter.KEYS)
+        .forEach(judge::observed);
   }
 
   /** Only the CLI can revert. */
@@ -126,8 +138,7 @@ final class HistoryActions {
     Map<String, String> state = current();
     String what = "the revert to " + ageMs + " ms before";
     if (ended.exitCode() == 0) {
-      long reachedMs = reached(what, Json.parse(ended.out()), sentMs, ageMs);
-      judge.succeeded(Success.REVERT, Claim.at(what, history, state, reachedMs));
+      judgePast(Success.REVERT, what, Json.parse(ended.out()), state, sentMs - ageMs, ageMs);
     } else {
       say(what + " is rejected: " + ended.err().strip());
       Matcher code = CLI_ERROR.matcher(ended.err());

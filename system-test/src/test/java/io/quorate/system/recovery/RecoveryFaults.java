@@ -197,6 +197,7 @@ final class RecoveryFaults {
 
   /** The operator notices late, so the cluster first writes and backs up under used numbers. */
   private void rollBackAllDisks() throws IOException, InterruptedException {
+    Backup beforeFork = sequence.requireBackup();
     writer.pause();
     long forkMs = System.currentTimeMillis();
     Path image = cluster().image();
@@ -214,7 +215,7 @@ final class RecoveryFaults {
     backups.backUp("default");
     // Passing the lost revisions makes the two histories hard to tell apart.
     writer.awaitWrites(3 * SOME_WRITES);
-    backups.restore(Target.at(backups.backups().get(0), sequence.archivedMs()));
+    backups.restore(Target.at(beforeFork, sequence.archivedMs()));
     writer.pause();
     JsonNode raise = sequence.gateway().insist("POST", "cluster:raise-revisions", "{}");
     if (sequence.gateway().awaitOk(raise).isEmpty()) {
@@ -226,6 +227,7 @@ final class RecoveryFaults {
 
   /** A copy of the cluster runs beside it for a while, with the same store and schedule. */
   private void runClone() throws IOException, InterruptedException {
+    Backup beforeFork = sequence.requireBackup();
     writer.pause();
     Path image = cluster().image();
     TenantHistory history = sequence.forkHistory();
@@ -251,7 +253,7 @@ final class RecoveryFaults {
               ? Optional.empty()
               : backups.finishBackup(clone.gateway, started.get(), sentMs);
       other.awaitWrites(2 * SOME_WRITES);
-      backups.restore(Target.at(backups.backups().get(0), sequence.archivedMs()));
+      backups.restore(Target.at(beforeFork, sequence.archivedMs()));
       if (cloned.isPresent()) {
         backups.startRestore(Target.latest(cloned.get()), history).finish();
       }

@@ -117,7 +117,7 @@ final class RecoverySequence implements AutoCloseable {
     }
   }
 
-  private Backup requireBackup() throws InterruptedException {
+  Backup requireBackup() throws InterruptedException {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       Optional<Backup> backup = backups.backUp("default");
       if (backup.isPresent()) {
