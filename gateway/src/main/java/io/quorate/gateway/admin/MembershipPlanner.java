@@ -180,6 +180,10 @@ record MembershipPlanner(
     losses.add(
         "the group continues from the replica on %s (%s keys, up to log index %s): newer writes are lost"
             .formatted(survivor, state.keys(), state.logLastIndex()));
+    if (group.getKnownEpoch() != 0) {
+      losses.add(
+          "the catalog went back, and may lack nodes with a newer replica: let those join again first, or their replicas are deleted");
+    }
     List<String> lost = without(members(), survivor).stream().filter(node -> !isUp(node)).toList();
     if (!lost.isEmpty()) {
       losses.add("do not start %s before this job has ended".formatted(String.join(", ", lost)));

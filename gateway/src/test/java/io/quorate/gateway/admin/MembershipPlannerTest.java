@@ -153,6 +153,15 @@ final class MembershipPlannerTest {
   }
 
   @Test
+  void aRecoveryWarnsOfNodesThatARecoveredCatalogMayLack() {
+    TestCluster lost = five(Map.of()).silence("n2", "n3");
+    assertThat(planner(G1.toBuilder().setKnownEpoch(7).build(), lost).recover().plan().warnings())
+        .anyMatch(warning -> warning.contains("join again first"));
+    assertThat(planner(lost).recover().plan().warnings())
+        .noneMatch(warning -> warning.contains("join again"));
+  }
+
+  @Test
   void aRecoveryFromFailedReplicasNamesNoLostNodes() {
     TestCluster damaged = five(Map.of());
     damaged.replica("g1", "n2", replica -> replica.setRole("failed"));

@@ -92,6 +92,14 @@ public record NodeIdentity(
     return view.getNodesList().stream().anyMatch(node -> node.getNodeId().equals(nodeId));
   }
 
+  /**
+   * Whether a catalog that went back may have lost this node's join. Unlike a node that was drained
+   * and removed, this one has replicas, which may be the only current ones.
+   */
+  public boolean isForgottenBy(CatalogView view) {
+    return view.getCluster().getRecoveredAtMs() > 0 && !replicas.isEmpty() && !isListedIn(view);
+  }
+
   /** Whether a catalog has this node with another data directory. */
   public boolean isReplacedIn(CatalogView view) {
     return view.getNodesList().stream()

@@ -94,6 +94,13 @@ record Network(
         : known;
   }
 
+  /** Whether a catalog has listed this node, and no recovery of the catalog has undone that. */
+  boolean hasJoined() {
+    NodeIdentity self = identity.get();
+    return self.peers().containsKey(self.nodeId())
+        && feed.current().filter(self::isForgottenBy).isEmpty();
+  }
+
   /**
    * Closes the streams of removed nodes. A node with a replica of {@code meta} keeps a stream to
    * each other node, so that as leader it can tell a node that has moved from a copy of one.

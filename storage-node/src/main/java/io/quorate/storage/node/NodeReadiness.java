@@ -66,10 +66,6 @@ final class NodeReadiness {
   private void membership(CatalogView view, List<Check> checks) {
     String nodeId = identity.get().nodeId();
     boolean listed = identity.get().isListedIn(view);
-    String missing =
-        identity.get().peers().containsKey(nodeId)
-            ? "removed from the cluster"
-            : "not in the cluster's catalog yet; if it was rejected, its log says why";
     boolean isOther = identity.get().isReplacedIn(view);
     checks.add(
         new Check(
@@ -77,7 +73,17 @@ final class NodeReadiness {
             listed && !isOther,
             isOther
                 ? "the cluster has a node " + nodeId + " with another data directory"
-                : listed ? "in the cluster's catalog" : missing));
+                : listed ? "in the cluster's catalog" : whyNotListed(view)));
+  }
+
+  private String whyNotListed(CatalogView view) {
+    NodeIdentity self = identity.get();
+    if (self.isForgottenBy(view)) {
+      return "not in the recovered catalog; its log says how it joins again with its data";
+    }
+    return self.peers().containsKey(self.nodeId())
+        ? "removed from the cluster"
+        : "not in the cluster's catalog yet; if it was rejected, its log says why";
   }
 
   private static String detail(LiveCredentials credentials) {

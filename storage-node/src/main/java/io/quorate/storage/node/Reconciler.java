@@ -189,6 +189,21 @@ final class Reconciler {
     }
   }
 
+  private void warnOfAbsence(CatalogView view) {
+    if (directory.identity().isForgottenBy(view)) {
+      LOG.warn(
+          "the recovered catalog does not list this node, and the others reject it. Unless the node"
+              + " was given up as lost, keep its data directory, which may have the only current"
+              + " replicas: write the output of quorate cluster join-token to join.token_file, and"
+              + " restart the node groups={}",
+          directory.identity().replicas().keySet());
+    } else {
+      LOG.warn(
+          "this node was removed from the cluster, and the others reject it; to add it again, delete"
+              + " its data directory and let it join with a token");
+    }
+  }
+
   private void learn(CatalogView view) {
     SortedMap<String, String> incarnations = new TreeMap<>();
     SortedMap<String, String> addresses = new TreeMap<>();
@@ -204,9 +219,7 @@ final class Reconciler {
       incarnations.put(self, known); // persists the removal across restarts
       if (!wasRemoved) {
         wasRemoved = true;
-        LOG.warn(
-            "this node was removed from the cluster, and the others reject it; to add it again, delete"
-                + " its data directory and let it join with a token");
+        warnOfAbsence(view);
       }
     }
     boolean isOther = directory.identity().isReplacedIn(view);

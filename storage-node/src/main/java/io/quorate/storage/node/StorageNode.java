@@ -342,7 +342,6 @@ public final class StorageNode {
   }
 
   private void join(NodeConfig config, NodeConfig.Join join, Network network) {
-    String nodeId = config.node().id();
     ClusterJoin joining =
         new ClusterJoin(
             vertx,
@@ -350,7 +349,7 @@ public final class StorageNode {
             config.cluster().secret().reveal(),
             self(config),
             join.token().reveal(),
-            () -> directory.identity().peers().containsKey(nodeId),
+            network::hasJoined,
             network::otherNodes);
     everySecond("joining the cluster", 0, joining::tick);
   }

@@ -46,7 +46,7 @@ public final class ClusterJoin {
 
   /**
    * @param hasJoined whether the catalog lists this node, or once did: a removed node does not
-   *     rejoin
+   *     rejoin, unlike one that a recovered catalog lacks
    * @param nodes that may lead {@code meta}
    */
   public ClusterJoin(

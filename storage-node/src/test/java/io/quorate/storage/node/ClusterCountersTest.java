@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CreateBackupRequest;
+import io.quorate.internal.v1.CreateJoinTokenRequest;
 import io.quorate.internal.v1.CreateTenantRequest;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RaiseRevisionsRequest;
@@ -111,6 +112,39 @@ class ClusterCountersTest {
     assertThat(operator.catalog().getEpoch()).isGreaterThan(lostEpoch);
     unused = operator.setVoters("meta", List.of("n1", "n4"));
     assertThat(cluster.replica("n4", "g1").getRevision()).isGreaterThanOrEqualTo(written);
+  }
+
+  @Test
+  void aNodeThatTheRecoveredCatalogLacksJoinsAgainAndItsReplicaSurvives() throws IOException {
+    start(create("three", 3).patient());
+    cluster.stop("n3");
+    cluster.join("n4", joinToken());
+    awaitListed("n4");
+    var unusedJob = operator.setVoters("g1", List.of("n1", "n4"));
+    var unused = put("unknown to n3");
+    cluster.stopAll();
+
+    operator.recoverMeta("n3");
+    cluster.join("n4", joinToken());
+    awaitListed("n4");
+    unusedJob = operator.recover("g1", "n4");
+    assertThat(get().getValue().toStringUtf8()).isEqualTo("unknown to n3");
+  }
+
+  private String joinToken() {
+    return operator
+        .change(CatalogChange.newBuilder().setCreateJoinToken(CreateJoinTokenRequest.newBuilder()))
+        .getJoinToken()
+        .getToken();
+  }
+
+  private void awaitListed(String nodeId) {
+    TestCluster.eventually(
+        30_000,
+        "join of " + nodeId,
+        () ->
+            assertThat(operator.catalog().getNodesList())
+                .anyMatch(node -> node.getNodeId().equals(nodeId)));
   }
 
   @Test
