@@ -345,8 +345,11 @@ final class GroupAssessment {
                   actual.getLearnersList(),
                   wanted.getVotersList(),
                   wanted.getLearnersList()),
-          "Its leader restores the catalog's members within seconds, if their nodes and meta are"
-              + " up. If this stays, start those nodes, or replace the ones that are lost.");
+          group.getKnownEpoch() == 0
+              ? "Its leader restores the catalog's members within seconds, if their nodes and meta are"
+                  + " up. If this stays, start those nodes, or replace the ones that are lost."
+              : "The catalog went back, and takes the group's members within seconds. If this stays, let"
+                  + " the nodes that it lacks join again, or replace the ones that are lost.");
     }
   }
 

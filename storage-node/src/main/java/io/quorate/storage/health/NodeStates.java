@@ -8,6 +8,7 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.NodeState.LedGroup;
+import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
@@ -119,6 +120,14 @@ public final class NodeStates {
   /** Whether a leader of the group has reported recently. */
   public synchronized boolean isLed(String groupId, long nowMs) {
     return led(groupId).filter(led -> nowMs - led.atMs() < FRESH_MS).isPresent();
+  }
+
+  /** A group's Raft configuration, if its leader has reported it recently. */
+  public synchronized Optional<WantedMembers> members(String groupId, long nowMs) {
+    return led(groupId)
+        .filter(led -> nowMs - led.atMs() < FRESH_MS)
+        .map(led -> led.group().getMembers())
+        .filter(members -> members.getVotersCount() > 0);
   }
 
   /** When the archive of any group was last restarted, after a gap; 0: none was. */

@@ -7,6 +7,7 @@ import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.storage.raft.RaftReplica;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -23,7 +24,8 @@ import org.slf4j.LoggerFactory;
  * Applies the catalog's membership changes to the groups that this node leads, one Raft change at a
  * time. A leader that is being removed adds the new members, then transfers its leadership, and its
  * successor removes it. No progress is stored, so any leader can continue. A group whose members
- * differ from the catalog's without a change is brought back to them.
+ * differ from the catalog's without a change is brought back to them, unless the catalog went back
+ * itself: see {@link MemberAdoption}.
  *
  * <p>A leader acts only on a catalog that the leader of {@code meta} has confirmed during this
  * leader's term. An older one may have a change that was cancelled, or lack one that was made,
@@ -133,13 +135,17 @@ final class MembershipSteps {
       }
     } else if (record.hasChange()) {
       driftingSince.remove(record.getGroupId());
-      Set<String> late = withOldReplicas(record.getChange());
+      Set<String> late = new HashSet<>(withOldReplicas(record.getChange()));
+      if (record.getKnownEpoch() != 0) {
+        // Members from the lost epochs keep their replicas, and may be down.
+        status.members().forEach(member -> late.remove(member.nodeId()));
+      }
       if (late.isEmpty()) {
         inProgress.put(record.getGroupId(), next(replica, record.getChange()));
       } else {
         await(late, record);
       }
-    } else {
+    } else if (record.getKnownEpoch() == 0) {
       correctDrift(replica, status, Memberships.of(record), confirmation);
     }
   }

@@ -92,6 +92,7 @@ final class MetaLeader {
         FormatLevels.next(catalog.view(), states.nodes())
             .or(() -> TenantPurger.next(catalog.view(), states, nowMs))
             .or(() -> JobSteps.next(catalog.view(), states, monotonicMs))
+            .or(() -> MemberAdoption.next(catalog.view(), states, monotonicMs))
             .or(() -> JobSteps.nextBackup(catalog.view(), states, nowMs, monotonicMs))
             .ifPresent(
                 change ->

@@ -110,6 +110,10 @@ class ClusterCountersTest {
 
     operator.recoverMeta("n1");
     assertThat(operator.catalog().getEpoch()).isGreaterThan(lostEpoch);
+    TestCluster.eventually(
+        30_000,
+        "real members of g1 in the catalog",
+        () -> assertThat(operator.group("g1").getReplicasList()).containsExactly("n4"));
     unused = operator.setVoters("meta", List.of("n1", "n4"));
     assertThat(cluster.replica("n4", "g1").getRevision()).isGreaterThanOrEqualTo(written);
   }

@@ -72,6 +72,19 @@ class MembershipStepsTest {
     steps.confirmed("g1", term, 0);
   }
 
+  @Test
+  void membersFromTheLostEpochsAreNeitherRemovedNorAwaited() {
+    members.add(voter("n3", false));
+    for (int report = 0; report < 10; report++) {
+      steps.confirmed("g1", term, 0);
+      steps.tick(leader, unchanging.toBuilder().setKnownEpoch(3).build());
+    }
+    assertThat(changes).isEmpty();
+
+    steps.tick(leader, group.toBuilder().setKnownEpoch(3).build());
+    assertThat(changes).containsExactly(Set.of("n1", "n2", "n3"));
+  }
+
   private static Member voter(String nodeId, boolean alive) {
     return new Member(nodeId, false, 9, 10, alive);
   }
