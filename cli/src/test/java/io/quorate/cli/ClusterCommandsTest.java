@@ -450,6 +450,8 @@ class ClusterCommandsTest {
     gateway.staff("PUT /admin/v1/backup-schedules/other", present);
     String[] schedule = {"backup", "schedule", "acme", "--cron", "0 4 * * *"};
     assertThat(cli.run("backup", "schedules").out())
+        .containsPattern("TENANT +CRON +TIME ZONE +KEEP +NEXT +TEST RESTORE +RETENTION")
+        .containsPattern("Europe/Berlin +3 +soon +yes")
         .contains(
             "yes",
             "the last 3, all younger than 30 days, one a week for 5 weeks, one a month for 12 months");

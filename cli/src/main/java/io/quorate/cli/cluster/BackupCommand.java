@@ -371,9 +371,10 @@ public final class BackupCommand extends CommandGroup {
         .text("TENANT", BackupScheduleInfo::tenant)
         .text("CRON", BackupScheduleInfo::cron)
         .text("TIME ZONE", BackupScheduleInfo::timeZone)
+        .number("KEEP", BackupScheduleInfo::keep)
         .text("NEXT", BackupScheduleInfo::nextAt)
         .text("TEST RESTORE", schedule -> schedule.trial() ? "yes" : "no")
-        .text("KEEP", BackupScheduleInfo::retention);
+        .text("RETENTION", BackupScheduleInfo::retention);
   }
 
   @Command(
