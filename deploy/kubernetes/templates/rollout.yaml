@@ -67,9 +67,11 @@ spec:
 {{- end }}
 {{- $pods := dict "apiGroups" (list "") "resourceNames" $names }}
 
-{{- include "quorate.rollout" (dict "root" . "name" (printf "%s-rollout" .Release.Name) "events" "post-upgrade,post-rollback"
-  "args" (list $node)
+{{- $job := printf "%s-rollout" .Release.Name }}
+{{- include "quorate.rollout" (dict "root" . "name" $job "events" "post-upgrade,post-rollback"
+  "args" (list "--job" $job $node)
   "rules" (list
+    (dict "verbs" (list "get") "apiGroups" (list "batch") "resources" (list "jobs") "resourceNames" (list $job))
     (merge (dict "verbs" (list "get")) $set)
     (merge (dict "verbs" (list "get") "resources" (list "pods")) $pods)
     (merge (dict "verbs" (list "create") "resources" (list "pods/eviction")) $pods))) }}

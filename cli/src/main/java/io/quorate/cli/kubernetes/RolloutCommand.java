@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -40,6 +42,13 @@ public final class RolloutCommand extends ShellCommand implements Callable<Integ
       names = "--take-over",
       description = "Only stop the StatefulSet controller from restarting pods.")
   boolean takesOver;
+
+  @Option(
+      names = "--job",
+      paramLabel = "NAME",
+      description =
+          "The job that runs this command. Up-to-date pods older than it need not be ready.")
+  @Nullable String job;
 
   @Option(
       names = "--service-account",
@@ -88,8 +97,13 @@ public final class RolloutCommand extends ShellCommand implements Callable<Integ
         return false;
       }
       RolloutState state = observed.get();
-      if (state.isComplete(evicted.keySet())) {
-        report("all pods are up to date: unready=" + state.unready());
+      // The job outlives this process, so a retry also waits for the pods of earlier attempts.
+      if (state.isComplete(job == null ? Instant.MIN : set.jobCreatedAt(job))) {
+        report(
+            state.unready().isEmpty()
+                ? "all pods are up to date and ready"
+                : "warning: all pods are up to date, but these, which this job did not restart, are not ready: "
+                    + state.unready());
         return true;
       }
       // An evicted pod stays outdated until it has terminated.

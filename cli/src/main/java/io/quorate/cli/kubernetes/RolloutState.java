@@ -1,9 +1,9 @@
 package io.quorate.cli.kubernetes;
 
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The pods of a StatefulSet at one moment, and the rule for which of them may be restarted: an
@@ -18,8 +18,15 @@ record RolloutState(List<Pod> pods) {
    * @param uid empty if the pod does not exist
    * @param isReady false for a pod that is terminating or does not exist
    * @param isOutdated whether it was created from an earlier pod template
+   * @param createdAt {@link Instant#MAX} if the pod does not exist yet
    */
-  record Pod(int ordinal, String name, String uid, boolean isReady, boolean isOutdated) {}
+  record Pod(
+      int ordinal,
+      String name,
+      String uid,
+      boolean isReady,
+      boolean isOutdated,
+      Instant createdAt) {}
 
   /** The pod to restart now. If one pod is not ready, only that pod qualifies. */
   Optional<Pod> next() {
@@ -31,11 +38,12 @@ record RolloutState(List<Pod> pods) {
   }
 
   /**
-   * Whether all pods are up to date, and the restarted ones are ready again. Other pods need not be
-   * ready, because an upgrade that restarts no pod may be a step of their repair.
+   * Whether all pods are up to date, and those created since the upgrade began are ready. Older
+   * pods need not be ready, because an upgrade that restarts no pod may be a step of their repair.
    */
-  boolean isComplete(Set<String> restarted) {
-    return outdated().isEmpty() && unready().stream().noneMatch(restarted::contains);
+  boolean isComplete(Instant begun) {
+    return outdated().isEmpty()
+        && pods.stream().allMatch(pod -> pod.isReady() || !pod.createdAt().isAfter(begun));
   }
 
   List<String> unready() {

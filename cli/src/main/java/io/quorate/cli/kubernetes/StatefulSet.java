@@ -5,6 +5,7 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.kubernetes.RolloutState.Pod;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,16 @@ record StatefulSet(KubernetesApi api, String namespace, String name) {
       pods.add(pod(ordinal, set.at("/status/updateRevision").asText()));
     }
     return Optional.of(new RolloutState(pods));
+  }
+
+  /** When a job of the same namespace was created, by the clock that also dates the pods. */
+  Instant jobCreatedAt(String job) throws IOException, InterruptedException {
+    return createdAt(
+        api.get("/apis/batch/v1/namespaces/" + namespace + "/jobs/" + job)
+            .orElseThrow(
+                () ->
+                    new CliException(
+                        ExitCode.NOT_FOUND, "the namespace " + namespace + " has no job " + job)));
   }
 
   /** Evicts a pod. Unlike a deletion, an eviction respects the PodDisruptionBudget. */
@@ -59,7 +70,7 @@ record StatefulSet(KubernetesApi api, String namespace, String name) {
     String podName = name + "-" + ordinal;
     JsonNode pod = api.get(podPath(podName)).orElse(null);
     if (pod == null) {
-      return new Pod(ordinal, podName, "", false, false);
+      return new Pod(ordinal, podName, "", false, false, Instant.MAX);
     }
     JsonNode metadata = pod.path("metadata");
     boolean isReady = false;
@@ -73,7 +84,12 @@ record StatefulSet(KubernetesApi api, String namespace, String name) {
         podName,
         metadata.path("uid").asText(),
         isReady && !metadata.hasNonNull("deletionTimestamp"),
-        !metadata.at("/labels/controller-revision-hash").asText().equals(wantedRevision));
+        !metadata.at("/labels/controller-revision-hash").asText().equals(wantedRevision),
+        createdAt(pod));
+  }
+
+  private static Instant createdAt(JsonNode object) {
+    return Instant.parse(object.at("/metadata/creationTimestamp").asText());
   }
 
   private String path() {

@@ -3,7 +3,8 @@ package io.quorate.cli.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.kubernetes.RolloutState.Pod;
-import java.util.Set;
+import java.time.Instant;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -11,6 +12,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A pod is written as O (outdated) or N (new), in lower case if it is not ready. */
 final class RolloutStateTest {
+  private static final Instant CREATED = Instant.parse("2026-01-31T09:00:00Z");
+  private static final Instant BEFORE_THE_PODS = CREATED.minusSeconds(60);
+  private static final Instant AFTER_THE_PODS = CREATED.plusSeconds(60);
+
   @ParameterizedTest
   @CsvSource({
     "OOO, node-2",
@@ -29,15 +34,21 @@ final class RolloutStateTest {
 
   @Test
   void aRolloutLastsUntilTheLastRestartedPodIsReady() {
-    Set<String> restarted = Set.of("node-0", "node-1", "node-2");
-    assertThat(state("ONN").isComplete(restarted)).isFalse();
-    assertThat(state("nNN").isComplete(restarted)).isFalse();
-    assertThat(state("NNN").isComplete(restarted)).isTrue();
+    assertThat(state("ONN").isComplete(BEFORE_THE_PODS)).isFalse();
+    assertThat(state("nNN").isComplete(BEFORE_THE_PODS)).isFalse();
+    assertThat(state("NNN").isComplete(BEFORE_THE_PODS)).isTrue();
+  }
+
+  @Test
+  void aRolloutWaitsForAnEvictedPodThatIsNotCreatedAgainYet() {
+    Pod missing = new Pod(0, "node-0", "", false, false, Instant.MAX);
+    assertThat(new RolloutState(List.of(missing, pod(1, 'N'))).isComplete(AFTER_THE_PODS))
+        .isFalse();
   }
 
   @Test
   void anUpgradeThatRestartsNothingDoesNotWaitForABrokenPod() {
-    assertThat(state("NnN").isComplete(Set.of())).isTrue();
+    assertThat(state("NnN").isComplete(AFTER_THE_PODS)).isTrue();
   }
 
   private static RolloutState state(String pods) {
@@ -46,6 +57,7 @@ final class RolloutStateTest {
   }
 
   private static Pod pod(int n, char kind) {
-    return new Pod(n, "node-" + n, "uid" + n, Character.isUpperCase(kind), "oO".indexOf(kind) >= 0);
+    return new Pod(
+        n, "node-" + n, "uid" + n, Character.isUpperCase(kind), "oO".indexOf(kind) >= 0, CREATED);
   }
 }
