@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -198,7 +199,7 @@ class KvCommandsTest {
   }
 
   @Test
-  void aRevertNeedsTheAuditLogUnlessTheGatewayIsOlder() {
+  void aRevertStopsAtAnUnexpectedAuditErrorButNotAtAnOlderGateway() {
     gateway.store().put("a/1", "new");
     String[] revert = {"kv", "revert", "--prefix", "a/", "--before", "5m", "--yes"};
     gateway.refuseStaff("POST /admin/v1/audit/reverts", ErrorCode.INTERNAL);
@@ -208,6 +209,17 @@ class KvCommandsTest {
     gateway.refuseStaff("POST /admin/v1/audit/reverts", ErrorCode.NOT_FOUND);
     assertThat(cli.run(revert).err()).contains("the revert is not audited");
     assertThat(gateway.store().size()).isZero();
+  }
+
+  @Test
+  void aRevertWarnsAndContinuesIfTheAuditLogTakesNoLine() {
+    for (ErrorCode code : List.of(ErrorCode.AUDIT_UNAVAILABLE, ErrorCode.TOO_MANY_REQUESTS)) {
+      gateway.store().put("a/1", "new");
+      gateway.refuseStaff("POST /admin/v1/audit/reverts", code);
+      assertThat(cli.run("kv", "revert", "--prefix", "a/", "--before", "5m", "--yes").err())
+          .contains("the revert is not audited");
+      assertThat(gateway.store().size()).isZero();
+    }
   }
 
   /** Locks and registered services are keys with a lease. */

@@ -3,7 +3,6 @@ package io.quorate.cli.kv;
 import io.quorate.cli.Shell;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.AuditRequests.ReportRevert;
-import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -14,15 +13,19 @@ import org.jspecify.annotations.Nullable;
  * @param time to which the keys are reverted
  */
 record RevertAudit(Shell shell, Admin admin, byte[] prefix, Instant time) {
-  /** Fails if the line can't be written, so that the revert does not start. */
+  /** Only warns if the audit log takes no line now, since a revert needs only the data groups. */
   void begun() {
     try {
       report("begun", null, null);
     } catch (QuorateException e) {
-      if (e.code() != ErrorCode.NOT_FOUND) {
-        throw e;
-      }
-      shell.say("warning: the revert is not audited, because the gateway runs an older version");
+      String reason =
+          switch (e.code()) {
+            case NOT_FOUND -> "the gateway runs an older version";
+            case AUDIT_UNAVAILABLE -> "the audit log can't be written";
+            case TOO_MANY_REQUESTS -> "this user reported too many reverts";
+            default -> throw e;
+          };
+      shell.say("warning: the revert is not audited, because " + reason);
     }
   }
 

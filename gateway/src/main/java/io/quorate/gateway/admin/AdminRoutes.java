@@ -75,7 +75,7 @@ public record AdminRoutes(
     new IssuerActions(catalogs, client).mount(routes);
     new SigningKeyActions(catalogs, client, clock).mount(routes);
     new TenantActions(catalogs, client, passwordHash).mount(routes);
-    new AuditRoutes(access, catalogs, client, new AuditReader(client)).mount(router, routes);
+    new AuditRoutes(access, catalogs, client, new AuditReader(client), clock).mount(router, routes);
     EventStreams events = new EventStreams(vertx, access, this::view, probe::recent);
     router
         .get("/admin/v1/events")

@@ -13,6 +13,7 @@ import io.quorate.gateway.audit.AuditReader;
 import io.quorate.gateway.audit.AuditReader.Page;
 import io.quorate.gateway.audit.AuditReader.Range;
 import io.quorate.gateway.auth.Access;
+import io.quorate.gateway.auth.KeyedRateLimiter;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.JsonResponse;
@@ -38,6 +39,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import java.time.Clock;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -52,10 +54,15 @@ import org.jspecify.annotations.Nullable;
  * tenant's and can't discover others. One per event loop.
  */
 record AuditRoutes(
-    Access access, CatalogSource catalogs, CatalogClient client, AuditReader reader) {
+    Access access, CatalogSource catalogs, CatalogClient client, AuditReader reader, Clock clock) {
   private static final Set<String> WHERE = Set.of("tenant", "after", "since", "until", "limit");
   private static final int MAX_LIMIT = 1_000;
   private static final int USUAL_LIMIT = 100;
+
+  /** Each report of a revert is a write to the catalog, and any writer may send one. */
+  static final int REPORT_BURST = 30;
+
+  private static final long REPORT_INTERVAL_MS = 5_000;
 
   void mount(Router router, ActionRoutes routes) {
     // Lines are sent as stored, so this route is not an action with a typed response.
@@ -65,7 +72,20 @@ record AuditRoutes(
         call -> reader.head(logOf(call.caller(), call.request().tenant())).map(AuditRoutes::info));
     routes.serve(GetAuditSettings.class, call -> reader.settings().map(AuditRoutes::info));
     routes.serve(UpdateAuditSettings.class, this::update);
-    routes.serve(ReportRevert.class, call -> routes.trail().record(revert(call)));
+    KeyedRateLimiter reports = new KeyedRateLimiter(REPORT_BURST, REPORT_INTERVAL_MS);
+    routes.serve(
+        ReportRevert.class,
+        call -> {
+          AuditEvent event = revert(call);
+          Principal caller = call.caller();
+          if (!reports.take(caller.tenantId() + "/" + caller.subject(), clock.millis())) {
+            throw ErrorCode.TOO_MANY_REQUESTS.error(
+                "the revert was not recorded, because this user reported too many; wait "
+                    + REPORT_INTERVAL_MS / 1_000
+                    + " seconds");
+          }
+          return routes.trail().record(event);
+        });
   }
 
   private static AuditEvent revert(Call<ReportRevert> call) {

@@ -3,7 +3,6 @@ package io.quorate.gateway.audit;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.internal.v1.AuditEvent;
-import io.quorate.internal.v1.AuditRecord;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.core.Future;
@@ -37,24 +36,13 @@ public record AuditTrail(Vertx vertx, CatalogClient catalog) {
    * @return the action's result; fails with AUDIT_UNAVAILABLE if the action was not started
    */
   public <T> Future<T> recorded(AuditEvent what, Supplier<Future<T>> action) {
-    return recorded(what, action, List::of);
-  }
-
-  /** Runs an action likewise; {@code outcome} supplies further details for the result line. */
-  public <T> Future<T> recorded(
-      AuditEvent what, Supplier<Future<T>> action, Supplier<List<AuditRecord.Detail>> outcome) {
     return record(what.toBuilder().setResult(BEGUN).build())
         .compose(
             begun -> {
               Future<T> done = Future.succeededFuture().compose(now -> action.get());
               return done.transform(
                   ended ->
-                      conclude(
-                              what.toBuilder()
-                                  .setResult(resultOf(ended.cause()))
-                                  .addAllDetails(outcome.get())
-                                  .build(),
-                              1)
+                      conclude(what.toBuilder().setResult(resultOf(ended.cause())).build(), 1)
                           .compose(concluded -> done));
             });
   }

@@ -10,14 +10,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * A key's state is one number, the time at which its burst is available again, and expires then.
  * Above the capacity, keys that are seldom seen are evicted early. Thread-safe.
  */
-final class KeyedRateLimiter {
+public final class KeyedRateLimiter {
   private static final int MAX_KEYS = 100_000;
 
   private final long tries;
   private final long pauseMs;
   private final Cache<String, Long> fullAtMs;
 
-  KeyedRateLimiter(long tries, long pauseMs) {
+  public KeyedRateLimiter(long tries, long pauseMs) {
     this.tries = tries;
     this.pauseMs = pauseMs;
     this.fullAtMs =
@@ -29,7 +29,7 @@ final class KeyedRateLimiter {
   }
 
   /** Takes a try; false when the key is over its limit. */
-  boolean take(String key, long nowMs) {
+  public boolean take(String key, long nowMs) {
     AtomicBoolean taken = new AtomicBoolean();
     fullAtMs
         .asMap()

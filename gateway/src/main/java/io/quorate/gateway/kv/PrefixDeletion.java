@@ -2,7 +2,6 @@ package io.quorate.gateway.kv;
 
 import static io.quorate.proto.error.QuorateException.invalid;
 
-import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.RequestKey;
 import io.quorate.gateway.http.Exchange;
@@ -11,6 +10,7 @@ import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.scan.ScanRange;
 import io.quorate.internal.v1.Actor;
 import io.quorate.proto.audit.KeyEvents;
+import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
@@ -23,16 +23,15 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * {@code DELETE /v1/kv?prefix=P&confirm=P}: deletes shard by shard, in small log entries, so that
  * other writes proceed between them. A failure reports how many keys are known to be deleted; a
- * retry deletes the rest. Nothing is deleted before the audit log has a line for the request.
+ * retry deletes the rest. It does not wait for its audit line, so it works without the catalog.
  */
-public record PrefixDeletion(DataPlane plane, AuditTrail trail, int timeoutMs) {
+public record PrefixDeletion(DataPlane plane, RangeDeletionJournal journal, int timeoutMs) {
   private static final Set<String> PARAMETERS = Set.of("prefix", "confirm");
 
   /** The confirmation for an empty prefix, which matches every key of the tenant. */
@@ -58,16 +57,14 @@ public record PrefixDeletion(DataPlane plane, AuditTrail trail, int timeoutMs) {
     Authorizer.requireWrite(caller, range.start(), range.end());
     int shards = plane.dispatcher().routing().table().tenant(caller.tenantId()).shards();
     RequestKey requestKey = RequestKey.of(caller, exchange);
-    Actor actor =
-        KeyEvents.actor(caller, exchange.request().remoteAddress()).toBuilder()
-            .setRequestId(exchange.requestId())
-            .build();
+    Actor actor = KeyEvents.actor(caller, exchange.request().remoteAddress());
     Run run = new Run(exchange, requestKey, range, shards);
-    trail
-        .recorded(
-            KeyEvents.of(actor, "kv.delete_prefix", KeyEvents.prefix(prefix)).build(),
-            run::begin,
-            () -> List.of(KeyEvents.detail("deleted", run.deleted)))
+    run.begin()
+        .andThen(
+            ended -> {
+              String result = ended.succeeded() ? "ok" : Problems.codeOf(ended.cause()).code();
+              journal.prefixDeleted(actor, prefix, result, run.deleted);
+            })
         .onComplete(done -> run.respond(), failure -> run.fail(failure));
   }
 

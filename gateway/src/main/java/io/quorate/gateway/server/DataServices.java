@@ -15,7 +15,6 @@ import static io.vertx.core.http.HttpMethod.GET;
 import static io.vertx.core.http.HttpMethod.POST;
 import static io.vertx.core.http.HttpMethod.PUT;
 
-import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.data.DataPlane;
@@ -62,7 +61,7 @@ final class DataServices {
   private final LeaseOperations leases;
   private final WatchHub watches;
   private final Queues queues;
-  private final AuditTrail trail;
+  private final RangeDeletionJournal deletions;
   private final TxnRoute transactions;
 
   DataServices(
@@ -72,7 +71,6 @@ final class DataServices {
       Access access,
       TenantMeters meters,
       GatewayMetrics metrics,
-      AuditTrail trail,
       RangeDeletionJournal deletions) {
     SecureRandom random = new SecureRandom();
     long bufferedBytes = limits.bufferedBytes();
@@ -88,7 +86,7 @@ final class DataServices {
             leases::requireRights,
             meters,
             limits.requestTimeoutMs());
-    this.trail = trail;
+    this.deletions = deletions;
     this.transactions = new TxnRoute(plane, deletions);
     this.watches =
         new WatchHub(
@@ -118,7 +116,9 @@ final class DataServices {
             .on(DELETE, keys::delete),
         DataRoute.of("/v1/kv", SCAN, KV_WRITE)
             .on(GET, new ScanRoute(plane)::handle)
-            .on(DELETE, new PrefixDeletion(plane, trail, limits.prefixDeleteTimeoutMs())::handle),
+            .on(
+                DELETE,
+                new PrefixDeletion(plane, deletions, limits.prefixDeleteTimeoutMs())::handle),
         DataRoute.of("/v1/batch", BATCH).on(POST, new BatchRoute(plane)::handle),
         DataRoute.of("/v1/txn", TXN).on(POST, transactions::handle),
         DataRoute.of("/v1/watch", WATCH).on(GET, new WatchRoute(plane, watches)::handle),

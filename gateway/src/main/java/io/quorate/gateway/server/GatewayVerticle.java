@@ -1,6 +1,5 @@
 package io.quorate.gateway.server;
 
-import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.batch.LoopTimer;
@@ -114,7 +113,6 @@ final class GatewayVerticle extends VerticleBase {
             access,
             shared.meters(),
             modules.metrics(),
-            new AuditTrail(vertx, parts.client()),
             deletions);
     RateLimitAdmission admission =
         new RateLimitAdmission(

@@ -40,6 +40,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -47,6 +48,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -636,6 +638,19 @@ final class AdminRoutesTest {
             });
   }
 
+  @Test
+  void reportsOfRevertsAreRateLimited() {
+    String report = "{\"keys\":\"a\",\"result\":\"begun\"}";
+    List<Integer> statuses =
+        IntStream.range(0, 2 * AuditRoutes.REPORT_BURST)
+            .mapToObj(i -> post("/admin/v1/audit/reverts", "writer", report).statusCode())
+            .toList();
+
+    assertThat(statuses.subList(0, AuditRoutes.REPORT_BURST)).containsOnly(204);
+    assertThat(statuses).containsOnly(204, 429);
+    assertThat(nodes.changes).hasSize(Collections.frequency(statuses, 204));
+  }
+
   private HttpResponse<String> plan(String body) {
     return post("/admin/v1/backups/b:plan-restore", "viewer", body);
   }
@@ -727,8 +742,7 @@ final class AdminRoutesTest {
   void revisionsAreRaisedAboveTheHighestThatAGroupReports() {
     assertThat(post("/admin/v1/cluster:raise-revisions", "operator", "").statusCode())
         .isEqualTo(403);
-    assertThat(post("/admin/v1/cluster:raise-revisions", "admin", "").statusCode())
-        .isEqualTo(201);
+    assertThat(post("/admin/v1/cluster:raise-revisions", "admin", "").statusCode()).isEqualTo(201);
 
     assertThat(nodes.changes)
         .singleElement()

@@ -46,6 +46,7 @@ import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,7 +88,8 @@ final class AuditRoutesTest {
               return TestCatalogs.principal(tenantId, who[1], Set.of(role));
             });
     CatalogClient client = new CatalogClient(new Listing(), catalogs, 3_000);
-    AuditRoutes audit = new AuditRoutes(access, catalogs, client, new AuditReader(client));
+    AuditRoutes audit =
+        new AuditRoutes(access, catalogs, client, new AuditReader(client), Clock.systemUTC());
     RouteModule routes =
         router ->
             audit.mount(

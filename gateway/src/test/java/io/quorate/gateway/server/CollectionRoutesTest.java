@@ -3,6 +3,7 @@ package io.quorate.gateway.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.gateway.fake.EdgeFixture;
+import io.quorate.gateway.fake.Eventually;
 import io.quorate.gateway.fake.FakeCluster;
 import io.quorate.gateway.fake.RawHttp;
 import io.quorate.gateway.fake.RawHttp.Answer;
@@ -283,35 +284,37 @@ final class CollectionRoutesTest {
   }
 
   @Test
-  void aDeletionByPrefixIsAudited() {
+  void aDeletionByPrefixIsAudited() throws InterruptedException {
     fill("audited/", 3);
 
-    Answer answer = send("DELETE", "/v1/kv?prefix=audited/&confirm=audited/", null);
+    send("DELETE", "/v1/kv?prefix=audited/&confirm=audited/", null);
 
-    List<AuditEvent> lines =
-        edge.cluster().audited.stream()
-            .filter(line -> line.getTarget().equals("prefix/audited/"))
-            .toList();
-    assertThat(lines).extracting(AuditEvent::getResult).containsExactly("begun", "ok");
-    assertThat(lines.get(1).getDetailsList()).containsExactly(KeyEvents.detail("deleted", 3));
-    assertThat(lines.get(1).getTenant()).isEqualTo("t2");
-    assertThat(lines.get(1).getActor().getRequestId())
-        .isEqualTo(answer.header("Quorate-Request-Id"));
+    AuditEvent line = awaitAuditLine("prefix/audited/");
+    assertThat(line.getAction()).isEqualTo("kv.delete_prefix");
+    assertThat(line.getResult()).isEqualTo("ok");
+    assertThat(line.getDetailsList()).contains(KeyEvents.detail("deleted", 3));
+    assertThat(line.getTenant()).isEqualTo("t2");
+    assertThat(line.getActor().getSubject()).isNotEmpty();
   }
 
   @Test
-  void nothingIsDeletedByPrefixWithoutAnAuditLine() {
-    put("/v1/kv/unaudited", "stays");
+  void aDeletionByPrefixWorksWithoutTheCatalogAndIsAuditedLater() throws InterruptedException {
+    put("/v1/kv/late", "goes");
     edge.cluster().auditFails = true;
     try {
-      KeyRoutesTest.assertProblem(
-          send("DELETE", "/v1/kv?prefix=unaudited&confirm=unaudited", null),
-          503,
-          "audit_unavailable");
+      assertThat(send("DELETE", "/v1/kv?prefix=late&confirm=late", null).status()).isEqualTo(200);
+      assertThat(get("/v1/kv/late").status()).isEqualTo(404);
     } finally {
       edge.cluster().auditFails = false;
     }
-    assertThat(get("/v1/kv/unaudited").status()).isEqualTo(200);
+    assertThat(awaitAuditLine("prefix/late").getDetailsList())
+        .contains(KeyEvents.detail("deleted", 1));
+  }
+
+  private static AuditEvent awaitAuditLine(String target) throws InterruptedException {
+    List<AuditEvent> lines = edge.cluster().audited;
+    Eventually.until(() -> lines.stream().anyMatch(line -> line.getTarget().equals(target)));
+    return lines.stream().filter(line -> line.getTarget().equals(target)).findFirst().orElseThrow();
   }
 
   @Test

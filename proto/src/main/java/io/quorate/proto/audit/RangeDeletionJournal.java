@@ -19,21 +19,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Audits the range deletions of committed transactions, in batches.
+ * Audits deletions by prefix and the range deletions of committed transactions, in batches.
  *
  * <p>Applications commit thousands of transactions a second, also while the catalog is unavailable.
- * So a transaction does not wait for its line, and repeated deletions share one. Lines that are
- * still pending are lost if the process crashes. Thread-safe.
+ * So a request does not wait for its line, and repeated deletions share one. Lines that are still
+ * pending are lost if the process crashes. Thread-safe.
  */
 public final class RangeDeletionJournal {
   private static final Logger LOG = LoggerFactory.getLogger(RangeDeletionJournal.class);
 
-  /** A tenant's further deletions are summed up in one line without user and range. */
+  /** A tenant's further deletions are summed up for each user and address, without range. */
   static final int MAX_PENDING_PER_TENANT = 20;
+
+  /** Further lines omit the address, since one user can have many. */
+  static final int MAX_PENDING_WITH_ADDRESS = 100;
+
+  /** Further lines omit the user too, which takes hundreds of users. */
+  static final int MAX_PENDING_WITH_USER = 1_000;
 
   private static final int MAX_BATCH_LINES = 200;
 
-  private record Line(Actor actor, String target) {}
+  private record Line(Actor actor, String action, String target, String result) {
+    Line summary(Actor.Builder by) {
+      return new Line(by.build(), action, "ranges", result);
+    }
+  }
 
   private record Counts(long deletions, long keys) {
     Counts plus(Counts other) {
@@ -66,22 +76,46 @@ public final class RangeDeletionJournal {
       if (steps.get(i) instanceof TxnStep.DeleteRange range
           && committed.results().get(i) instanceof StepResult.Deleted deleted
           && deleted.count() > 0) {
-        add(new Line(actor.get(), KeyEvents.range(range.start(), range.end())), deleted.count());
+        String target = KeyEvents.range(range.start(), range.end());
+        add(new Line(actor.get(), "kv.delete_range", target, "ok"), deleted.count());
       }
     }
   }
 
+  /**
+   * Notes a deletion by prefix that has ended.
+   *
+   * @param actor has no request id, so that its deletions can share a line
+   * @param result {@code ok}, or the error's code
+   * @param keys how many keys are known to be deleted
+   */
+  public void prefixDeleted(Actor actor, byte[] prefix, String result, long keys) {
+    add(new Line(actor, "kv.delete_prefix", KeyEvents.prefix(prefix), result), keys);
+  }
+
   private synchronized void add(Line wanted, long keys) {
     String tenant = wanted.actor().getTenant();
-    Line line =
-        pending.containsKey(wanted)
-                || pendingByTenant.getOrDefault(tenant, 0) < MAX_PENDING_PER_TENANT
-            ? wanted
-            : new Line(Actor.newBuilder().setTenant(tenant).build(), "ranges");
+    Line line = fitting(wanted, pendingByTenant.getOrDefault(tenant, 0));
     if (!pending.containsKey(line)) {
       pendingByTenant.merge(tenant, 1, Integer::sum);
     }
     pending.merge(line, new Counts(1, keys), Counts::plus);
+  }
+
+  /** The most detailed form of a line that is pending already, or for which the tenant has room. */
+  private Line fitting(Line wanted, int tenantLines) {
+    if (pending.containsKey(wanted) || tenantLines < MAX_PENDING_PER_TENANT) {
+      return wanted;
+    }
+    Line withAddress = wanted.summary(wanted.actor().toBuilder());
+    if (pending.containsKey(withAddress) || tenantLines < MAX_PENDING_WITH_ADDRESS) {
+      return withAddress;
+    }
+    Line withUser = wanted.summary(wanted.actor().toBuilder().clearAddress());
+    if (pending.containsKey(withUser) || tenantLines < MAX_PENDING_WITH_USER) {
+      return withUser;
+    }
+    return wanted.summary(Actor.newBuilder().setTenant(wanted.actor().getTenant()));
   }
 
   /** Writes the next batch unless one is in flight. After a failure, the next call retries it. */
@@ -119,10 +153,11 @@ public final class RangeDeletionJournal {
     Iterator<Map.Entry<Line, Counts>> lines = pending.entrySet().iterator();
     while (lines.hasNext() && events.size() < MAX_BATCH_LINES) {
       Map.Entry<Line, Counts> line = lines.next();
-      Actor actor = line.getKey().actor();
+      Line what = line.getKey();
+      Actor actor = what.actor();
       events.add(
-          KeyEvents.of(actor, "kv.delete_range", line.getKey().target())
-              .setResult("ok")
+          KeyEvents.of(actor, what.action(), what.target())
+              .setResult(what.result())
               .addDetails(KeyEvents.detail("deletions", line.getValue().deletions()))
               .addDetails(KeyEvents.detail("deleted", line.getValue().keys()))
               .build());

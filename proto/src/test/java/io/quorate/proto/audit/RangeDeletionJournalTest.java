@@ -17,12 +17,14 @@ import org.junit.jupiter.api.Test;
 class RangeDeletionJournalTest {
   private final List<String> written = new ArrayList<>();
   private final RangeDeletionJournal journal = new RangeDeletionJournal(this::write);
+  private final List<Actor> actors = new ArrayList<>();
   private boolean isDown;
 
   private Future<?> write(List<AuditEvent> events) {
     if (isDown) {
       return Future.failedFuture("down");
     }
+    events.forEach(event -> actors.add(event.getActor()));
     events.forEach(
         event ->
             written.add(
@@ -64,6 +66,48 @@ class RangeDeletionJournalTest {
     journal.close();
 
     assertThat(written).containsExactly("a prefix/x 1", "a prefix/y 2");
+  }
+
+  @Test
+  void aSummaryNamesTheUserAndTheAddress() {
+    for (int i = 0; i <= RangeDeletionJournal.MAX_PENDING_PER_TENANT; i++) {
+      journal.prefixDeleted(actor("eve", "10.0.0.7"), ("p" + i).getBytes(UTF_8), "ok", 1);
+    }
+    journal.flush();
+
+    assertThat(written).last().isEqualTo("a ranges 1");
+    assertThat(actors).containsOnly(actor("eve", "10.0.0.7"));
+  }
+
+  @Test
+  void aUserWithManyAddressesIsStillNamed() {
+    for (int i = 0; i < 2 * RangeDeletionJournal.MAX_PENDING_WITH_USER; i++) {
+      journal.prefixDeleted(actor("eve", "fd00::" + i), new byte[] {'p'}, "ok", 1);
+    }
+    journal.flush();
+
+    assertThat(actors)
+        .hasSize(RangeDeletionJournal.MAX_PENDING_WITH_ADDRESS + 1)
+        .extracting(Actor::getSubject)
+        .containsOnly("eve");
+  }
+
+  @Test
+  void manyUsersDoNotGrowTheJournalWithoutBound() {
+    for (int i = 0; i < RangeDeletionJournal.MAX_PENDING_WITH_USER + 50; i++) {
+      journal.prefixDeleted(actor("u" + i, ""), new byte[] {'p'}, "ok", 1);
+    }
+    for (int i = 0; i < 10; i++) {
+      journal.flush();
+    }
+
+    assertThat(written)
+        .hasSize(RangeDeletionJournal.MAX_PENDING_WITH_USER + 1)
+        .endsWith("a ranges 50");
+  }
+
+  private static Actor actor(String subject, String address) {
+    return Actor.newBuilder().setTenant("a").setSubject(subject).setAddress(address).build();
   }
 
   @Test

@@ -16,9 +16,10 @@ import java.util.Optional;
  *
  * <p>Each tenant has a log of its own, which its owner can read and verify whole: sequence numbers,
  * digests and pages reveal nothing of others. The cluster's log, that of the tenant {@code system},
- * has a copy of every line. So that nobody can push others' lines out, two rate limits per {@link
- * #SHARE_MS} apply: in each log to unauthenticated callers, and in the cluster's log to each
- * tenant's own users. A log counts the lines that it drops.
+ * has a copy of every line. So that nobody can push others' lines out, three rate limits per {@link
+ * #SHARE_MS} apply: in each log to unauthenticated callers, in the cluster's log to each tenant's
+ * own users, and to each tenant's lines about keys, which any writer can cause. A log counts the
+ * lines that it drops.
  */
 final class AuditLog {
   /** The action of routine changes, such as a token renewal, which are not audited. */
@@ -26,6 +27,8 @@ final class AuditLog {
 
   static final int TENANT_SHARE = 100;
   static final int STRANGERS_SHARE = 60;
+  static final int KEYS_SHARE = 60;
+  static final int MAX_LEFT_OUT_USERS = 20;
   static final long SHARE_MS = 3_600_000;
 
   /** More than one, so that an oversized log shrinks; few, since pruning delays the request. */
@@ -57,11 +60,16 @@ final class AuditLog {
     Optional<Integer> tenantId = tenantOf(catalog, entry);
     if (tenantId.isPresent()) {
       AuditLog own = new AuditLog(catalog, tenantId.get());
-      if (by.equals(entry.getTenant())) {
+      boolean admitted = own.admitsByAction(entry);
+      if (!admitted) {
+        copied = false;
+      } else if (by.equals(entry.getTenant())) {
         copied = own.isWithinItsShare(entry.getTimeMs());
       }
-      own.add(entry, !by.isEmpty() || own.hasRoomForStrangers(entry.getTimeMs()));
+      own.add(entry, admitted && (!by.isEmpty() || own.hasRoomForStrangers(entry.getTimeMs())));
       own.end(settings.getMaxAgeMs(), settings.getMaxTenantLines());
+    } else if (!cluster.admitsByAction(entry)) {
+      copied = false;
     }
     cluster.add(entry, copied);
     // Always write the head: of two changes planned on the same state, only one may commit.
@@ -81,6 +89,25 @@ final class AuditLog {
     return name.isEmpty() || name.equals(Principal.SYSTEM_TENANT)
         ? Optional.empty()
         : catalog.findTenant(name).map(TenantRecord::getTenantId);
+  }
+
+  /** Limits lines about keys. Notes the user of a dropped line, who could hide behind a flood. */
+  private boolean admitsByAction(AuditRecord.Builder entry) {
+    if (!entry.getAction().startsWith("kv.")) {
+      return true;
+    }
+    AuditShare share = used(head.getKeysShare(), entry.getTimeMs());
+    head.setKeysShare(share);
+    if (share.getLines() <= KEYS_SHARE) {
+      return true;
+    }
+    String user = entry.getActor().getSubject();
+    if (!user.isEmpty()
+        && head.getLeftOutByCount() < MAX_LEFT_OUT_USERS
+        && !head.getLeftOutByList().contains(user)) {
+      head.addLeftOutBy(user);
+    }
+    return false;
   }
 
   private boolean isWithinItsShare(long nowMs) {
@@ -112,6 +139,12 @@ final class AuditLog {
           .setName("left_out_before")
           .setValue(Long.toString(head.getLeftOut()));
       head.clearLeftOut();
+    }
+    if (head.getLeftOutByCount() > 0) {
+      line.addDetailsBuilder()
+          .setName("left_out_by")
+          .setValue(String.join(", ", head.getLeftOutByList()));
+      head.clearLeftOutBy();
     }
     String by = entry.getActor().getTenant();
     if (tenantId != Principal.SYSTEM_TENANT_ID && !by.isEmpty() && !by.equals(entry.getTenant())) {

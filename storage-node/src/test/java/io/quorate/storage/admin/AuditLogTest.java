@@ -13,6 +13,7 @@ import io.quorate.internal.v1.RecordEventsRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UpdateAuditRequest;
 import io.quorate.proto.audit.AuditChain;
+import io.quorate.proto.audit.KeyEvents;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.QuorateException;
@@ -50,10 +51,14 @@ class AuditLogTest {
   }
 
   private void record(Actor actor, String tenant, String target) {
+    record(actor, tenant, "test", target);
+  }
+
+  private void record(Actor actor, String tenant, String action, String target) {
     AuditEvent event =
         AuditEvent.newBuilder()
             .setActor(actor)
-            .setAction("test")
+            .setAction(action)
             .setTarget(target)
             .setTenant(tenant)
             .setResult("ok")
@@ -108,6 +113,38 @@ class AuditLogTest {
     for (int tenantId : List.of(A, B, CLUSTER)) {
       assertWhole(tenantId);
     }
+  }
+
+  @Test
+  void linesAboutKeysCannotPushAdministrativeLinesOut() throws Exception {
+    for (int i = 0; i < AuditLog.KEYS_SHARE + 200; i++) {
+      record(actor("a", "eve"), "a", "kv.revert", "flood");
+    }
+    record(actor("a", "joe"), "a", "kv.delete_range", "unseen");
+    record(actor("b", "bob"), "b", "kv.delete_range", "of another tenant");
+    record(actor("a", "ann"), "a", "by the owner");
+
+    assertThat(log(A)).hasSize(AuditLog.KEYS_SHARE + 1);
+    assertThat(log(A).get(AuditLog.KEYS_SHARE).getDetailsList())
+        .containsExactly(
+            KeyEvents.detail("left_out_before", 201), KeyEvents.detail("left_out_by", "eve, joe"));
+    assertThat(log(CLUSTER))
+        .extracting(AuditRecord::getTarget)
+        .endsWith("of another tenant", "by the owner");
+
+    nowMs += AuditLog.SHARE_MS;
+    record(actor("a", "eve"), "a", "kv.revert", "an hour later");
+    assertThat(log(A).get(AuditLog.KEYS_SHARE + 1).getDetailsList()).isEmpty();
+    assertWhole(A);
+    assertWhole(CLUSTER);
+  }
+
+  @Test
+  void staffsLinesAboutKeysAreLimitedToo() {
+    for (int i = 0; i < AuditLog.KEYS_SHARE + 5; i++) {
+      record(STAFF, "system", "kv.delete_prefix", "flood");
+    }
+    assertThat(log(CLUSTER)).hasSize(AuditLog.KEYS_SHARE);
   }
 
   @Test
