@@ -68,8 +68,8 @@ sealed interface ReadPoint {
       if (!table.hasCutsAndTimes()) {
         return Future.failedFuture(
             ErrorCode.REVISION_COMPACTED.error(
-                "can't read at that time: groups record times only once all nodes run a version"
-                    + " that does; finish the upgrade"));
+                "can't read at a past time until all nodes are upgraded; finish the upgrade, after"
+                    + " which 'before' reaches back to its end"));
       }
       ReadOperation.RevisionAt at = new ReadOperation.RevisionAt(tenantId, table.epoch(), timeMs);
       long sentMs = wallClockMs.getAsLong();

@@ -92,6 +92,8 @@ final class ScannerTest {
 
     assertThat(Problems.codeOf(world.read(world.scanner(PAST)).cause()))
         .isEqualTo(ErrorCode.REVISION_COMPACTED);
+    assertThat(world.read(world.scanner(PAST)).cause())
+        .hasMessageContaining("until all nodes are upgraded");
     assertThat(Problems.codeOf(world.read(world.scanner(new ReadPoint.Snapshot())).cause()))
         .isEqualTo(ErrorCode.UNAVAILABLE);
   }

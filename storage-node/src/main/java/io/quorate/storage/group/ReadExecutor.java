@@ -141,7 +141,8 @@ final class ReadExecutor {
                 refused(
                     ErrorCode.REVISION_COMPACTED,
                     "can't read at that time: the history was compacted, the group did not record"
-                        + " times yet, or its leader's clock has gone back since; use a shorter"
+                        + " times yet (it was new, or not all nodes were upgraded), or its leader's"
+                        + " clock has gone back since; use a shorter"
                         + " 'before'"));
   }
 
