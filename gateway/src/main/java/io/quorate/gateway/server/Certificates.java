@@ -33,7 +33,7 @@ record Certificates(Optional<LiveCredentials> edge, Optional<LiveCredentials> up
     try {
       return LiveCredentials.open(vertx, files);
     } catch (TlsFileException e) {
-      throw new ConfigException(section + ": " + e.getMessage(), e);
+      throw ConfigException.unavailable(section + ": " + e.getMessage(), e);
     }
   }
 

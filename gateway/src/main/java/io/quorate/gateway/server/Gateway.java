@@ -119,7 +119,7 @@ public final class Gateway {
   private static <T> Future<T> notBound(String key, HostPort address, Throwable error) {
     return Future.failedFuture(
         error instanceof IOException
-            ? new ConfigException(
+            ? ConfigException.unavailable(
                 key + ": can't listen on " + address + ": " + error.getMessage(), error)
             : error);
   }

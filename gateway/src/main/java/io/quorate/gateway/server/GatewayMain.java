@@ -48,7 +48,7 @@ public final class GatewayMain {
       config = GatewayConfigFile.read(Path.of(arguments[1]), System.getenv());
     } catch (ConfigException e) {
       System.err.println("gateway: " + e.getMessage());
-      System.exit(USAGE);
+      System.exit(exitCode(e));
       return;
     }
     log.info("configuration: {}", config.settings());
@@ -56,8 +56,13 @@ public final class GatewayMain {
       run(config, replacement);
     } catch (ConfigException e) {
       log.error("the gateway can't start: {}", e.getMessage());
-      System.exit(USAGE);
+      System.exit(exitCode(e));
     }
+  }
+
+  /** systemd restarts the gateway unless it exits with {@link #USAGE}. */
+  private static int exitCode(ConfigException failure) {
+    return failure.isTransient() ? FAILED : USAGE;
   }
 
   private static void run(GatewayConfig config, UnaryOperator<GatewayModules> replacement) {

@@ -95,7 +95,7 @@ public record Collector(
               builder.setSslContext(
                   CaFile.sslContext(file), (X509TrustManager) CaFile.trustManager(file)));
     } catch (TlsFileException e) {
-      throw new ConfigException("tracing.ca: " + e.getMessage(), e);
+      throw ConfigException.unavailable("tracing.ca: " + e.getMessage(), e);
     }
     return builder.build();
   }

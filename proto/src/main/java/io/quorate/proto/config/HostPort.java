@@ -50,7 +50,7 @@ public record HostPort(String host, int port) {
     try {
       return Stream.of(InetAddress.getAllByName(host)).allMatch(InetAddress::isLoopbackAddress);
     } catch (UnknownHostException e) {
-      throw new ConfigException("the host of " + this + " can't be resolved", e);
+      throw ConfigException.unavailable("the host of " + this + " can't be resolved", e);
     }
   }
 

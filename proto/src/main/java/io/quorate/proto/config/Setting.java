@@ -53,6 +53,11 @@ public record Setting(
     return new Setting(key, CORES, 1, 1_024, false, meaning);
   }
 
+  /** Whether the value is text, and not a number or a flag. */
+  boolean isText() {
+    return max == 0 && !initial.equals("false") && !initial.equals("true");
+  }
+
   /** Parses the value of a numeric setting, and checks its bounds. */
   long parseNumber(String text) {
     if (text.equals(CORES) && initial.equals(CORES)) {

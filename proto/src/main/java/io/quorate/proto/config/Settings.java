@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -80,12 +81,14 @@ public final class Settings {
       Function<Settings, T> type) {
     Path absolute = file.toAbsolutePath().normalize();
     try {
-      if (!(YamlText.parse(TextFile.read(absolute)) instanceof Map<?, ?> tree)) {
+      String text = TextFile.read(absolute);
+      if (!(YamlText.parse(text) instanceof Map<?, ?> tree)) {
         throw new ConfigException("holds no settings");
       }
       Settings settings = new Settings(absolute.resolveSibling(""), schema);
       settings.flatten("", tree);
       settings.override(environment);
+      settings.warnOfRetypedText(YamlText.unquoted(text));
       return type.apply(settings);
     } catch (IOException e) {
       throw new ConfigException(file + ": can't be read: " + e.getMessage(), e);
@@ -111,6 +114,30 @@ public final class Settings {
                 LOG.warn("the environment variable {} stands for no key", name);
               }
             });
+  }
+
+  /** Earlier releases stored data and backups under the text that YAML's type inference gave. */
+  private void warnOfRetypedText(Set<String> unquoted) {
+    values.forEach(
+        (key, value) -> {
+          Setting setting = schema.get(key);
+          if (setting != null && (!setting.isText() || setting.isSecret())) {
+            return;
+          }
+          // In a section with user-chosen names, such as peers, the name is the text.
+          String text = setting == null ? key.substring(key.indexOf('.') + 1) : value;
+          YamlText.retyped(text)
+              .filter(former -> unquoted.contains(text))
+              .ifPresent(
+                  former ->
+                      LOG.warn(
+                          "{} has \"{}\" without quotes, which an earlier release read as \"{}\"; if"
+                              + " data or backups exist under that earlier text, write it instead;"
+                              + " otherwise add quotes",
+                          key,
+                          text,
+                          former));
+        });
   }
 
   /** The effective configuration by key, defaults included. Secrets are masked. */
@@ -227,7 +254,7 @@ public final class Settings {
   public Path file(String key) {
     Path file = path(key);
     if (!Files.isReadable(file)) {
-      throw new ConfigException(key + ": " + file + " can't be read");
+      throw ConfigException.unavailable(key + ": " + file + " can't be read", null);
     }
     return file;
   }
@@ -243,7 +270,7 @@ public final class Settings {
       }
       return new Secret(text);
     } catch (IOException e) {
-      throw new ConfigException(key + ": " + file + ": " + e.getMessage(), e);
+      throw ConfigException.unavailable(key + ": " + file + ": " + e.getMessage(), e);
     }
   }
 
@@ -257,7 +284,7 @@ public final class Settings {
     try {
       return MasterKeySource.file(file(key));
     } catch (SealedException | UncheckedIOException e) {
-      throw new ConfigException(key + " can't be used: " + e.getMessage(), e);
+      throw ConfigException.unavailable(key + " can't be used: " + e.getMessage(), e);
     }
   }
 

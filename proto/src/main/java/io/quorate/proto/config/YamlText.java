@@ -1,7 +1,10 @@
 package io.quorate.proto.config;
 
+import java.io.StringReader;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions;
@@ -9,6 +12,8 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.nodes.NodeId;
 import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.representer.Representer;
@@ -37,6 +42,17 @@ public final class YamlText {
   /** Formats a tree of maps, lists, strings and integers in block style. */
   public static String format(Map<?, ?> tree) {
     return yaml().dump(tree);
+  }
+
+  /** The keys and values that a valid document has without quotes. */
+  static Set<String> unquoted(String text) {
+    Set<String> scalars = new HashSet<>();
+    for (Event event : yaml().parse(new StringReader(text))) {
+      if (event instanceof ScalarEvent scalar && scalar.isPlain()) {
+        scalars.add(scalar.getValue());
+      }
+    }
+    return scalars;
   }
 
   /** The other text that the type inference of YAML 1.1 makes of an unquoted value, if any. */

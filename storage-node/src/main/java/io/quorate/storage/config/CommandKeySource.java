@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gets keys from a command, such as the client of a key management service. Blocks. */
+/**
+ * Gets keys from a command, such as the client of a key management service. Blocks. Every failure
+ * is transient: in a pipeline, even an outage can end with exit code 0.
+ */
 final class CommandKeySource {
   private static final int MAX_BYTES = 64 << 10;
 
@@ -35,16 +38,16 @@ final class CommandKeySource {
       }
       int code = process.waitFor();
       if (code != 0) {
-        throw new ConfigException("backup.key_command failed with exit code " + code);
+        throw ConfigException.unavailable("backup.key_command failed with exit code " + code, null);
       }
       return MasterKeySource.text(keys);
     } catch (SealedException e) {
-      throw new ConfigException("backup.key_command gave no key: " + e.getMessage(), e);
+      throw ConfigException.unavailable("backup.key_command gave no key: " + e.getMessage(), e);
     } catch (IOException e) {
-      throw new ConfigException("backup.key_command can't be run: " + e.getMessage(), e);
+      throw ConfigException.unavailable("backup.key_command can't be run: " + e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new ConfigException("interrupted while backup.key_command ran", e);
+      throw ConfigException.unavailable("interrupted while backup.key_command ran", e);
     }
   }
 

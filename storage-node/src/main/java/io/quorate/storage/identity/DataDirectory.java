@@ -153,7 +153,9 @@ public final class DataDirectory implements AutoCloseable {
     } catch (IOException e) {
       throw new IdentityException(path + " can't be used: " + e.getMessage(), e);
     }
-    throw new IdentityException(path + " is in use by another process: stop that first");
+    throw new IdentityException(
+        path + " is in use by another process: stop that first",
+        new IOException("the lock file is locked"));
   }
 
   private static boolean isLocked(FileChannel channel) throws IOException {

@@ -377,7 +377,7 @@ public final class StorageNode {
     try {
       return LiveCredentials.open(vertx, files);
     } catch (TlsFileException e) {
-      throw new ConfigException("tls: " + e.getMessage(), e);
+      throw ConfigException.unavailable("tls: " + e.getMessage(), e);
     }
   }
 
@@ -466,7 +466,7 @@ public final class StorageNode {
   private static Future<Integer> notBound(String key, HostPort address, Throwable error) {
     return Future.failedFuture(
         error instanceof IOException
-            ? new ConfigException(
+            ? ConfigException.unavailable(
                 key + ": can't listen on " + address + ": " + error.getMessage(), error)
             : error);
   }

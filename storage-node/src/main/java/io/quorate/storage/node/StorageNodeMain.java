@@ -59,11 +59,20 @@ public final class StorageNodeMain {
       exit(FAILED);
     } catch (ConfigException | IdentityException e) {
       LOG.error("{}", e.getMessage());
-      exit(MISUSED);
+      exit(exitCode(e));
     } catch (IOException | RuntimeException e) {
       LOG.error("the node did not start", e);
       exit(FAILED);
     }
+  }
+
+  /** systemd restarts the node unless it exits with {@link #MISUSED}. */
+  static int exitCode(RuntimeException failure) {
+    boolean isTransient =
+        failure instanceof ConfigException config
+            ? config.isTransient()
+            : failure.getCause() instanceof IOException;
+    return isTransient ? FAILED : MISUSED;
   }
 
   private static void extract(NodeConfig config, String backupId, Path file, String tenant)
@@ -79,21 +88,15 @@ public final class StorageNodeMain {
 
   private static void run(NodeConfig config) {
     LOG.info("version {}, configuration: {}", SoftwareVersion.current(), config.settings());
-    try {
-      StorageNode node = StorageNode.start(config);
-      Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, 0), "stop"));
-      var unused =
-          node.refusal()
-              .thenAcceptAsync(
-                  reason -> {
-                    LOG.error("{}", reason);
-                    stop(node, MISUSED);
-                  });
-    } catch (ConfigException e) {
-      // An address may become available later, and systemd does not restart after MISUSED.
-      LOG.error("{}", e.getMessage());
-      exit(e.getCause() instanceof IOException ? FAILED : MISUSED);
-    }
+    StorageNode node = StorageNode.start(config);
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, 0), "stop"));
+    var unused =
+        node.refusal()
+            .thenAcceptAsync(
+                reason -> {
+                  LOG.error("{}", reason);
+                  stop(node, MISUSED);
+                });
   }
 
   /**
@@ -109,8 +112,8 @@ public final class StorageNodeMain {
         }
       }
     } catch (IOException e) {
-      throw new ConfigException(
-          "node.data_dir: can't write to " + directory + ": " + e.getMessage());
+      throw ConfigException.unavailable(
+          "node.data_dir: can't write to " + directory + ": " + e.getMessage(), e);
     }
     System.setProperty("java.io.tmpdir", directory.toAbsolutePath().toString());
   }

@@ -191,6 +191,49 @@ class NodeConfigFileTest {
         .hasMessageNotContaining("a password\"");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "backup: {key_command: exit 3}; true",
+        "backup: {key_command: exit 3 | cat}; true",
+        "backup: {key_file: not-mounted}; true",
+        "tls: {certificate: not-issued, private_key: secret, ca: secret}; true",
+        "backup: {key_command: exit 0, key_file: secret}; false",
+        "backups: {}; false"
+      })
+  void tellsWhetherALaterStartCanSucceed(String line, boolean isTransient) {
+    assertThatThrownBy(() -> read(GOOD + line + "\n", Map.of()))
+        .isInstanceOfSatisfying(
+            ConfigException.class, e -> assertThat(e.isTransient()).isEqualTo(isTransient));
+  }
+
+  @Test
+  void warnsOfUnquotedTextThatAnEarlierReleaseReadDifferently() throws IOException {
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    Logger logger = (Logger) LoggerFactory.getLogger(Settings.class);
+    logger.addAppender(lines);
+    try {
+      read(
+          GOOD.replace("id: n1", "id: no, zone: 010").replace("{n1:", "{no:").replace("dev", "on")
+              + "plaintext: yes\nbackup: {s3: {bucket: \"1.50\", prefix: 2026.10}}\n",
+          Map.of());
+    } finally {
+      logger.detachAppender(lines);
+    }
+
+    assertThat(lines.list.stream().map(ILoggingEvent::getFormattedMessage))
+        .filteredOn(line -> line.contains("earlier release"))
+        .map(line -> line.replaceAll("(\\S+) has \"(.*?)\".*?\"(.*?)\".*", "$1 $2 $3"))
+        .containsExactly(
+            "backup.s3.prefix 2026.10 2026.1",
+            "cluster.name on true",
+            "node.id no false",
+            "node.zone 010 8",
+            "peers.no no false");
+  }
+
   @Test
   void takesTheKeyOfBackupsFromACommand() throws IOException {
     String key = MasterKeys.newKey();
