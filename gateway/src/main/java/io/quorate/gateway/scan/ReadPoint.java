@@ -2,7 +2,6 @@ package io.quorate.gateway.scan;
 
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.routing.GroupRoute;
-import io.quorate.gateway.routing.RoutingTable;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
@@ -64,14 +63,26 @@ sealed interface ReadPoint {
     @Override
     public Future<Chosen> choose(
         Dispatcher dispatcher, int tenantId, List<GroupRoute> groups, long deadlineNanos) {
-      RoutingTable table = dispatcher.routing().table();
-      if (!table.hasCutsAndTimes()) {
+      if (!dispatcher.routing().table().hasCutsAndTimes()) {
         return Future.failedFuture(
             ErrorCode.REVISION_COMPACTED.error(
                 "can't read at a past time until all nodes are upgraded; finish the upgrade, after"
                     + " which 'before' reaches back to its end"));
       }
-      ReadOperation.RevisionAt at = new ReadOperation.RevisionAt(tenantId, table.epoch(), timeMs);
+      // A group that can't tell its state at that time names an earlier one that all groups can.
+      return ask(dispatcher, tenantId, groups, timeMs, deadlineNanos)
+          .compose(
+              first ->
+                  first.asOf().toEpochMilli() < timeMs && groups.size() > 1
+                      ? ask(
+                          dispatcher, tenantId, groups, first.asOf().toEpochMilli(), deadlineNanos)
+                      : Future.succeededFuture(first));
+    }
+
+    private Future<Chosen> ask(
+        Dispatcher dispatcher, int tenantId, List<GroupRoute> groups, long ms, long deadlineNanos) {
+      ReadOperation.RevisionAt at =
+          new ReadOperation.RevisionAt(tenantId, dispatcher.routing().table().epoch(), ms);
       long sentMs = wallClockMs.getAsLong();
       List<Future<ReadResult.PastRevision>> replies =
           groups.stream()
@@ -82,6 +93,13 @@ sealed interface ReadPoint {
                           .map(result -> checked(group, result, sentMs)))
               .toList();
       return Future.all(replies).map(all -> chosen(replies.stream().map(Future::result).toList()));
+    }
+
+    private Chosen chosen(List<ReadResult.PastRevision> found) {
+      return new Chosen(
+          found.stream().map(ReadResult.PastRevision::revision).toList(),
+          Instant.ofEpochMilli(
+              found.stream().mapToLong(ReadResult.PastRevision::reachedMs).min().orElse(timeMs)));
     }
 
     private ReadResult.PastRevision checked(GroupRoute group, ReadResult result, long sentMs) {
@@ -95,13 +113,6 @@ sealed interface ReadPoint {
                 .formatted(group.groupId(), skewMs));
       }
       return past;
-    }
-
-    private Chosen chosen(List<ReadResult.PastRevision> found) {
-      return new Chosen(
-          found.stream().map(ReadResult.PastRevision::revision).toList(),
-          Instant.ofEpochMilli(
-              found.stream().mapToLong(ReadResult.PastRevision::reachedMs).min().orElse(timeMs)));
     }
   }
 }

@@ -69,12 +69,15 @@ final class ScannerTest {
   }
 
   @Test
-  void aScanOfThePastStatesTheEarliestTimeThatAGroupReached() {
+  void aScanOfThePastReadsAllGroupsAtTheEarliestTimeThatOneReached() {
     World world = new World(3, new SplittableRandom(1)).withHistory();
     Scanner scanner = world.scanner(PAST);
 
     assertThat(world.read(scanner).result().rows()).hasSize(20);
     assertThat(scanner.asOf()).contains(Instant.ofEpochMilli(NOW_MS - 6_100));
+    assertThat(world.askedMs.values())
+        .hasSize(3)
+        .containsOnly(List.of(NOW_MS - 6_000, NOW_MS - 6_100));
   }
 
   @Test
@@ -291,8 +294,14 @@ final class ScannerTest {
       return Future.succeededFuture(cut.build());
     }
 
+    final Map<String, List<Long>> askedMs = new TreeMap<>();
+
     private ReadResult past(String groupId, ReadOperation.RevisionAt at) {
-      long reachedMs = at.timeMs() - (groupId.equals("g1") ? 100 : 0);
+      // Only g1 can't tell its state at the time of the first request.
+      long firstMs =
+          askedMs.values().stream().flatMap(List::stream).findFirst().orElse(at.timeMs());
+      askedMs.computeIfAbsent(groupId, unused -> new ArrayList<>()).add(at.timeMs());
+      long reachedMs = at.timeMs() - (groupId.equals("g1") && at.timeMs() == firstMs ? 100 : 0);
       return new ReadResult.PastRevision(
           chosen.getOrDefault(groupId, 0L), reachedMs, leaderClockMs);
     }

@@ -9,8 +9,9 @@ import io.quorate.storage.mvcc.Version;
  * One point of a group's mapping from wall-clock time to revision. The marks are the versions of
  * one internal key, so they are replicated, snapshotted and compacted with the history that they
  * describe. A mark's mod revision is the last revision of the log entry that caused it. All later
- * revisions, up to the next mark's {@code revisionBefore}, were proposed in the same term and less
- * than {@link #SPACING_MS} after {@code wallMs}.
+ * revisions, up to the next mark's {@code revisionBefore}, were proposed in the same term and
+ * before the end of the mark's slot. All groups have the same slots, so all know their revisions at
+ * the end of each.
  *
  * <pre>
  * value = format:u8=1 wallMs:i64 term:i64 revisionBefore:i64 orderedFrom:i64 historyId:i64
@@ -27,13 +28,18 @@ import io.quorate.storage.mvcc.Version;
  */
 public record TimeMark(
     long wallMs, long term, long revisionBefore, long orderedFrom, long historyId) {
-  /** Within a term, a write causes a mark if the last one is at least this old. */
+  /** The length of a slot. Within a term, the first write of each slot causes a mark. */
   public static final long SPACING_MS = 250;
 
   /** How far the leaders' clocks may go back before earlier marks count as unusable. */
   public static final long MAX_CLOCK_SKEW_MS = 1_000;
 
   private static final int FORMAT = 1;
+
+  /** The last millisecond of the slot that a time is in. */
+  public static long endOfSlot(long ms) {
+    return ms - Math.floorMod(ms, SPACING_MS) + SPACING_MS - 1;
+  }
 
   /** The store key whose versions are the marks. */
   public static byte[] storeKey() {

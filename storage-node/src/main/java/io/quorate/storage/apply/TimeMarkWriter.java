@@ -40,7 +40,7 @@ final class TimeMarkWriter {
       write(wallMs, term, revisionBefore, first, first);
       return first;
     }
-    boolean isDue = term != previous.term() || wallMs - previous.wallMs() >= TimeMark.SPACING_MS;
+    boolean isDue = term != previous.term() || wallMs > TimeMark.endOfSlot(previous.wallMs());
     if (isDue && revision != revisionBefore) {
       long orderedMs = Math.max(wallMs, previous.wallMs());
       write(orderedMs, term, revisionBefore, previous.orderedFrom(), revision);

@@ -21,7 +21,7 @@ record Timeline(StateView view) {
   private record Mark(long revision, TimeMark value) {}
 
   /**
-   * The state at a time, or less than {@link TimeMark#SPACING_MS} earlier; never a later one. Its
+   * The state at a time if the marks determine it, and else at the end of the previous slot. Its
    * revision may be compacted.
    *
    * @param nowMs the time by the clock that {@code timeMs} is of
@@ -33,7 +33,7 @@ record Timeline(StateView view) {
     if (newest == null || newest.value().isAheadOf(nowMs)) {
       return Optional.empty();
     } else if (newest.value().wallMs() <= timeMs) {
-      return Optional.of(point(newest, current, timeMs));
+      return point(newest, current, timeMs, nowMs);
     }
     long low = Math.max(newest.value().orderedFrom(), view.position().compactRevision());
     Mark before = markAt(low).orElseThrow();
@@ -52,7 +52,7 @@ record Timeline(StateView view) {
         after = found;
       }
     }
-    return Optional.of(point(before, after.value().revisionBefore(), timeMs));
+    return point(before, after.value().revisionBefore(), timeMs, nowMs);
   }
 
   /**
@@ -71,11 +71,11 @@ record Timeline(StateView view) {
   /**
    * The revisions after a mark, up to {@code last}, count only once all their times have passed.
    */
-  private static Point point(Mark mark, long last, long timeMs) {
-    long markMs = mark.value().wallMs();
-    return last == mark.revision() || timeMs - markMs >= TimeMark.SPACING_MS
-        ? new Point(last, timeMs)
-        : new Point(mark.revision(), markMs);
+  private Optional<Point> point(Mark mark, long last, long timeMs, long nowMs) {
+    long slotEndMs = TimeMark.endOfSlot(mark.value().wallMs());
+    return last == mark.revision() || timeMs >= slotEndMs
+        ? Optional.of(new Point(last, timeMs))
+        : at(slotEndMs - TimeMark.SPACING_MS, nowMs);
   }
 
   private Optional<Mark> markAt(long revision) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.storage.apply.TimeMark;
 import io.quorate.storage.command.Command;
 import java.nio.file.Path;
 import java.util.NavigableMap;
@@ -63,10 +64,13 @@ class TimelineTest {
       revisions.put(nowMs, writeAt(nowMs));
     }
 
-    for (long timeMs = 0; timeMs < nowMs + 500; timeMs += 1 + random.nextInt(60)) {
+    for (long timeMs = 250; timeMs < nowMs + 500; timeMs += 1 + random.nextInt(60)) {
       ReadResult.PastRevision past = (ReadResult.PastRevision) at(timeMs);
       long reachedMs = past.reachedMs() - startMs;
       assertThat(reachedMs).isBetween(timeMs - 249, timeMs);
+      assertThat(past.reachedMs())
+          .as("the time, or one that all groups can reach")
+          .isIn(startMs + timeMs, TimeMark.endOfSlot(past.reachedMs()));
       assertThat(past.revision()).isEqualTo(revisions.floorEntry(reachedMs).getValue());
     }
   }

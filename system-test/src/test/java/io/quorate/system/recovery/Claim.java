@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * What a successful operation asserts: the tenant had this state at one instant of a period.
@@ -33,15 +32,6 @@ record Claim(
   /** A claim about one stated instant. */
   static Claim at(String what, List<TenantHistory> histories, Map<String, String> state, long ms) {
     return new Claim(what, histories, state, ms, ms, Set.of());
-  }
-
-  /** The weaker claims that each key had its value at an instant of its own within the period. */
-  List<Claim> perKey(Set<String> keys) {
-    return keys.stream()
-        .sorted()
-        .map(key -> keys.stream().filter(other -> !other.equals(key)).collect(Collectors.toSet()))
-        .map(others -> new Claim(what, histories, state, fromMs, toMs, others))
-        .toList();
   }
 
   boolean holdsIn(TenantHistory history) {

@@ -98,8 +98,8 @@ final class HistoryActions {
   }
 
   /**
-   * A read of the past is no consistent cut: each group is read at an instant of its own, between
-   * the stated and the requested time. The age counts from an instant before the response.
+   * A read of the past is the state of all groups at the stated time, since the nodes of a test
+   * share a clock. The age counts from an instant before the response.
    */
   private void judgePast(
       Success kind,
@@ -113,10 +113,7 @@ final class HistoryActions {
     judge.reached(what, reachedMs, wantedMs - PRECISION_MS, latestMs);
     say(what + " reached " + Instant.ofEpochMilli(reachedMs));
     judge.succeeded(kind);
-    new Claim(
-            what, history, state, reachedMs, Math.min(latestMs, reachedMs + PRECISION_MS), Set.of())
-        .perKey(ChainWriter.KEYS)
-        .forEach(judge::observed);
+    judge.observed(Claim.at(what, history, state, reachedMs));
   }
 
   /** Only the CLI can revert. */

@@ -63,18 +63,6 @@ final class RecoveryJudgeTest {
   }
 
   @Test
-  void aReadOfThePastMayMixInstantsOfItsPeriodButNoOthers() {
-    Set<String> keys = Set.of("a", "b");
-    new Claim("mixed", List.of(history), B, 500, 2_500, Set.of())
-        .perKey(keys)
-        .forEach(judge::observed);
-    new Claim("stale", List.of(history), B, 1_500, 2_500, Set.of())
-        .perKey(keys)
-        .forEach(judge::observed);
-    assertRejected("stale is not the state");
-  }
-
-  @Test
   void aDeletedKeyThatReturnsIsRejected() {
     history.write(3_000, 3_100, "a", null);
     restored(B, 3_200);
