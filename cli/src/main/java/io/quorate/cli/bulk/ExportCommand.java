@@ -5,7 +5,6 @@ import io.quorate.cli.Signals;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ConnectionOptions;
 import io.quorate.cli.context.GatewayCommand;
-import io.quorate.cli.kv.ConsistencyOption;
 import io.quorate.client.ScanRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -3,6 +3,7 @@ package io.quorate.cli.kv;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.TimeSpanArgument;
 import io.quorate.cli.UsageChecks;
+import io.quorate.cli.bulk.ConsistencyOption;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.output.RecordFormatter;
 import io.quorate.cli.output.RowWriter;

@@ -1,4 +1,4 @@
-package io.quorate.cli.kv;
+package io.quorate.cli.bulk;
 
 import picocli.CommandLine.Option;
 
