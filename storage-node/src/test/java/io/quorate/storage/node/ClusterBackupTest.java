@@ -413,9 +413,7 @@ class ClusterBackupTest extends BackupCalls {
     String backupId = ended(create("system")).getBackup().getBackupId();
     // As if that one had been made during the backup.
     rewriteManifest(
-        backupId,
-        manifest ->
-            manifest.replaceFirst("\\{\"name\":\"newest\",\"tenant_id\":\\d+,\"shards\":4},?", ""));
+        backupId, manifest -> manifest.replaceFirst("\\{\"name\":\"newest\",[^}]*},?", ""));
     assertThat(list(backupId).get(0).tenants())
         .extracting(BackupInfo.Tenant::name)
         .contains("default", "other");

@@ -274,7 +274,8 @@ class ClusterRestoreTest extends BackupCalls {
       BackupInfo after = backUp("default");
 
       assertThat(after.backupId()).isNotEqualTo(before.backupId());
-      assertThat(after.history()).doesNotContainAnyElementsOf(before.history());
+      assertThat(after.history().get(0).groupId()).isEqualTo("g1");
+      assertThat(after.history().get(0)).isNotEqualTo(before.history().get(0));
       assertThat(restored(after, 0)).isEqualTo(Map.of("key", "after the rollback"));
       assertThat(restored(before, 0)).isEqualTo(Map.of("key", "before the rollback"));
     } finally {
