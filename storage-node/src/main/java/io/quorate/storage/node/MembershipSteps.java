@@ -58,6 +58,9 @@ final class MembershipSteps {
   /** The catalog's epoch at each node; null until the leader of {@code meta} has sent it. */
   private volatile @Nullable Map<String, Long> nodeEpochs;
 
+  /** The epoch that the leader of {@code meta} last reported; too high until it has replied. */
+  private volatile long confirmedEpoch = Long.MAX_VALUE;
+
   private volatile Runnable news = () -> {};
 
   /**
@@ -101,6 +104,11 @@ final class MembershipSteps {
     nodeEpochs = epochs;
   }
 
+  /** Records the catalog's epoch in a response of the leader of {@code meta}. Thread-safe. */
+  void confirmed(long epoch) {
+    confirmedEpoch = epoch;
+  }
+
   /** Records the response to a report that was sent while leading in this term. Thread-safe. */
   void confirmed(String groupId, long term, long epoch) {
     confirmations.merge(
@@ -112,7 +120,10 @@ final class MembershipSteps {
   void tick(RaftReplica replica, GroupRecord record) {
     WantedMembers wanted = record.getChange().getWanted();
     if (wanted.getSurvivor().equals(nodeId) && replica.leaderId() == null) {
-      replica.becomeOnlyMember();
+      // After a restart, a cut-off replica of meta can serve a recovery that has long ended.
+      if (catalogEpoch >= confirmedEpoch) {
+        replica.becomeOnlyMember();
+      }
       return;
     }
     if (!record.hasChange()) {

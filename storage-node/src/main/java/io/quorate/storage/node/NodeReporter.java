@@ -65,6 +65,7 @@ record NodeReporter(
     reported
         .getGroupsList()
         .forEach(led -> members.confirmed(led.getGroupId(), led.getTerm(), totals.getEpoch()));
+    members.confirmed(totals.getEpoch());
     members.nodesAreAt(totals.getCatalogEpochsMap());
     spreader.setLeaderCounts(totals.getLeaderCountsMap());
   }

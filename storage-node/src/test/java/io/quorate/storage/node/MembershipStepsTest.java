@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -83,6 +84,35 @@ class MembershipStepsTest {
 
     steps.tick(leader, group.toBuilder().setKnownEpoch(3).build());
     assertThat(changes).containsExactly(Set.of("n1", "n2", "n3"));
+  }
+
+  /** The group may have other members by now, which would keep a quorum of their own. */
+  @Test
+  void aSurvivorActsOnlyOnAConfirmedCatalog() {
+    AtomicInteger resets = new AtomicInteger();
+    RaftReplica leaderless =
+        (RaftReplica)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {RaftReplica.class},
+                (proxy, method, arguments) -> {
+                  if (method.getName().equals("becomeOnlyMember")) {
+                    resets.incrementAndGet();
+                  }
+                  return null;
+                });
+    GroupRecord.Builder recovering = unchanging.toBuilder();
+    recovering.getChangeBuilder().getWantedBuilder().addVoters("n1").setSurvivor("n1");
+    steps.follows(CatalogView.newBuilder().setEpoch(EPOCH).build());
+
+    steps.tick(leaderless, recovering.build());
+    steps.confirmed(EPOCH + 1);
+    steps.tick(leaderless, recovering.build());
+    assertThat(resets).hasValue(0);
+
+    steps.follows(CatalogView.newBuilder().setEpoch(EPOCH + 1).build());
+    steps.tick(leaderless, recovering.build());
+    assertThat(resets).hasValue(1);
   }
 
   private static Member voter(String nodeId, boolean alive) {
