@@ -45,7 +45,9 @@ public interface AuditRequests {
               + " caller must be allowed to write the keys.",
       status = 204)
   record ReportRevert(
-      @Schema(value = "The prefix of the keys; with `revision`, the one key", example = "\"users/\"")
+      @Schema(
+              value = "The prefix of the keys; with `revision`, the one key",
+              example = "\"users/\"")
           byte[] keys,
       @Schema(
               values = {"begun", "ok", "failed"},

@@ -267,7 +267,8 @@ class ClusterLifeTest {
       chain.accept(line);
       // A new cluster adopts its backup store by itself.
       boolean isOwn = AuditLine.read(line).getAction().equals("backup.adopt_store");
-      assertThat(AuditLine.read(line).getActor().getSubject()).isEqualTo(isOwn ? "quorate" : "test");
+      assertThat(AuditLine.read(line).getActor().getSubject())
+          .isEqualTo(isOwn ? "quorate" : "test");
     }
   }
 
