@@ -87,7 +87,7 @@ final class ChartTest {
     assertThat(job.at("/metadata/annotations/hook").asText()).contains("post-upgrade");
     assertThat(job.at("/spec/template/spec/containers/0/args"))
         .map(JsonNode::asText)
-        .containsExactly("kubernetes-rollout", "quorate-node");
+        .containsExactly("kubernetes-rollout", "--job", "quorate-rollout", "quorate-node");
   }
 
   @Test
