@@ -57,7 +57,7 @@ record Remedies(ClusterObservation observation) {
   String repair(String nodeId, GroupRecord group) {
     return Memberships.of(group).getVotersList().equals(List.of(nodeId))
         ? "It is the only voter, so no other replica can replace it: restore a backup."
-        : "Copy it anew from the other replicas: quorate cluster repair %s %s"
+        : "Copy it again from the other replicas: quorate cluster repair %s %s"
             .formatted(nodeId, group.getGroupId());
   }
 

@@ -26,7 +26,7 @@ public final class GroupMetrics implements AutoCloseable {
         "quorate_group_is_leader", "1 where this node leads", g -> g.replica().isLeader() ? 1 : 0);
     gauge(
         "quorate_group_has_leader",
-        "1 where a leader is known",
+        "1 where a leader is known and was heard from lately",
         g -> g.replica().leaderId() == null ? 0 : 1);
     counter(
         "quorate_group_applied_index", "Last log index applied", g -> position(g).appliedIndex());

@@ -91,7 +91,12 @@ final class BackupStoreWatch implements Executor {
       checkedId = storeId;
       checkedNanos = nowNanos;
       isChecking = true;
-      thread.execute(this::check);
+      try {
+        thread.execute(this::check);
+      } catch (QuorateException queueIsFull) {
+        checkFailure = queueIsFull;
+        isChecking = false;
+      }
     }
     Optional<Group> meta =
         groups.serving(CatalogKeys.GROUP).filter(group -> group.replica().isLeader());

@@ -154,7 +154,7 @@ final class Replica {
 
   /** The remedy for an unusable replica: copy it again from the other replicas. */
   static String repair(String nodeId, String groupId) {
-    return "Copy it anew from the other replicas: quorate cluster repair %s %s"
+    return "Copy it again from the other replicas: quorate cluster repair %s %s"
         .formatted(nodeId, groupId);
   }
 
