@@ -192,7 +192,9 @@ public final class BackupCommand extends CommandGroup {
   void adoptStore(@Mixin ResultOptions options, @Mixin Confirmation confirmation) {
     Admin admin = options.admin();
     confirmation.ask(
-        shell, "The cluster stops using the store that has its backups so far.", "adopt");
+        shell,
+        "The cluster will use the store that its nodes are configured with, also if it is empty.",
+        "adopt");
     options.print(
         admin.call(new AdoptBackupStore()),
         store -> "The backup store is %s. Make new backups now.".formatted(store.location()));

@@ -73,13 +73,18 @@ public final class PointInTime {
         });
   }
 
-  /** Whether all of the backup's groups have archived up to a time, as far as the names say. */
+  /**
+   * Whether waiting can't help to reach a time: the backup's groups have archived it, or a gap
+   * follows.
+   */
   public boolean isArchived(long ms) {
     try {
-      return store
-          .access(() -> latest(new ArchivedCuts(store, backup)))
-          .filter(cut -> cut.getAtMs() >= ms)
-          .isPresent();
+      return store.access(
+          () -> {
+            ArchivedCuts cuts = new ArchivedCuts(store, backup);
+            return cuts.chain().isBroken()
+                || latest(cuts).filter(cut -> cut.getAtMs() >= ms).isPresent();
+          });
     } catch (QuorateException e) {
       if (e.code() == ErrorCode.ARCHIVE_INCOMPLETE) {
         return false;

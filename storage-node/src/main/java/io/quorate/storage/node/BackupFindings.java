@@ -86,7 +86,7 @@ final class BackupFindings {
                   findings.add(
                       Findings.warning(
                           "archive_gap",
-                          "The archive was interrupted at %s. Later times may not be restorable from the backups of %s, which are older."
+                          "The archive has a gap before %s. The backups of %s are older, and can't be restored to times in or after the gap."
                               .formatted(Instant.ofEpochMilli(gapAtMs), names),
                           "Back up these tenants, or all of them: quorate backup create --cluster")));
     }

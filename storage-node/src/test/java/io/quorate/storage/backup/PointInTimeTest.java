@@ -163,6 +163,16 @@ class PointInTimeTest {
   }
 
   @Test
+  void aRestoreDoesNotWaitForWhatIsBeyondAGap() {
+    cluster.archive();
+    cluster.propose("meta", new Command.RaiseRevision(1L << 32, 0));
+    cluster.idle(2_000);
+    cluster.archive();
+    assertThat(new PointInTime(store, backup, ownHistory, () -> false).isArchived(START + 9_000))
+        .isTrue();
+  }
+
+  @Test
   void aRaisedRevisionIsAGapThatALaterBackupCloses() {
     cluster.put("g1", "a");
     cluster.archive();
