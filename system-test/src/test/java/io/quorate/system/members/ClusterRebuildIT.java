@@ -17,7 +17,6 @@ import io.quorate.system.http.HttpConnection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -55,12 +54,13 @@ final class ClusterRebuildIT {
         for (int i = 0; i < 100; i++) {
           var unused = client.kv().put("after the backup/" + i, new byte[] {1});
         }
-        long writtenMs = System.currentTimeMillis();
+        // Idle data groups write no files, but by this time they have had several intervals.
+        long wantedMs = System.currentTimeMillis() + 3_000;
         Await.until(
             "the last changes are archived",
             Await.PATIENCE,
             () ->
-                archivedMs(s3) > writtenMs
+                archivedMs(s3) > wantedMs
                     ? Optional.empty()
                     : Optional.of("up to " + archivedMs(s3)));
         lost.killAll();
@@ -93,20 +93,15 @@ final class ClusterRebuildIT {
     }
   }
 
-  /** When the archive ends that was written least lately, by the names of its files. */
+  /** The time up to which cuts are archived, by the names of their files. */
   private static long archivedMs(S3Server s3) throws IOException {
-    Map<Path, Long> ends = new HashMap<>();
     try (Stream<Path> files = Files.walk(s3.objects())) {
-      files
+      return files
           // The server gives a file another name until it is whole.
-          .filter(file -> file.toString().matches(".*/archive\\..*\\.qsnap"))
-          .forEach(
-              file ->
-                  ends.merge(
-                      file.getParent(),
-                      Long.parseLong(file.getFileName().toString().split("\\.", -1)[2]),
-                      Math::max));
+          .filter(file -> file.toString().matches(".*/archive\\..*\\.meta/[^/]*\\.qseg"))
+          .mapToLong(file -> Long.parseLong(file.getFileName().toString().split("\\.", -1)[0]))
+          .max()
+          .orElse(0);
     }
-    return ends.size() < 2 ? 0 : Collections.min(ends.values());
   }
 }
