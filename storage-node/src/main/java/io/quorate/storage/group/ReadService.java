@@ -9,6 +9,7 @@ import io.quorate.proto.op.ReadResult;
 import io.quorate.storage.apply.GroupStateMachine;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.group.ReadRounds.Waiting;
+import io.quorate.storage.mvcc.RevisionException;
 import io.quorate.storage.mvcc.StoreFailedException;
 import io.quorate.storage.raft.RaftReplica;
 import io.quorate.storage.reads.ReadTask;
@@ -164,6 +165,9 @@ final class ReadService {
     } else if (error instanceof StoreFailedException) {
       machine.fail(error);
       return ErrorCode.REPLICA_FAILED;
+    } else if (error instanceof RevisionException) {
+      // A raise or a compaction has overtaken a read of the current state, so a retry succeeds.
+      return ErrorCode.UNAVAILABLE;
     }
     LOG.error("group {}: a read failed", replica.groupId(), error);
     return ErrorCode.INTERNAL;

@@ -7,8 +7,10 @@ import static io.quorate.storage.group.GroupFixture.put;
 import static io.quorate.storage.group.GroupFixture.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Entry;
@@ -21,7 +23,9 @@ import io.quorate.proto.op.RequestId;
 import io.quorate.storage.command.Command.RaiseRevision;
 import io.quorate.storage.group.GroupFixture.Answers;
 import io.quorate.storage.mvcc.Position;
+import io.quorate.storage.mvcc.RevisionException;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,6 +55,24 @@ class RaiseRevisionTest {
 
     assertThat(write(put(0, "b", "2"))).isEqualTo(FLOOR + 1);
     assertThat(entry("a").modRevision()).isEqualTo(before);
+  }
+
+  @Test
+  void aReadThatARaiseOvertakesCanBeRetried() {
+    var unused = write(put(0, "a", "1"));
+    CompletableFuture<?> read =
+        fixture
+            .group
+            .readOwn(
+                keys -> {
+                  throw new RevisionException(
+                      keys.revision(), new Position(1, 1, FLOOR, FLOOR, 0, 0, 0));
+                })
+            .toCompletableFuture();
+    assertThatThrownBy(read::join)
+        .cause()
+        .isInstanceOfSatisfying(
+            QuorateException.class, e -> assertThat(e.code().retryable()).isTrue());
   }
 
   @Test
