@@ -11,7 +11,7 @@ import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.key.Shards;
-import io.quorate.storage.catalog.Placement;
+import io.quorate.storage.controller.placement.Placement;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.Pattern;

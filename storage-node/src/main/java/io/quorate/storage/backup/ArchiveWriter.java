@@ -6,7 +6,7 @@ import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.TimeMark;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.group.OwnKeys;
-import io.quorate.storage.snapshot.BackgroundThrottle;
+import io.quorate.storage.throttle.BackgroundThrottle;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

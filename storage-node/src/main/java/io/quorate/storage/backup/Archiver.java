@@ -11,7 +11,7 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.mvcc.Position;
-import io.quorate.storage.snapshot.BackgroundThrottle;
+import io.quorate.storage.throttle.BackgroundThrottle;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;

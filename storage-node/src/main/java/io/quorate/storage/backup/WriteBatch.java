@@ -5,7 +5,7 @@ import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.storage.group.Group;
-import io.quorate.storage.snapshot.BackgroundThrottle;
+import io.quorate.storage.throttle.BackgroundThrottle;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

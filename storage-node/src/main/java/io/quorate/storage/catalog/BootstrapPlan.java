@@ -17,6 +17,7 @@ import io.quorate.storage.command.Command.Guard;
 import io.quorate.storage.command.Command.Mutation;
 import io.quorate.storage.command.Command.Transact;
 import io.quorate.storage.config.NodeConfig;
+import io.quorate.storage.controller.placement.Placement;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -10,7 +10,7 @@ import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.catalog.CatalogFeed;
-import io.quorate.storage.rpc.CatalogService;
+import io.quorate.storage.rpc.GrpcFailure;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -202,7 +202,7 @@ public final class CutCoordinator implements Cuts {
                 call.apply(nodeId, led)
                     .toCompletableFuture()
                     .orTimeout(timeoutMs, TimeUnit.MILLISECONDS)
-                    .exceptionally(error -> unanswered(nodeId, led, CatalogService.unwrap(error)))
+                    .exceptionally(error -> unanswered(nodeId, led, GrpcFailure.unwrap(error)))
                     .thenApply(
                         reply -> {
                           leaders.learn(view, nodeId, reply);

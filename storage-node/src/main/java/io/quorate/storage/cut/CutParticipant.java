@@ -8,10 +8,10 @@ import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.apply.TimeMark;
 import io.quorate.storage.group.Group;
+import io.quorate.storage.group.Groups;
 import io.quorate.storage.group.Hold;
 import io.quorate.storage.mvcc.RevisionException;
-import io.quorate.storage.rpc.CatalogService;
-import io.quorate.storage.rpc.Groups;
+import io.quorate.storage.rpc.GrpcFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -115,7 +115,7 @@ public final class CutParticipant {
         .readOwn(keys -> confirmed(groupId, keys.view(), revision, tenantId))
         .exceptionally(
             error ->
-                failed(groupId, String.valueOf(CatalogService.unwrap(error).getMessage())).build())
+                failed(groupId, String.valueOf(GrpcFailure.unwrap(error).getMessage())).build())
         .toCompletableFuture()
         .completeOnTimeout(late, CONFIRM_TIMEOUT_MS, TimeUnit.MILLISECONDS);
   }

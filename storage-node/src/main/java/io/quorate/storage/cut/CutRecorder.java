@@ -12,7 +12,7 @@ import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.command.CommandResult;
 import io.quorate.storage.group.Group;
-import io.quorate.storage.rpc.Groups;
+import io.quorate.storage.group.Groups;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -4,7 +4,7 @@ import io.quorate.internal.v1.ConfirmRequest;
 import io.quorate.internal.v1.ObserveRequest;
 import io.quorate.internal.v1.RoundReply;
 import io.quorate.proto.rpc.Methods;
-import io.quorate.storage.rpc.PeerCalls;
+import io.quorate.storage.rpc.client.PeerCalls;
 import java.util.concurrent.CompletionStage;
 
 /** Delivers the two rounds of a cut to a node. The coordinator enforces the timeouts. */

@@ -7,6 +7,7 @@ import io.quorate.storage.group.Group;
 import io.quorate.storage.group.GroupClock;
 import io.quorate.storage.group.GroupLimits;
 import io.quorate.storage.group.Housekeeping;
+import io.quorate.storage.health.DiskSpace;
 import io.quorate.storage.health.Findings;
 import io.quorate.storage.identity.DataDirectory;
 import io.quorate.storage.metrics.GroupMetrics;
@@ -16,7 +17,13 @@ import io.quorate.storage.raft.RaftReplica.Member;
 import io.quorate.storage.raft.jraft.JRaftEngine;
 import io.quorate.storage.raft.log.LogDamage;
 import io.quorate.storage.raft.log.LogDamageException;
-import io.quorate.storage.snapshot.BackgroundThrottle;
+import io.quorate.storage.replica.GroupSnapshots;
+import io.quorate.storage.replica.OpenReplica;
+import io.quorate.storage.replica.Replica;
+import io.quorate.storage.replica.ReplicaFactory;
+import io.quorate.storage.replica.ReplicaFailure;
+import io.quorate.storage.replica.SnapshotArchives;
+import io.quorate.storage.throttle.BackgroundThrottle;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -42,7 +49,7 @@ import java.util.function.IntToLongFunction;
 record EngineReplicas(
     DataDirectory directory,
     MvccStores stores,
-    Archives archives,
+    SnapshotArchives archives,
     BackgroundThrottle throttle,
     JRaftEngine raft,
     DiskSpace disk,
@@ -53,17 +60,11 @@ record EngineReplicas(
     Housekeeping.Settings housekeeping,
     IntToLongFunction tenantWindowMs,
     MeterRegistry metrics,
-    Consumer<Group> opened) {
+    Consumer<Group> opened)
+    implements ReplicaFactory {
 
-  /**
-   * Opens a replica that serves when this returns; blocks.
-   *
-   * @param voters node ids of the group's initial members; Raft's own configuration takes
-   *     precedence once there is a log
-   * @param joinedEpoch the catalog's epoch when the replica was added; 0: an initial member
-   * @throws ReplicaFailure when what is on disk can't be used
-   */
-  OpenReplica open(String groupId, List<String> voters, long joinedEpoch) {
+  @Override
+  public OpenReplica open(String groupId, List<String> voters, long joinedEpoch) {
     Path home = archives.home(groupId);
     createLog(groupId, voters, joinedEpoch);
     AtomicBoolean closing = new AtomicBoolean();
@@ -109,11 +110,14 @@ record EngineReplicas(
     directory.recordReplica(groupId, voters, joinedEpoch);
   }
 
-  /**
-   * Deletes a closed replica's log, state and snapshots; blocks. Its entry in the node identity is
-   * removed last, so a deletion interrupted by a crash is repeated.
-   */
-  void delete(String groupId) {
+  @Override
+  public boolean isDiskFull() {
+    return disk.getAsBoolean();
+  }
+
+  /** The node identity is changed last, so a deletion that a crash interrupts is repeated. */
+  @Override
+  public void delete(String groupId) {
     raft.log().destroy(groupId);
     archives.delete(groupId);
     directory.forgetReplica(groupId);

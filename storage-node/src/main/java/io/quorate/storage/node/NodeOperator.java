@@ -30,10 +30,18 @@ import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.config.NodeConfig;
 import io.quorate.storage.config.SharedSettings;
 import io.quorate.storage.group.Group;
+import io.quorate.storage.health.DiskSpace;
+import io.quorate.storage.health.NodeFindings;
+import io.quorate.storage.health.ReadProbes;
 import io.quorate.storage.identity.DataDirectory;
+import io.quorate.storage.identity.SoftwareVersion;
 import io.quorate.storage.raft.transport.RaftTransport;
+import io.quorate.storage.replica.Replica;
+import io.quorate.storage.replica.Replicas;
+import io.quorate.storage.replica.SnapshotArchives;
 import io.quorate.storage.rpc.InboundCall;
 import io.quorate.storage.rpc.Service;
+import io.quorate.storage.status.NodeReport;
 import io.vertx.grpc.server.GrpcServer;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -50,7 +58,7 @@ record NodeOperator(
     long startedAtMs,
     DataDirectory directory,
     Replicas replicas,
-    Archives archives,
+    SnapshotArchives archives,
     DiskSpace disk,
     NodeFindings findings,
     ReadProbes probes,

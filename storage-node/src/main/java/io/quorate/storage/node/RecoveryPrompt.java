@@ -6,6 +6,7 @@ import io.quorate.storage.identity.DataDirectory;
 import io.quorate.storage.identity.IdentityException;
 import io.quorate.storage.raft.jraft.LogEnd;
 import io.quorate.storage.raft.log.SharedLog;
+import io.quorate.storage.replica.SnapshotArchives;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,7 +31,7 @@ record RecoveryPrompt(InputStream in, PrintStream out) {
             "this node has no replica of meta: recover it on a node that has one");
       }
       try (SharedLog log = SharedLog.open(directory.path().resolve("log"))) {
-        Path home = new Archives(directory.path(), config.node().id()).home(CatalogKeys.GROUP);
+        Path home = new SnapshotArchives(directory.path(), config.node().id()).home(CatalogKeys.GROUP);
         LogEnd end = LogEnd.of(log, CatalogKeys.GROUP, home);
         out.print(
             """

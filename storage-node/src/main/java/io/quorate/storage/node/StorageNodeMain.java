@@ -8,6 +8,7 @@ import io.quorate.storage.config.NodeConfigFile;
 import io.quorate.storage.file.DurableFiles;
 import io.quorate.storage.file.NewFile;
 import io.quorate.storage.identity.IdentityException;
+import io.quorate.storage.identity.SoftwareVersion;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  * Meters of data frames: the operations in each, and the latency until its reply is encoded.
  * Recorded once per frame, not per operation. Thread-safe.
  */
-final class FrameMeters {
+public final class FrameMeters {
   private final DistributionSummary operations;
   private final Timer duration;
   private final Counter began;
@@ -19,7 +19,7 @@ final class FrameMeters {
   /**
    * @param kind {@code write}, {@code read} or {@code watch}
    */
-  FrameMeters(MeterRegistry registry, String kind) {
+  public FrameMeters(MeterRegistry registry, String kind) {
     this.began = counter(registry, kind);
     this.operations =
         DistributionSummary.builder("quorate_data_frame_operations")
@@ -40,7 +40,7 @@ final class FrameMeters {
             .register(registry);
   }
 
-  static Counter counter(MeterRegistry registry, String kind) {
+  public static Counter counter(MeterRegistry registry, String kind) {
     return Counter.builder("quorate_data_frames")
         .description("Frames and direct calls that reached a group of this node")
         .tag("kind", kind)
@@ -48,13 +48,13 @@ final class FrameMeters {
   }
 
   /** Counts a frame, and returns the start time to pass to {@link #answered}. */
-  long began(int count) {
+  public long began(int count) {
     began.increment();
     operations.record(count);
     return System.nanoTime();
   }
 
-  void answered(long beganNanos) {
+  public void answered(long beganNanos) {
     duration.record(System.nanoTime() - beganNanos, TimeUnit.NANOSECONDS);
   }
 }

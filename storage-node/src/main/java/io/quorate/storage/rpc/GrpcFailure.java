@@ -5,14 +5,15 @@ import io.quorate.proto.error.PreconditionFailedException;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.server.GrpcServerResponse;
+import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Why a call failed, as the gRPC status and the trailers that clients of kv.proto read. */
-final class GrpcFailure extends RuntimeException {
+public final class GrpcFailure extends RuntimeException {
   private static final Logger LOG = LoggerFactory.getLogger(GrpcFailure.class);
 
-  static final String TRAILER_CODE = "quorate-code";
+  public static final String TRAILER_CODE = "quorate-code";
   static final String TRAILER_LEADER = "quorate-leader";
   static final String TRAILER_EPOCH = "quorate-epoch";
   static final String TRAILER_REVISION = "quorate-current-revision";
@@ -37,12 +38,12 @@ final class GrpcFailure extends RuntimeException {
     this.currentRevision = currentRevision;
   }
 
-  static GrpcFailure of(ErrorCode code, String detail) {
+  public static GrpcFailure of(ErrorCode code, String detail) {
     return new GrpcFailure(code, detail, "", 0, -1);
   }
 
   /** Converts an expected error; anything else is a bug, and is logged with its stack trace. */
-  static GrpcFailure of(Throwable error, String method) {
+  public static GrpcFailure of(Throwable error, String method) {
     if (error instanceof GrpcFailure failure) {
       return failure;
     } else if (error instanceof QuorateException expected) {
@@ -53,14 +54,14 @@ final class GrpcFailure extends RuntimeException {
   }
 
   /** Converts an expected error, adding the leader's address and the routing epoch. */
-  static GrpcFailure of(QuorateException error, String leader, long epoch) {
+  public static GrpcFailure of(QuorateException error, String leader, long epoch) {
     long revision =
         error instanceof PreconditionFailedException refusal ? refusal.currentRevision() : -1;
     return new GrpcFailure(error.code(), error.detail(), leader, epoch, revision);
   }
 
   /** Ends the response; on its event loop. */
-  void end(GrpcServerResponse<?, ?> response) {
+  public void end(GrpcServerResponse<?, ?> response) {
     GrpcStatus status = GrpcStatus.valueOf(code.grpcStatus());
     response.status(status == null ? GrpcStatus.UNKNOWN : status).statusMessage(detail);
     response.trailers().set(TRAILER_CODE, code.code());
@@ -74,5 +75,11 @@ final class GrpcFailure extends RuntimeException {
       response.trailers().set(TRAILER_REVISION, Long.toString(currentRevision));
     }
     response.end();
+  }
+
+  /** Returns a stage's failure without its {@code CompletionException} wrapper. */
+  public static Throwable unwrap(Throwable error) {
+    Throwable cause = error.getCause();
+    return error instanceof CompletionException && cause != null ? cause : error;
   }
 }

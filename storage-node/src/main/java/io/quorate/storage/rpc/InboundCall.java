@@ -25,18 +25,18 @@ public final class InboundCall<Q, R> extends ServedCall<Q, R> {
   }
 
   /** The handler of a unary method. */
-  interface Body<Q, R> {
+  public interface Body<Q, R> {
     /** Handles the request; an exception fails the call. */
     void handle(InboundCall<Q, R> call, Q request);
   }
 
-  static <Q, R> void serve(
+  public static <Q, R> void serve(
       GrpcServer server, Method<Q, R> method, ErrorCode onDeadline, Body<Q, R> body) {
     server.callHandler(method.server(), grpc -> accept(grpc, onDeadline, body));
   }
 
   /** Serves a method that responds at once, on the event loop. */
-  static <Q, R> void serveInline(GrpcServer server, Method<Q, R> method, Function<Q, R> work) {
+  public static <Q, R> void serveInline(GrpcServer server, Method<Q, R> method, Function<Q, R> work) {
     serve(
         server,
         method,
@@ -78,13 +78,13 @@ public final class InboundCall<Q, R> extends ServedCall<Q, R> {
                       if (error == null) {
                         call.reply(response);
                       } else {
-                        call.fail(CatalogService.unwrap(error));
+                        call.fail(GrpcFailure.unwrap(error));
                       }
                     }));
   }
 
   /** Accepts a call whose headers were checked, and whose request message was not read yet. */
-  static <Q, R> void accept(GrpcServerRequest<Q, R> grpc, ErrorCode onDeadline, Body<Q, R> body) {
+  public static <Q, R> void accept(GrpcServerRequest<Q, R> grpc, ErrorCode onDeadline, Body<Q, R> body) {
     InboundCall<Q, R> call = new InboundCall<>(grpc, body);
     call.failAtDeadline(onDeadline, "the caller's deadline passed");
     call.openUnary();
@@ -92,7 +92,7 @@ public final class InboundCall<Q, R> extends ServedCall<Q, R> {
   }
 
   @Override
-  void start(Q request) {
+  protected void start(Q request) {
     body.handle(this, request);
   }
 
@@ -102,15 +102,15 @@ public final class InboundCall<Q, R> extends ServedCall<Q, R> {
     }
   }
 
-  SocketAddress remoteAddress() {
+  public SocketAddress remoteAddress() {
     return grpc.connection().remoteAddress();
   }
 
-  boolean hasHeader(String name) {
+  public boolean hasHeader(String name) {
     return grpc.headers().contains(name);
   }
 
-  void reply(R response) {
+  public void reply(R response) {
     context.emit(
         ignored -> {
           if (end()) {
@@ -120,7 +120,7 @@ public final class InboundCall<Q, R> extends ServedCall<Q, R> {
   }
 
   @Override
-  void fail(GrpcFailure failure) {
+  public void fail(GrpcFailure failure) {
     context.emit(ignored -> super.fail(failure));
   }
 }

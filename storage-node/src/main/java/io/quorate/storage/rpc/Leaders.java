@@ -5,20 +5,21 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.Reply;
-import io.quorate.storage.catalog.Placement;
+import io.quorate.storage.controller.placement.Placement;
 import io.quorate.storage.group.Group;
+import io.quorate.storage.group.Groups;
 
 /**
  * Leader lookup by one view of the catalog, and the errors that redirect a caller to the leader.
  */
-record Leaders(CatalogView view, Groups groups) {
+public record Leaders(CatalogView view, Groups groups) {
 
   /**
    * Returns the group if this node can serve the request; else fails with the leader's address.
    *
    * @param anyReplica a follower will do
    */
-  Group require(String groupId, boolean anyReplica) {
+  public Group require(String groupId, boolean anyReplica) {
     Group group =
         groups
             .serving(groupId)
@@ -34,7 +35,7 @@ record Leaders(CatalogView view, Groups groups) {
   }
 
   /** Returns the single result of a reply; throws a {@link GrpcFailure} for a failed reply. */
-  <T> T result(String groupId, Reply<T> reply) {
+  public <T> T result(String groupId, Reply<T> reply) {
     if (reply instanceof Reply.Failed<T> failed) {
       throw failure(groupId, failed.code(), failed.detail(), failed.leaderId());
     }
@@ -53,7 +54,7 @@ record Leaders(CatalogView view, Groups groups) {
             : address(leaderId));
   }
 
-  GrpcFailure failure(String groupId, Throwable error) {
+  public GrpcFailure failure(String groupId, Throwable error) {
     if (error instanceof QuorateException expected) {
       return expected.code() == ErrorCode.NOT_LEADER
           ? failure(groupId, expected.code(), expected.detail(), "")

@@ -14,25 +14,25 @@ import io.vertx.grpc.server.GrpcServerRequest;
  * @param <Q> the request's type
  * @param <R> the response's type
  */
-abstract class ServedCall<Q, R> {
-  final ContextInternal context = (ContextInternal) Vertx.currentContext();
-  final GrpcServerRequest<Q, R> grpc;
+public abstract class ServedCall<Q, R> {
+  protected final ContextInternal context = (ContextInternal) Vertx.currentContext();
+  protected final GrpcServerRequest<Q, R> grpc;
 
   /** Cancelled when the call ends; -1 for none. */
-  long timer = -1;
+  protected long timer = -1;
 
   private boolean received;
   private boolean ended;
 
-  ServedCall(GrpcServerRequest<Q, R> grpc) {
+  protected ServedCall(GrpcServerRequest<Q, R> grpc) {
     this.grpc = grpc;
   }
 
   /** Handles the request; an exception fails the call. */
-  abstract void start(Q request);
+  protected abstract void start(Q request);
 
   /** Continues a stream after backpressure: its write queue has drained. */
-  void proceed() {}
+  protected void proceed() {}
 
   /** Starts to read the request of a unary call. */
   final void openUnary() {
@@ -42,21 +42,21 @@ abstract class ServedCall<Q, R> {
   }
 
   /** Starts to read the request of a call with a stream of responses. */
-  void openStream() {
+  public void openStream() {
     grpc.response().exceptionHandler(error -> end());
     grpc.response().drainHandler(drained -> attempt(this::proceed));
     openUnary();
   }
 
   /** Fails the call when the caller's deadline passes, if it has one. */
-  final void failAtDeadline(ErrorCode code, String detail) {
+  protected final void failAtDeadline(ErrorCode code, String detail) {
     if (grpc.timeout() > 0) {
       timer = context.owner().setTimer(grpc.timeout(), id -> fail(GrpcFailure.of(code, detail)));
     }
   }
 
   /** A call has one request; further messages are ignored, as gRPC servers do. */
-  void receive(Q message) {
+  protected void receive(Q message) {
     if (received || ended) {
       return;
     }
@@ -69,7 +69,7 @@ abstract class ServedCall<Q, R> {
   }
 
   /** Runs a step unless the call has ended; an exception fails the call. */
-  final void attempt(Runnable step) {
+  public final void attempt(Runnable step) {
     if (!ended) {
       try {
         step.run();
@@ -79,26 +79,26 @@ abstract class ServedCall<Q, R> {
     }
   }
 
-  final boolean hasRequest() {
+  protected final boolean hasRequest() {
     return received;
   }
 
-  final boolean hasEnded() {
+  protected final boolean hasEnded() {
     return ended;
   }
 
-  final void fail(Throwable error) {
+  public final void fail(Throwable error) {
     fail(GrpcFailure.of(error, grpc.fullMethodName()));
   }
 
-  void fail(GrpcFailure failure) {
+  public void fail(GrpcFailure failure) {
     if (end()) {
       failure.end(grpc.response());
     }
   }
 
   /** Marks the call as ended; returns false if it had already ended. */
-  boolean end() {
+  public boolean end() {
     boolean isFirst = !ended;
     ended = true;
     if (isFirst && timer >= 0) {

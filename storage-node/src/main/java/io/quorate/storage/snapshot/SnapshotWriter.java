@@ -6,6 +6,7 @@ import io.quorate.storage.file.DurableFiles;
 import io.quorate.storage.file.NewFile;
 import io.quorate.storage.mvcc.MvccStore.PinnedView;
 import io.quorate.storage.mvcc.Version;
+import io.quorate.storage.throttle.BackgroundThrottle;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -11,7 +11,7 @@ import io.quorate.storage.apply.StateView;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.node.TestCluster;
-import io.quorate.storage.snapshot.BackgroundThrottle;
+import io.quorate.storage.throttle.BackgroundThrottle;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;

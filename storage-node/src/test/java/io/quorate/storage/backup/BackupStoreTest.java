@@ -18,7 +18,7 @@ import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.config.BackupConfig;
 import io.quorate.storage.config.BackupConfig.S3Bucket;
 import io.quorate.storage.file.DurableFiles;
-import io.quorate.storage.snapshot.BackgroundThrottle;
+import io.quorate.storage.throttle.BackgroundThrottle;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;

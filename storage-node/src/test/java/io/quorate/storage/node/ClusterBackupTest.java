@@ -38,7 +38,7 @@ import io.quorate.storage.command.Command;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.node.NodeCalls.Refused;
-import io.quorate.storage.snapshot.BackgroundThrottle;
+import io.quorate.storage.throttle.BackgroundThrottle;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

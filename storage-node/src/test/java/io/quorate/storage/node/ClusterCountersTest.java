@@ -14,6 +14,7 @@ import io.quorate.internal.v1.RaiseRevisionsRequest;
 import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.controller.RecoveryMarker;
 import io.quorate.storage.file.DurableFiles;
 import io.quorate.storage.node.NodeCalls.Refused;
 import io.quorate.v1.GetRequest;

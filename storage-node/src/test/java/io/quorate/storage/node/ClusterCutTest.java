@@ -13,7 +13,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.raft.transport.RaftTransportOptions;
-import io.quorate.storage.rpc.PeerCalls;
+import io.quorate.storage.rpc.client.PeerCalls;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.List;

@@ -19,7 +19,7 @@ import io.quorate.storage.command.Command.Transact;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.identity.IdentityException;
 import io.quorate.storage.mvcc.StoreFailedException;
-import io.quorate.storage.rpc.StoredCatalog;
+import io.quorate.storage.rpc.internal.StoredCatalog;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.PutRequest;

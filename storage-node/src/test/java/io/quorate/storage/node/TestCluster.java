@@ -119,7 +119,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** Starts a new node that knows one other and a token. */
-  void join(String nodeId, String token) {
+  public void join(String nodeId, String token) {
     List<Integer> free = freePorts(2);
     String known = addressOf(ports.firstKey());
     ports.put(nodeId, free.get(0));
@@ -231,7 +231,7 @@ public final class TestCluster implements AutoCloseable {
   }
 
   /** A node's part in a group, while it serves. */
-  Optional<Group> group(String nodeId, String groupId) {
+  public Optional<Group> group(String nodeId, String groupId) {
     return Optional.ofNullable(running.get(nodeId)).flatMap(node -> node.group(groupId));
   }
 

@@ -7,6 +7,7 @@ import io.quorate.storage.file.DurableFiles;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.Version;
 import io.quorate.storage.snapshot.SnapshotArchive.Archived;
+import io.quorate.storage.throttle.BackgroundThrottle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

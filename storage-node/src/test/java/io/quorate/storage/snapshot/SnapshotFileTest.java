@@ -14,6 +14,7 @@ import io.quorate.storage.mvcc.MvccStores.Row;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.Version;
 import io.quorate.storage.mvcc.mapdb.MapDbStores;
+import io.quorate.storage.throttle.BackgroundThrottle;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -12,6 +12,7 @@ import io.quorate.storage.file.DurableFiles;
 import io.quorate.storage.mvcc.MvccStores.Row;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.Version;
+import io.quorate.storage.throttle.BackgroundThrottle;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

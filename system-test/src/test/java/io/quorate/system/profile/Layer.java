@@ -19,7 +19,8 @@ enum Layer {
       "io/quorate/storage/apply/ io/quorate/storage/mvcc/ io/quorate/storage/command/ org/mapdb/"),
   FILES(
       "snapshots and backups",
-      "io/quorate/storage/snapshot/ io/quorate/storage/backup/ net/jpountz/lz4/"),
+      "io/quorate/storage/snapshot/ io/quorate/storage/throttle/ io/quorate/storage/backup/"
+          + " net/jpountz/lz4/"),
   CODECS("codecs", "io/quorate/proto/ com/google/protobuf/ io/quorate/v1/"),
   NODE("rest of the storage node", "io/quorate/storage/"),
   JIT(

@@ -16,7 +16,7 @@ final class LayersTest {
         .isEqualTo(Layer.GATEWAY);
     assertThat(Layers.layerOf(LOOP + "io/netty/channel/epoll/Native.writev;writev;tcp_sendmsg_[k]"))
         .isEqualTo(Layer.KERNEL);
-    assertThat(Layers.layerOf(LOOP + "io/quorate/storage/rpc/DataService.write"))
+    assertThat(Layers.layerOf(LOOP + "io/quorate/storage/rpc/internal/DataService.write"))
         .isEqualTo(Layer.RPC);
     assertThat(Layers.layerOf("a;io/quorate/storage/apply/Applier.run;org/mapdb/BTreeMap.put2"))
         .isEqualTo(Layer.APPLY);

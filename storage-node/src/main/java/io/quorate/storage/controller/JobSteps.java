@@ -1,0 +1,128 @@
+package io.quorate.storage.controller;
+
+import io.quorate.internal.v1.AdvanceJobRequest;
+import io.quorate.internal.v1.BackupSchedule;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.CreateBackupRequest;
+import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.RecordArchiveGapRequest;
+import io.quorate.internal.v1.ShardRangeRecord;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.BackupWorks;
+import io.quorate.storage.health.NodeStates;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Finds the next event that advances a running job, at the leader of {@code meta}. It is derived
+ * from the catalog and the nodes' reports, so the next leader continues. Pure.
+ */
+public final class JobSteps {
+  private JobSteps() {}
+
+  static Optional<CatalogChange.Builder> next(CatalogView view, NodeStates states, long nowMs) {
+    return view.getGroupsList().stream()
+        .filter(GroupRecord::hasChange)
+        .filter(group -> states.isDone(group.getGroupId(), group.getChange()))
+        .findFirst()
+        .map(JobSteps::changed)
+        .or(
+            () ->
+                view.getJobsList().stream()
+                    .filter(job -> job.getRestartsCount() > 0)
+                    .filter(job -> isNextNode(job, view, states, nowMs))
+                    .findFirst()
+                    .map(job -> restarted(job, states)))
+        .or(() -> view.getJobsList().stream().flatMap(job -> copied(job, states)).findFirst())
+        .or(() -> raised(view, states))
+        .map(event -> CatalogChange.newBuilder().setAdvanceJob(event));
+  }
+
+  /**
+   * The next scheduled backup that is due, by the wall clock; one at a time. A gap in the archive
+   * also triggers one, since point-in-time restores after the gap need a new backup. The gap is
+   * recorded first, because only the leader that found it reports it.
+   */
+  public static Optional<CatalogChange.Builder> nextBackup(
+      CatalogView view, NodeStates states, long nowMs, long monotonicMs) {
+    long gapAtMs = view.getCluster().getBackupStore().getArchiveGapAtMs();
+    if (states.archiveGapAtMs() > gapAtMs) {
+      return Optional.of(
+          CatalogChange.newBuilder()
+              .setRecordArchiveGap(
+                  RecordArchiveGapRequest.newBuilder().setAtMs(states.archiveGapAtMs())));
+    }
+    if (view.getJobsList().stream().anyMatch(JobRecord::hasBackup)) {
+      return Optional.empty();
+    }
+    return view.getTenantsList().stream()
+        .filter(tenant -> tenant.hasBackupSchedule() && tenant.getRemoveAtMs() == 0)
+        .filter(tenant -> isDue(tenant.getBackupSchedule(), gapAtMs, nowMs))
+        // A tenant with an unavailable group can't be backed up, and must not block the others.
+        .filter(tenant -> groupsOf(tenant, view).allMatch(id -> states.isLed(id, monotonicMs)))
+        // A schedule of every minute must not starve the others.
+        .min(Comparator.comparingLong(tenant -> tenant.getBackupSchedule().getLastAtMs()))
+        .map(tenant -> CreateBackupRequest.newBuilder().setTenant(tenant.getName()))
+        .map(backup -> CatalogChange.newBuilder().setCreateBackup(backup.setScheduled(true)));
+  }
+
+  private static Stream<String> groupsOf(TenantRecord tenant, CatalogView view) {
+    return tenant.getShards() == 0
+        ? view.getGroupsList().stream().map(GroupRecord::getGroupId)
+        : view.getRoutesList().stream()
+            .filter(route -> route.getTenantId() == tenant.getTenantId())
+            .map(ShardRangeRecord::getGroupId);
+  }
+
+  private static boolean isDue(BackupSchedule schedule, long gapAtMs, long nowMs) {
+    // The gap's time is by another node's clock: wait until it has passed here too, so that it
+    // triggers only one backup.
+    return schedule.getNextAtMs() <= nowMs
+        || (schedule.getLastAtMs() < gapAtMs && gapAtMs <= nowMs);
+  }
+
+  private static AdvanceJobRequest changed(GroupRecord group) {
+    AdvanceJobRequest.Builder event =
+        AdvanceJobRequest.newBuilder().setJobId(group.getChange().getJobId());
+    event.getChangedBuilder().setGroupId(group.getGroupId()).setEpoch(group.getChange().getEpoch());
+    return event.build();
+  }
+
+  private static Optional<AdvanceJobRequest> raised(CatalogView view, NodeStates states) {
+    return view.getJobsList().stream()
+        .filter(
+            job -> job.getRaising() && states.hasEveryGroupReached(job.getRevisionFloor(), view))
+        .findFirst()
+        .map(
+            job -> AdvanceJobRequest.newBuilder().setJobId(job.getJobId()).setRaised(true).build());
+  }
+
+  private static Stream<AdvanceJobRequest> copied(JobRecord job, NodeStates states) {
+    return BackupWorks.current(job).getGroupsList().stream()
+        .flatMap(groupId -> states.backupStep(groupId, job).stream())
+        .map(
+            step ->
+                AdvanceJobRequest.newBuilder().setJobId(job.getJobId()).setBackup(step).build());
+  }
+
+  /** Whether a rolling restart can advance. Not while any member lags: that could cost a quorum. */
+  private static boolean isNextNode(
+      JobRecord job, CatalogView view, NodeStates states, long nowMs) {
+    long started = states.nodeStartedAtMs(job.getRestarts(0));
+    return started != 0
+        && started != job.getNodeStartedAtMs()
+        && states.isEveryMemberCaughtUp(view, nowMs);
+  }
+
+  private static AdvanceJobRequest restarted(JobRecord job, NodeStates states) {
+    AdvanceJobRequest.Builder event = AdvanceJobRequest.newBuilder().setJobId(job.getJobId());
+    event
+        .getRestartedBuilder()
+        .setNodeId(job.getRestarts(0))
+        .setNodeStartedAtMs(states.nodeStartedAtMs(job.getRestarts(0)));
+    return event.build();
+  }
+}

@@ -1,0 +1,62 @@
+package io.quorate.storage.controller;
+
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.ChangeMembersRequest;
+import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.NodeRecord;
+import io.quorate.internal.v1.WantedMembers;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.Memberships;
+import io.quorate.storage.health.NodeStates;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Brings a recovered catalog to the members that groups got in the lost epochs, at the leader of
+ * {@code meta}. It does so with an ordinary membership job, which ends only when the group's leader
+ * confirms the members, so a stale report deletes no replica of a member. Pure.
+ */
+final class MemberAdoption {
+  private MemberAdoption() {}
+
+  static Optional<CatalogChange.Builder> next(CatalogView view, NodeStates states, long nowMs) {
+    if (!FormatLevel.RECOVERY.isActiveIn(view)) {
+      return Optional.empty(); // The catalog may reject members of an earlier version.
+    }
+    return view.getGroupsList().stream()
+        .filter(group -> group.getKnownEpoch() != 0 && isIdle(group, view))
+        .flatMap(
+            group ->
+                states
+                    .members(group.getGroupId(), nowMs)
+                    .filter(actual -> !Memberships.areSame(actual, Memberships.of(group)))
+                    .filter(actual -> areListed(actual, view))
+                    .map(actual -> job(group, actual))
+                    .stream())
+        .findFirst();
+  }
+
+  private static boolean isIdle(GroupRecord group, CatalogView view) {
+    return !group.hasChange()
+        && view.getJobsList().stream()
+            .flatMap(job -> job.getStepsList().stream())
+            .noneMatch(step -> step.getGroupId().equals(group.getGroupId()));
+  }
+
+  private static boolean areListed(WantedMembers members, CatalogView view) {
+    List<String> nodeIds = view.getNodesList().stream().map(NodeRecord::getNodeId).toList();
+    return nodeIds.containsAll(members.getVotersList())
+        && nodeIds.containsAll(members.getLearnersList());
+  }
+
+  private static CatalogChange.Builder job(GroupRecord group, WantedMembers actual) {
+    return CatalogChange.newBuilder()
+        .setChangeMembers(
+            ChangeMembersRequest.newBuilder()
+                .setKind("group.change_members")
+                .setTarget("group/" + group.getGroupId())
+                .addPlannedFor(group)
+                .addSteps(actual.toBuilder().setGroupId(group.getGroupId())));
+  }
+}

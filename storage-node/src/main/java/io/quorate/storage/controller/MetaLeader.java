@@ -1,0 +1,144 @@
+package io.quorate.storage.controller;
+
+import io.quorate.internal.v1.NodeRecord;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.config.HostPort;
+import io.quorate.storage.admin.DigitMigration;
+import io.quorate.storage.admin.FormatLevels;
+import io.quorate.storage.catalog.BootstrapPlan;
+import io.quorate.storage.catalog.CatalogContent;
+import io.quorate.storage.catalog.NodeRecordPlan;
+import io.quorate.storage.catalog.SigningKeys;
+import io.quorate.storage.command.Command.Transact;
+import io.quorate.storage.config.NodeConfig;
+import io.quorate.storage.group.Group;
+import io.quorate.storage.health.NodeStates;
+import io.quorate.storage.identity.PeerIdentities;
+import io.quorate.storage.replica.Replicas;
+import io.quorate.storage.rpc.internal.CatalogService;
+import io.quorate.storage.rpc.internal.StoredCatalog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The cluster controller, at the leader of {@code meta}: bootstraps the catalog, records what nodes
+ * report, advances jobs, and purges deleted tenants. Every write is guarded in the log, so a stale
+ * leader does no harm. On the reconciler thread.
+ */
+public final class MetaLeader {
+  private static final Logger LOG = LoggerFactory.getLogger(MetaLeader.class);
+
+  private final NodeConfig config;
+  private final PeerIdentities peers;
+  private final Replicas replicas;
+  private final CatalogService catalogService;
+  private final NodeStates states;
+  private final MetaRecovery recovery;
+  private final SigningKeyRotator signingKeys;
+  private final PendingStep step = new PendingStep();
+  private long migratedRevision = -1;
+
+  /**
+   * @param states the reports that nodes send while this one leads
+   */
+  public MetaLeader(
+      NodeConfig config,
+      MetaRecovery recovery,
+      NodeStates states,
+      PeerIdentities peers,
+      Replicas replicas,
+      CatalogService catalogService) {
+    this.catalogService = catalogService;
+    this.states = states;
+    this.recovery = recovery;
+    this.signingKeys = new SigningKeyRotator(catalogService, config.cluster().masterKeys());
+    this.config = config;
+    this.peers = peers;
+    this.replicas = replicas;
+  }
+
+  public void tick(LocalCatalog localCatalog) {
+    replicas.serving(CatalogKeys.GROUP).ifPresent(recovery::tick);
+    replicas
+        .serving(CatalogKeys.GROUP)
+        .filter(meta -> meta.replica().isLeader() && !meta.hold().isActive())
+        .filter(meta -> step.isDone())
+        .ifPresent(meta -> lead(meta, localCatalog.read(meta)));
+  }
+
+  private void lead(Group meta, CatalogContent catalog) {
+    if (catalog.isEmpty()) {
+      BootstrapPlan plan = bootstrapPlan();
+      LOG.info("the catalog is empty: bootstrapping cluster {}", plan.clusterId());
+      step.begin(meta.propose(plan.transaction()), "bootstrap");
+      return;
+    }
+    long nowMs = System.currentTimeMillis();
+    Optional<Transact> migration = migration(meta, catalog.view().getRevision(), nowMs);
+    if (migration.isPresent()) {
+      step.begin(meta.propose(migration.get()), "migrating names with digits that are not ASCII");
+    } else {
+      states.forgetLost(catalog.view());
+      NodeRecordPlan.plan(catalog, peers.firstSeen(), states.nodes())
+          .ifPresent(change -> step.begin(meta.propose(change), "recording nodes"));
+      if (step.isDone()) {
+        long monotonicMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        FormatLevels.next(catalog.view(), states.nodes())
+            .or(() -> TenantPurger.next(catalog.view(), states, nowMs))
+            .or(() -> JobSteps.next(catalog.view(), states, monotonicMs))
+            .or(() -> MemberAdoption.next(catalog.view(), states, monotonicMs))
+            .or(() -> JobSteps.nextBackup(catalog.view(), states, nowMs, monotonicMs))
+            .ifPresent(
+                change ->
+                    step.begin(
+                        catalogService.change(meta, change),
+                        change.getChangeCase().name().toLowerCase(Locale.ROOT)));
+      }
+      signingKeys.tick(meta, catalog, nowMs);
+    }
+  }
+
+  /** Checks once per catalog revision: the previous leader may have run an earlier version. */
+  private Optional<Transact> migration(Group meta, long revision, long nowMs) {
+    if (revision == migratedRevision) {
+      return Optional.empty();
+    }
+    Optional<Transact> step =
+        meta.readOwnLocally(keys -> DigitMigration.plan(new StoredCatalog(keys), nowMs));
+    if (step.isEmpty()) {
+      migratedRevision = revision;
+    }
+    return step;
+  }
+
+  private BootstrapPlan bootstrapPlan() {
+    long nowMs = System.currentTimeMillis();
+    Map<String, String> seen = peers.firstSeen();
+    List<NodeRecord> nodes = new ArrayList<>();
+    for (Map.Entry<String, HostPort> peer : config.peers().entrySet()) {
+      boolean self = peer.getKey().equals(config.node().id());
+      nodes.add(
+          NodeRecord.newBuilder()
+              .setNodeId(peer.getKey())
+              .setAddress(peer.getValue().toString())
+              .setIncarnation(seen.getOrDefault(peer.getKey(), ""))
+              .setMetricsAddress(self ? config.node().metricsListen().toString() : "")
+              .build());
+    }
+    return new BootstrapPlan(
+        UUID.randomUUID().toString(),
+        config.cluster().name(),
+        nodes,
+        config.metaMembers(),
+        config.bootstrap(),
+        SigningKeys.generate(nowMs, config.cluster().masterKeys().keys()),
+        nowMs);
+  }
+}

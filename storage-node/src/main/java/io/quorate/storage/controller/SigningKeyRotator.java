@@ -1,0 +1,53 @@
+package io.quorate.storage.controller;
+
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.RotateSigningKeyRequest;
+import io.quorate.proto.secret.MasterKeySource;
+import io.quorate.proto.secret.SealedException;
+import io.quorate.storage.catalog.CatalogContent;
+import io.quorate.storage.catalog.SigningKeyPlan;
+import io.quorate.storage.group.Group;
+import io.quorate.storage.rpc.internal.CatalogService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Rotates old signing keys and purges retired ones, every few seconds at the leader of {@code
+ * meta}. All state is in the catalog, so the next leader continues. On the reconciler thread.
+ */
+final class SigningKeyRotator {
+  private static final Logger LOG = LoggerFactory.getLogger(SigningKeyRotator.class);
+  private static final long EVERY_MS = 2_000;
+  private static final long AFTER_FAILURE_MS = TimeUnit.MINUTES.toMillis(5);
+
+  private final CatalogService catalogService;
+  private final MasterKeySource masterKeys;
+  private final PendingStep step = new PendingStep();
+  private long nextLookMs;
+
+  SigningKeyRotator(CatalogService catalogService, MasterKeySource masterKeys) {
+    this.catalogService = catalogService;
+    this.masterKeys = masterKeys;
+  }
+
+  void tick(Group meta, CatalogContent catalog, long nowMs) {
+    if (!step.isDone() || nowMs < nextLookMs) {
+      return;
+    }
+    nextLookMs = nowMs + EVERY_MS;
+    try {
+      SigningKeyPlan.plan(catalog, masterKeys.keys(), nowMs)
+          .ifPresent(change -> step.begin(meta.propose(change), "updating signing keys"));
+    } catch (SealedException e) {
+      LOG.error("signing keys are left as they are: {}", e.getMessage());
+      nextLookMs = nowMs + AFTER_FAILURE_MS;
+    }
+    if (step.isDone() && SigningKeyPlan.isRotationDue(catalog, nowMs)) {
+      CatalogChange.Builder change =
+          CatalogChange.newBuilder()
+              .setRotateSigningKey(RotateSigningKeyRequest.getDefaultInstance());
+      step.begin(catalogService.change(meta, change), "rotating the signing key");
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package io.quorate.storage.controller.backup;
+
+import io.quorate.internal.v1.BackupPart;
+import io.quorate.internal.v1.BackupStep;
+import io.quorate.internal.v1.BackupWork;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.HistoryPoint;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.proto.catalog.BackupWorks;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.storage.backup.BackupCompletion;
+import io.quorate.storage.backup.BackupReader;
+import io.quorate.storage.backup.BackupStore;
+import io.quorate.storage.backup.BackupWriter;
+import io.quorate.storage.group.Group;
+import io.quorate.storage.throttle.BackgroundThrottle;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+
+/**
+ * Does one group's step of a backup or restore, on the group's leader. Blocks.
+ *
+ * @param throttle limits backups
+ * @param restores limits restores
+ */
+public record BackupCopier(
+    String nodeId,
+    BackupStore store,
+    BackgroundThrottle throttle,
+    BackgroundThrottle restores,
+    BackupCompletion.Witness witness,
+    RestoreStart restoreStart) {
+
+  /** Whether the step should wait a little longer: a restore's time may be about to be archived. */
+  boolean isEarly(Group group, JobRecord job, CatalogView view) {
+    return BackupWorks.current(job).getRestore()
+        && isMeta(group)
+        && restoreStart.awaitsArchive(job, view);
+  }
+
+  /**
+   * Runs the step, and adds its outcome to the result.
+   *
+   * @param copied counts the keys
+   */
+  void copy(
+      Group group,
+      JobRecord job,
+      Supplier<CatalogView> catalog,
+      BooleanSupplier cancelled,
+      LongAdder copied,
+      BackupStep.Builder result) {
+    store.requireIdentity();
+    CatalogView view = catalog.get();
+    BackupWork work = BackupWorks.current(job);
+    BackupWriter writer = new BackupWriter(store, nodeId, throttle, cancelled, copied);
+    if (!work.getRestore() && isMeta(group)) {
+      result.addAllDeletedBackups(
+          new BackupCompletion(writer, witness).complete(job, group, catalog));
+    } else if (!work.getRestore()) {
+      result.setPart(writer.write(work, group, view));
+    } else if (isMeta(group)) {
+      restoreStart.run(group, job, view, cancelled, result);
+    } else {
+      long saved = savedRevision(job, group.groupId()).orElse(0);
+      new BackupReader(store, group, work, restores, cancelled, copied, saved).restore(view);
+    }
+  }
+
+  /** The revision at which a job has backed up a group, or will; empty if it is not known. */
+  static OptionalLong savedRevision(JobRecord job, String groupId) {
+    BackupWork backup = job.getBackup();
+    if (backup.getRestore()) {
+      return OptionalLong.empty();
+    }
+    // A part that an earlier version wrote has a revision of its own.
+    return LongStream.concat(
+            backup.getPartsList().stream()
+                .filter(part -> part.getGroupId().equals(groupId))
+                .mapToLong(BackupPart::getRevision),
+            Optional.ofNullable(backup.getCut().getGroupsMap().get(groupId)).stream()
+                .mapToLong(HistoryPoint::getRevision))
+        .findFirst();
+  }
+
+  private static boolean isMeta(Group group) {
+    return group.groupId().equals(CatalogKeys.GROUP);
+  }
+}

@@ -1,0 +1,329 @@
+package io.quorate.storage.controller.backup;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.internal.v1.BackupStep;
+import io.quorate.internal.v1.BackupWork;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.CopyProgress;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.proto.catalog.BackupWorks;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.backup.BackupStore;
+import io.quorate.storage.group.Group;
+import io.quorate.storage.mvcc.RevisionException;
+import io.quorate.storage.rpc.GrpcFailure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the steps of backups and restores for the groups that this node leads, one at a time, on a
+ * thread of its own. Results stay in memory until the job has recorded them; after an election the
+ * new leader restarts the step. {@link #tick} is for the reconciler thread.
+ */
+public final class BackupSteps {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupSteps.class);
+
+  private static final String SAVED = "backups";
+
+  /** Transient failures are retried until there has been no progress for this long. */
+  private static final long LONGEST_FAILURE_NANOS = TimeUnit.MINUTES.toNanos(15);
+
+  /** How long a restore waits for the archive to reach its time, and how often it looks. */
+  private static final long ARCHIVE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+  private static final long ARCHIVE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** How long history is retained for a backup whose store is slow or hangs. */
+  private static final long LONGEST_BACKUP_NANOS = TimeUnit.DAYS.toNanos(1);
+
+  private final BackupCopier copier;
+  private final BooleanSupplier stopping;
+  private final BooleanSupplier diskNearlyFull;
+  private final LongSupplier nanoTime;
+  private final Map<Key, Step> steps = new ConcurrentHashMap<>();
+  private final ExecutorService thread =
+      Executors.newSingleThreadExecutor(new DefaultThreadFactory("backups", true));
+
+  private volatile Runnable news = () -> {};
+
+  /** The view of the last tick: a step may start long after it was queued. */
+  private volatile CatalogView catalog = CatalogView.getDefaultInstance();
+
+  private record Key(long jobId, String backupId, String groupId) {
+    static Key of(JobRecord job, String groupId) {
+      return new Key(job.getJobId(), BackupWorks.current(job).getBackupId(), groupId);
+    }
+
+    BackupStep.Builder result() {
+      return BackupStep.newBuilder().setJobId(jobId).setBackupId(backupId).setGroupId(groupId);
+    }
+  }
+
+  /** A step in progress, or its result. */
+  private static final class Step {
+    final LongAdder copied = new LongAdder();
+    final long startedNanos;
+    // When the next attempt is due, if there is one.
+    volatile long dueNanos;
+    volatile boolean isDue = true;
+    volatile boolean cancelled;
+    volatile @Nullable BackupStep result;
+    // Copy thread only: the most keys that a failed attempt copied, and when it failed.
+    private long farthest = -1;
+    private long farthestNanos;
+
+    Step(long nowNanos) {
+      startedNanos = nowNanos;
+      dueNanos = nowNanos;
+    }
+
+    /** Schedules another attempt, unless there has been no progress for too long. */
+    boolean retry(long nowNanos) {
+      long reached = copied.sumThenReset();
+      if (reached > farthest) {
+        farthest = reached;
+        farthestNanos = nowNanos;
+      }
+      dueNanos = nowNanos + RETRY_NANOS;
+      isDue = nowNanos - farthestNanos < LONGEST_FAILURE_NANOS;
+      return isDue;
+    }
+  }
+
+  /**
+   * Creates the steps of one node.
+   *
+   * @param diskNearlyFull while true, no history is kept for backups
+   */
+  public BackupSteps(
+      BackupCopier copier,
+      BooleanSupplier stopping,
+      BooleanSupplier diskNearlyFull,
+      LongSupplier nanoTime) {
+    this.copier = copier;
+    this.stopping = stopping;
+    this.diskNearlyFull = diskNearlyFull;
+    this.nanoTime = nanoTime;
+  }
+
+  /**
+   * @param news called when there is a result to report to the leader of {@code meta}
+   */
+  public void onNews(Runnable news) {
+    this.news = news;
+  }
+
+  public void tick(Group group, CatalogView view) {
+    String groupId = group.groupId();
+    catalog = view;
+    List<JobRecord> jobs =
+        group.replica().isLeader()
+            ? view.getJobsList().stream().filter(job -> isNext(job, groupId)).toList()
+            : List.of();
+    steps.forEach(
+        (key, step) -> {
+          if (key.groupId().equals(groupId)
+              && jobs.stream().noneMatch(job -> Key.of(job, groupId).equals(key))) {
+            cancel(group, key, step);
+            steps.remove(key);
+          }
+        });
+    long nowNanos = nanoTime.getAsLong();
+    for (JobRecord job : jobs) {
+      Key key = Key.of(job, groupId);
+      Step step = steps.computeIfAbsent(key, unused -> new Step(nowNanos));
+      if (step.isDue && nowNanos - step.dueNanos >= 0) {
+        step.isDue = false;
+        thread.execute(() -> run(group, job, key, step));
+      } else if (step.result == null && !BackupWorks.current(job).getRestore()) {
+        boundHistory(group, key, step, nowNanos);
+      }
+    }
+    keepSaved(group, view);
+  }
+
+  /** Cancels a step and releases its history at once, since its thread may hang in the store. */
+  private static void cancel(Group group, Key key, Step step) {
+    step.cancelled = true;
+    group.releaseHistory(key.backupId());
+  }
+
+  /** Fails a backup that retains history for too long, or while the disk is nearly full. */
+  private void boundHistory(Group group, Key key, Step step, long nowNanos) {
+    String reason = "";
+    if (diskNearlyFull.getAsBoolean()) {
+      reason =
+          "the disk of the group's leader is nearly full, and a backup keeps history there: free some"
+              + " space and back up again";
+    } else if (nowNanos - step.startedNanos > LONGEST_BACKUP_NANOS) {
+      reason =
+          "the backup timed out after a day: check the backup store, or raise"
+              + " backup.bytes_per_second, and back up again";
+    }
+    if (!reason.isEmpty()) {
+      LOG.warn("backup step ended job={} group={}: {}", key.jobId(), key.groupId(), reason);
+      cancel(group, key, step);
+      end(step, key.result().setError(ErrorCode.CONFLICT.code()).setDetail(reason));
+    }
+  }
+
+  /**
+   * Retains the history at a backup's cut until the group is copied, and during an in-place
+   * restore, which detects later deletions by it. Followers do so too, since they may be elected.
+   */
+  private void keepSaved(Group group, CatalogView view) {
+    String groupId = group.groupId();
+    view.getJobsList().stream()
+        .filter(job -> job.hasOverwrite() || job.getBackup().getGroupsList().contains(groupId))
+        .filter(
+            job ->
+                Optional.ofNullable(steps.get(Key.of(job, groupId)))
+                    .filter(step -> step.cancelled)
+                    .isEmpty())
+        .flatMapToLong(job -> BackupCopier.savedRevision(job, groupId).stream())
+        .min()
+        .ifPresentOrElse(
+            revision -> group.keepHistoryFrom(SAVED, revision), () -> group.releaseHistory(SAVED));
+  }
+
+  /**
+   * Whether the group's step can run. {@code meta} goes last in a backup, to write the manifest,
+   * and first in a restore, to verify the backup.
+   */
+  private static boolean isNext(JobRecord job, String groupId) {
+    BackupWork work = BackupWorks.current(job);
+    List<String> groups = BackupWorks.groups(work);
+    boolean isMeta = groupId.equals(CatalogKeys.GROUP);
+    return groups.contains(groupId)
+        && (work.getRestore()
+            ? isMeta || !groups.contains(CatalogKeys.GROUP)
+            : !isMeta || groups.size() == 1);
+  }
+
+  private void run(Group group, JobRecord job, Key key, Step step) {
+    BackupStep.Builder result = key.result();
+    // A replica that failed gets no more ticks: its step must not hold the thread.
+    BooleanSupplier cancelled =
+        () -> step.cancelled || stopping.getAsBoolean() || !group.replica().isLeader();
+    try {
+      if (nanoTime.getAsLong() - step.startedNanos < ARCHIVE_WAIT_NANOS
+          && copier.isEarly(group, job, catalog)) {
+        step.dueNanos = nanoTime.getAsLong() + ARCHIVE_POLL_NANOS;
+        step.isDue = true;
+        return;
+      }
+      copier.copy(group, job, () -> catalog, cancelled, step.copied, result);
+      LOG.info("backup step done job={} group={}", key.jobId(), key.groupId());
+      end(step, result);
+    } catch (CancellationException e) {
+      LOG.info("backup step cancelled job={} group={}", key.jobId(), key.groupId());
+      if (step.result == null) {
+        steps.remove(key, step);
+      }
+    } catch (RuntimeException | InternalError e) {
+      QuorateException failure = failure(GrpcFailure.unwrap(e));
+      if (failure.code().retryable()) {
+        // Leadership moved.
+        steps.remove(key, step);
+      } else if (!mayPass(failure.code(), job) || !step.retry(nanoTime.getAsLong())) {
+        LOG.warn("backup step failed job={} group={}", key.jobId(), key.groupId(), failure);
+        end(step, result.setError(failure.code().code()).setDetail(detail(failure)));
+        return;
+      }
+      LOG.warn(
+          "backup step failed, retrying job={} group={} error={}",
+          key.jobId(),
+          key.groupId(),
+          failure.detail());
+    }
+  }
+
+  private void end(Step step, BackupStep.Builder result) {
+    step.result = result.build();
+    news.run();
+  }
+
+  /** A store is configured for each node, so its failures name the node. */
+  private String detail(QuorateException failure) {
+    return (BackupStore.isOfStore(failure) ? "on node " + copier.nodeId() + ", " : "")
+        + failure.detail();
+  }
+
+  /**
+   * Whether a failure may be transient. A manual backup fails at once if the cluster has not
+   * reached its store yet, since the address or the key is probably wrong.
+   */
+  private boolean mayPass(ErrorCode code, JobRecord job) {
+    BackupWork work = BackupWorks.current(job);
+    boolean isFirstUse =
+        !work.getRestore()
+            && work.getKeep() == 0
+            && catalog.getCluster().getBackupStore().getStoreId().isEmpty();
+    return (code == ErrorCode.BACKUP_STORE_FAILED && !isFirstUse)
+        || code == ErrorCode.REVISION_COMPACTED;
+  }
+
+  private static QuorateException failure(Throwable cause) {
+    if (cause instanceof QuorateException known) {
+      return known;
+    }
+    return cause instanceof RevisionException
+        ? ErrorCode.REVISION_COMPACTED.error(
+            "the group was compacted while its keys were copied: don't compact it meanwhile, and try"
+                + " again",
+            cause)
+        : ErrorCode.INTERNAL.error(String.valueOf(cause.getMessage()), cause);
+  }
+
+  /** Results of a group's finished steps, for the leader of {@code meta}. Thread-safe. */
+  public List<BackupStep> ended(String groupId) {
+    List<BackupStep> ended = new ArrayList<>();
+    steps.forEach(
+        (key, step) -> {
+          BackupStep result = step.result;
+          if (key.groupId().equals(groupId) && result != null) {
+            ended.add(result);
+          }
+        });
+    return ended;
+  }
+
+  /** Progress of the unfinished steps. Thread-safe. */
+  public List<CopyProgress> progress() {
+    List<CopyProgress> progress = new ArrayList<>();
+    steps.forEach(
+        (key, step) -> {
+          if (step.result == null) {
+            progress.add(
+                CopyProgress.newBuilder()
+                    .setJobId(key.jobId())
+                    .setGroupId(key.groupId())
+                    .setKeys(step.copied.sum())
+                    .build());
+          }
+        });
+    return progress;
+  }
+
+  /** Accepts no more steps; running ones cancel themselves when the node stops. */
+  public void stop() {
+    thread.shutdown();
+  }
+}

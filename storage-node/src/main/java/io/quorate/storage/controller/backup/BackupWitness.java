@@ -1,0 +1,59 @@
+package io.quorate.storage.controller.backup;
+
+import io.quorate.internal.v1.BackupFilesRequest;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.NodeRecord;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.backup.BackupCompletion;
+import io.quorate.storage.rpc.client.PeerCalls;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+
+/** Has another node look for the files of a backup, one node after the other. Blocks. */
+public record BackupWitness(String nodeId, PeerCalls peers) implements BackupCompletion.Witness {
+  private static final long TIMEOUT_MS = 10_000;
+
+  /** Bounds the wait when many nodes are down; the next attempt draws others. */
+  private static final int MAX_NODES = 5;
+
+  @Override
+  public void requireFound(BackupFilesRequest files, CatalogView catalog) {
+    if (!FormatLevel.RECOVERY.isActiveIn(catalog)) {
+      return;
+    }
+    List<String> others =
+        new ArrayList<>(catalog.getNodesList().stream().map(NodeRecord::getNodeId).toList());
+    others.remove(nodeId);
+    Collections.shuffle(others);
+    List<String> reasons = new ArrayList<>();
+    // A node that could not look may find the files later.
+    ErrorCode code = ErrorCode.BACKUP_STORE_MISMATCH;
+    for (String other : others.subList(0, Math.min(MAX_NODES, others.size()))) {
+      try {
+        var unused =
+            peers
+                .call(other, Methods.NODE_FIND_BACKUP_FILES, files, TIMEOUT_MS)
+                .toCompletableFuture()
+                .join();
+        return;
+      } catch (CompletionException e) {
+        if (!(e.getCause() instanceof QuorateException failure)) {
+          throw e;
+        }
+        reasons.add(other + ": " + failure.detail());
+        if (failure.code().retryable() || failure.code() == ErrorCode.BACKUP_STORE_FAILED) {
+          code = ErrorCode.BACKUP_STORE_FAILED;
+        }
+      }
+    }
+    if (!reasons.isEmpty()) {
+      throw code.error(
+          "no other node finds the files that this one wrote (" + String.join("; ", reasons) + ")");
+    }
+  }
+}

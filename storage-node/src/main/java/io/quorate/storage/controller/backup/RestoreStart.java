@@ -1,0 +1,187 @@
+package io.quorate.storage.controller.backup;
+
+import com.google.protobuf.ByteString;
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.internal.v1.BackupStep;
+import io.quorate.internal.v1.BackupWork;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.Cut;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.ListCatalogResponse;
+import io.quorate.internal.v1.RestoreCatalogRequest;
+import io.quorate.proto.auth.Principal;
+import io.quorate.proto.catalog.BackupWorks;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.backup.Archiver;
+import io.quorate.storage.backup.BackupContents;
+import io.quorate.storage.backup.BackupCuts;
+import io.quorate.storage.backup.BackupReader;
+import io.quorate.storage.backup.BackupStore;
+import io.quorate.storage.backup.PointInTime;
+import io.quorate.storage.group.Group;
+import io.quorate.storage.rpc.internal.CatalogService;
+import io.quorate.storage.throttle.BackgroundThrottle;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The first step of a restore, at the leader of {@code meta}: verifies the whole backup before any
+ * of it is applied, and for a cluster restore adds its tenants and users to the catalog. Blocks.
+ *
+ * @param recordCutSoon makes the next periodic cut be recorded
+ */
+public record RestoreStart(
+    BackupStore store,
+    CatalogService catalog,
+    BackgroundThrottle throttle,
+    Archiver archiver,
+    Runnable recordCutSoon) {
+  private static final int BATCH_ROWS = 200;
+
+  /** A time this far in the future is waited for, since the user's clock may be ahead. */
+  private static final long MAX_AHEAD_MS = 2_000;
+
+  /**
+   * Whether this cluster's archive has yet to reach a restore's time, or for the latest state the
+   * start of the job. Meanwhile all groups archive without waiting for their interval.
+   */
+  boolean awaitsArchive(JobRecord job, CatalogView view) {
+    BackupWork work = BackupWorks.current(job);
+    long untilMs =
+        work.getUntilMs() == PointInTime.LATEST ? job.getStartedAtMs() : work.getUntilMs();
+    if (untilMs == 0
+        || untilMs - job.getStartedAtMs() > MAX_AHEAD_MS
+        || archiver.intervalMs() == 0
+        || !FormatLevel.RECOVERY.isActiveIn(view)) {
+      return false;
+    }
+    store.requireIdentity();
+    BackupInfo backup = store.read(work.getBackupId());
+    if (!backup.clusterId().equals(view.getCluster().getClusterId())) {
+      return false;
+    }
+    recordCutSoon.run();
+    return !pointInTime(work, backup, () -> false).isArchived(untilMs);
+  }
+
+  /**
+   * Runs the step, and adds the state that the restore reaches to the result.
+   *
+   * @param cancelled checked while files are read; true makes it throw {@link
+   *     java.util.concurrent.CancellationException}
+   */
+  void run(
+      Group meta,
+      JobRecord job,
+      CatalogView view,
+      BooleanSupplier cancelled,
+      BackupStep.Builder result) {
+    BackupWork work = BackupWorks.current(job);
+    BackupInfo backup = store.verify(work.getBackupId(), throttle, cancelled);
+    if (backup.group() != null && !work.getOverwrite()) {
+      // Gateways reject this too, except those of earlier versions.
+      throw QuorateException.invalid("a group's backup can only be restored in place");
+    }
+    PointInTime.Target target = target(work, backup, view, cancelled);
+    result.setCut(target.cut()).setByClocks(!target.isConsistent());
+    target
+        .cut()
+        .getGroupsMap()
+        .forEach((groupId, point) -> result.putRevisions(groupId, point.getRevision()));
+    if (work.getUntilMs() != 0 && work.getOverwrite()) {
+      BackupWork found =
+          work.toBuilder().setCut(target.cut()).putAllRevisions(result.getRevisionsMap()).build();
+      new BackupReader(store, meta, found, throttle, cancelled, new LongAdder(), 0)
+          .requireFewChanges(view);
+    }
+    if (work.getTenant().getShards() > 0 || work.getOverwrite()) {
+      return;
+    }
+    // A tenant that was made during the backup may lack keys, unless the archive adds them.
+    Set<String> complete = recordsOf(backup);
+    RestoreCatalogRequest.Builder batch = RestoreCatalogRequest.newBuilder();
+    long saved = backup.parts().stream().mapToLong(BackupInfo.Part::revision).max().orElse(0);
+    batch.setHighestRevision(result.getRevisionsMap().values().stream().reduce(saved, Math::max));
+    new BackupContents(store, backup)
+        .forEachCatalogRecord(
+            (name, record) -> {
+              if (work.getUntilMs() != 0 || isAmong(complete, name)) {
+                batch.addRows(
+                    ListCatalogResponse.Row.newBuilder()
+                        .setName(name)
+                        .setRecord(ByteString.copyFrom(record)));
+              }
+              if (batch.getRowsCount() >= BATCH_ROWS) {
+                write(meta, job, batch);
+              }
+            });
+    write(meta, job, batch);
+  }
+
+  /** The state to restore. It names no groups if it is the backup's, so no changes are applied. */
+  private PointInTime.Target target(
+      BackupWork work, BackupInfo backup, CatalogView view, BooleanSupplier cancelled) {
+    if (work.getUntilMs() == 0) {
+      Optional<Cut> saved = BackupCuts.of(backup);
+      long savedMs =
+          saved.map(Cut::getAtMs).orElseGet(new BackupContents(store, backup)::earliestMs);
+      return new PointInTime.Target(
+          Cut.newBuilder().setAtMs(savedMs).build(),
+          saved.isPresent() || BackupCuts.dataParts(backup).size() == 1);
+    }
+    return pointInTime(work, backup, cancelled)
+        .find(work.getUntilMs(), tenantId(work, backup), FormatLevel.RECOVERY.isActiveIn(view));
+  }
+
+  private PointInTime pointInTime(BackupWork work, BackupInfo backup, BooleanSupplier cancelled) {
+    return new PointInTime(
+        store,
+        BackupCuts.narrowed(backup, tenantId(work, backup)),
+        archiver.ownHistory(),
+        cancelled);
+  }
+
+  /** The restored tenant's id in the backup; 0 if all tenants are restored. */
+  private static int tenantId(BackupWork work, BackupInfo backup) {
+    return work.getTenant().getShards() == 0
+        ? 0
+        : BackupReader.source(backup, work.getSource()).tenantId();
+  }
+
+  /** Names or name prefixes of the records of the tenants that a backup holds completely. */
+  private static Set<String> recordsOf(BackupInfo backup) {
+    Set<String> records =
+        new HashSet<>(ofTenant(Principal.SYSTEM_TENANT, Principal.SYSTEM_TENANT_ID));
+    backup.tenants().forEach(one -> records.addAll(ofTenant(one.name(), one.tenantId())));
+    return records;
+  }
+
+  private static List<String> ofTenant(String name, int tenantId) {
+    List<String> records = new ArrayList<>(CatalogKeys.ofTenant(tenantId));
+    records.add(CatalogKeys.tenant(name));
+    return records;
+  }
+
+  /** Whether a record matches these names or prefixes, or belongs to no tenant. */
+  private static boolean isAmong(Set<String> records, String name) {
+    return records.contains(name)
+        || records.contains(name.substring(0, name.lastIndexOf('/') + 1))
+        || (!name.startsWith(CatalogKeys.TENANTS)
+            && CatalogKeys.NUMBERED.stream().noneMatch(name::startsWith));
+  }
+
+  private void write(Group meta, JobRecord job, RestoreCatalogRequest.Builder batch) {
+    CatalogChange.Builder change =
+        CatalogChange.newBuilder().setRestoreCatalog(batch.setJobId(job.getJobId()));
+    var unused = catalog.change(meta, change).toCompletableFuture().join();
+    batch.clear();
+  }
+}

@@ -1,0 +1,2 @@
+/** The control plane: brings the cluster to the state that the catalog describes. */
+package io.quorate.storage.controller;

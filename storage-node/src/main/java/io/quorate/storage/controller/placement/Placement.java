@@ -1,0 +1,128 @@
+package io.quorate.storage.controller.placement;
+
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.ShardRangeRecord;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Placement of replicas on the nodes of a new cluster, and of a new tenant's shards in groups.
+ * Pure.
+ */
+public final class Placement {
+  private static final Comparator<Map.Entry<String, Integer>> BY_NAME = Map.Entry.comparingByKey();
+
+  private Placement() {}
+
+  /**
+   * Places groups {@code g1..gN} on the nodes round-robin. A group's first replica is its preferred
+   * leader, so leaders are spread like the replicas.
+   */
+  public static List<GroupRecord> groups(int groups, List<String> nodeIds, int replicas) {
+    int voters = Math.min(replicas, nodeIds.size());
+    List<GroupRecord> placed = new ArrayList<>(groups);
+    for (int g = 0; g < groups; g++) {
+      GroupRecord.Builder group = GroupRecord.newBuilder().setGroupId("g" + (g + 1));
+      for (int i = 0; i < voters; i++) {
+        group.addReplicas(nodeIds.get((g + i) % nodeIds.size()));
+      }
+      placed.add(group.build());
+    }
+    return placed;
+  }
+
+  /** The node that should lead a group; empty when the group is not known. */
+  public static String preferredLeader(CatalogView view, String groupId) {
+    return view.getGroupsList().stream()
+        .filter(group -> group.getGroupId().equals(groupId) && group.getReplicasCount() > 0)
+        .map(group -> group.getReplicas(0))
+        .findFirst()
+        .orElse("");
+  }
+
+  /**
+   * Places a new tenant's shards in the allowed groups that have the fewest shards. A tenant
+   * without allowed groups avoids those reserved for other tenants.
+   *
+   * @param groups all data groups
+   * @param others the existing tenants
+   * @param present the existing routes
+   * @throws QuorateException if an allowed group does not exist, or no group is available
+   */
+  public static List<ShardRangeRecord> place(
+      TenantRecord tenant,
+      List<String> groups,
+      List<TenantRecord> others,
+      List<ShardRangeRecord> present,
+      long epoch) {
+    Map<String, Integer> shardsOf = new HashMap<>();
+    for (String group : allowed(tenant, groups, others)) {
+      shardsOf.put(group, 0);
+    }
+    for (ShardRangeRecord range : present) {
+      int count = range.getLastShard() - range.getFirstShard() + 1;
+      shardsOf.computeIfPresent(range.getGroupId(), (group, before) -> before + count);
+    }
+    List<String> chosen =
+        shardsOf.entrySet().stream()
+            .sorted(Map.Entry.<String, Integer>comparingByValue().thenComparing(BY_NAME))
+            .limit(tenant.getShards())
+            .map(Map.Entry::getKey)
+            .sorted()
+            .toList();
+    return routes(tenant.getTenantId(), tenant.getShards(), chosen, epoch);
+  }
+
+  private static Collection<String> allowed(
+      TenantRecord tenant, List<String> groups, List<TenantRecord> others) {
+    List<String> own = tenant.getAllowedGroupsList();
+    for (String group : own) {
+      if (!groups.contains(group)) {
+        throw QuorateException.invalid("there is no data group " + group);
+      }
+    }
+    Set<String> free = new TreeSet<>(own.isEmpty() ? groups : own);
+    if (own.isEmpty()) {
+      others.forEach(other -> other.getAllowedGroupsList().forEach(free::remove));
+    }
+    if (free.isEmpty()) {
+      throw ErrorCode.CONFLICT.error(
+          "all groups are reserved for other tenants; name this tenant's groups in allowed_groups");
+    }
+    return free;
+  }
+
+  /**
+   * Splits a tenant's shards over the groups, in contiguous ranges whose lengths differ by one at
+   * most.
+   */
+  public static List<ShardRangeRecord> routes(int tenantId, int shards, List<String> groups, long epoch) {
+    List<ShardRangeRecord> routes = new ArrayList<>();
+    int first = 0;
+    for (int g = 0; g < groups.size(); g++) {
+      int next = (int) ((long) shards * (g + 1) / groups.size());
+      if (next > first) {
+        routes.add(
+            ShardRangeRecord.newBuilder()
+                .setTenantId(tenantId)
+                .setFirstShard(first)
+                .setLastShard(next - 1)
+                .setGroupId(groups.get(g))
+                .setEpoch(epoch)
+                .build());
+      }
+      first = next;
+    }
+    return routes;
+  }
+}

@@ -1,0 +1,164 @@
+package io.quorate.storage.rpc.api;
+
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.frame.ReadFrames;
+import io.quorate.proto.frame.Reply;
+import io.quorate.proto.op.Limits;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.rpc.KeyMessages;
+import io.quorate.storage.group.Group;
+import io.quorate.storage.rpc.InboundCall;
+import io.quorate.v1.BatchOperation;
+import io.quorate.v1.BatchRequest;
+import io.quorate.v1.BatchResponse;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * One {@code Kv/Batch}: operations are independent, and results are in their order. A group's
+ * writes go into one log entry in their order, and its reads into one round. This node must lead
+ * all groups, since a partly redirected batch is of no use to the caller.
+ *
+ * <p>Groups reply on their own threads; the last one sends the response.
+ */
+final class KvBatch {
+  private final KvSession session;
+  private final InboundCall<BatchRequest, BatchResponse> call;
+  private final String requestId;
+  private final Object[] results;
+  private final AtomicInteger unanswered = new AtomicInteger(1);
+  private final Map<String, Part> parts = new TreeMap<>();
+
+  /** The operations for one group. */
+  private static final class Part {
+    final Frame<byte[]> writes = new Frame<>();
+    final Frame<ReadOperation> linearizable = new Frame<>();
+    final Frame<ReadOperation> stale = new Frame<>();
+
+    boolean needsLeader() {
+      return !writes.operations.isEmpty() || !linearizable.operations.isEmpty();
+    }
+  }
+
+  /** Operations sent to a group in one frame; indexes are their positions in the batch. */
+  private static final class Frame<T> {
+    final List<T> operations = new ArrayList<>();
+    final List<Integer> indexes = new ArrayList<>();
+
+    void add(int index, T operation) {
+      operations.add(operation);
+      indexes.add(index);
+    }
+  }
+
+  private KvBatch(
+      KvSession session, InboundCall<BatchRequest, BatchResponse> call, BatchRequest request) {
+    this.session = session;
+    this.call = call;
+    this.requestId = request.getRequestId();
+    this.results = new Object[request.getOperationsCount()];
+  }
+
+  static void run(
+      KvSession session, InboundCall<BatchRequest, BatchResponse> call, BatchRequest request) {
+    if (request.getOperationsCount() > Limits.MAX_BATCH_OPERATIONS) {
+      throw QuorateException.invalid(
+          "a batch has at most " + Limits.MAX_BATCH_OPERATIONS + " operations");
+    }
+    new KvBatch(session, call, request).run(request.getOperationsList());
+  }
+
+  private void run(List<BatchOperation> operations) {
+    for (int i = 0; i < operations.size(); i++) {
+      try {
+        assign(i, operations.get(i));
+      } catch (QuorateException e) {
+        if (e.code() == ErrorCode.PERMISSION_DENIED || e.code() == ErrorCode.UNAVAILABLE) {
+          throw e;
+        }
+        results[i] = e;
+      }
+    }
+    // The first group that can't be served here determines where the caller is redirected.
+    Map<Group, Part> led = new LinkedHashMap<>();
+    parts.forEach(
+        (groupId, part) -> led.put(session.leaders().require(groupId, !part.needsLeader()), part));
+    led.forEach(this::send);
+    answered();
+  }
+
+  private void assign(int index, BatchOperation operation) {
+    switch (operation.getOperationCase()) {
+      case GET -> {
+        ReadOperation.Get get = KvMessages.get(session, operation.getGet());
+        Part part = part(get.shard());
+        (operation.getGet().getStale() ? part.stale : part.linearizable).add(index, get);
+      }
+      case PUT -> {
+        requireNone(operation.getPut().getRequestId());
+        write(index, KvMessages.put(session, operation.getPut()));
+      }
+      case DELETE -> {
+        requireNone(operation.getDelete().getRequestId());
+        write(index, KvMessages.delete(session, operation.getDelete()));
+      }
+      case OPERATION_NOT_SET -> throw QuorateException.invalid("an operation is empty");
+    }
+  }
+
+  private void write(int index, Operation operation) {
+    part(operation.shard()).writes.add(index, session.signed(operation, requestId, index));
+  }
+
+  private static void requireNone(String requestIdOfOne) {
+    if (!requestIdOfOne.isEmpty()) {
+      throw QuorateException.invalid("set request_id on the batch, not on its operations");
+    }
+  }
+
+  private Part part(int shard) {
+    return parts.computeIfAbsent(session.groupOf(shard), group -> new Part());
+  }
+
+  private void send(Group group, Part part) {
+    Frame<byte[]> writes = part.writes;
+    if (!writes.operations.isEmpty()) {
+      unanswered.incrementAndGet();
+      group.write(writes.operations, reply -> take(group.groupId(), reply, writes.indexes));
+    }
+    read(group, part.linearizable, false);
+    read(group, part.stale, true);
+  }
+
+  private void read(Group group, Frame<ReadOperation> reads, boolean stale) {
+    if (!reads.operations.isEmpty()) {
+      unanswered.incrementAndGet();
+      group.read(
+          new ReadFrames.Request(group.groupId(), stale, reads.operations),
+          reply -> take(group.groupId(), reply, reads.indexes));
+    }
+  }
+
+  private <T> void take(String groupId, Reply<T> reply, List<Integer> indexes) {
+    for (int i = 0; i < indexes.size(); i++) {
+      results[indexes.get(i)] =
+          reply instanceof Reply.Failed<T> failed
+              ? failed.code().error("group " + groupId + ": " + failed.detail())
+              : ((Reply.Results<T>) reply).results().get(i);
+    }
+    answered();
+  }
+
+  private void answered() {
+    if (unanswered.decrementAndGet() == 0) {
+      call.reply(KeyMessages.batch(Arrays.asList(results)));
+    }
+  }
+}

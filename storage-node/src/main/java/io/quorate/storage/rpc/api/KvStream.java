@@ -1,0 +1,57 @@
+package io.quorate.storage.rpc.api;
+
+import io.quorate.proto.auth.Authorizer;
+import io.quorate.proto.frame.ReadFrames;
+import io.quorate.proto.frame.Reply;
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadResult;
+import io.quorate.storage.rpc.ServedCall;
+import io.vertx.grpc.server.GrpcServerRequest;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * A streaming call of an authenticated caller.
+ *
+ * <p>All fields belong to the call's event loop.
+ *
+ * @param <Q> the request's type
+ * @param <R> the response's type
+ */
+abstract class KvStream<Q, R> extends ServedCall<Q, R> {
+  final KvSession session;
+
+  KvStream(KvSession session, GrpcServerRequest<Q, R> grpc) {
+    super(grpc);
+    this.session = session;
+  }
+
+  /**
+   * Visits the groups that may hold keys of a range, with their shards. Fails if the caller may not
+   * read the range, or a group can't be served here.
+   */
+  void forEachGroup(
+      byte[] start, byte[] end, boolean anyReplica, BiConsumer<String, int[]> groups) {
+    Authorizer.requireRead(session.caller(), start, end);
+    session
+        .routing()
+        .shardsByGroup(session.tenantId(), start, end)
+        .forEach(
+            (groupId, shards) -> {
+              var unused = session.leaders().require(groupId, anyReplica);
+              groups.accept(groupId, shards);
+            });
+  }
+
+  /** Reads from a group, and handles the reply on this stream's event loop. */
+  void read(
+      String groupId, boolean stale, ReadOperation operation, Consumer<Reply<ReadResult>> step) {
+    session
+        .leaders()
+        .require(groupId, true)
+        .read(
+            new ReadFrames.Request(groupId, stale, List.of(operation)),
+            reply -> context.runOnContext(ignored -> attempt(() -> step.accept(reply))));
+  }
+}

@@ -1,0 +1,168 @@
+package io.quorate.storage.rpc.client;
+
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.WatchCatalogRequest;
+import io.quorate.proto.rpc.GrpcRequests;
+import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.catalog.CatalogFeed;
+import io.quorate.storage.identity.ClusterKey;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.net.SocketAddress;
+import io.vertx.grpc.client.GrpcClient;
+import io.vertx.grpc.client.GrpcClientOptions;
+import io.vertx.grpc.client.GrpcClientRequest;
+import io.vertx.grpc.client.GrpcClientResponse;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Watches the catalog at another node while this node can't read it from a local replica of {@code
+ * meta}. Each retry goes to the next node. Pings detect a dead connection, and a stream without
+ * updates is closed after a while, since the other node may be stale too. Runs on one event loop.
+ */
+public final class CatalogFollower {
+  private static final Logger LOG = LoggerFactory.getLogger(CatalogFollower.class);
+  private static final long RETRY_MS = 500;
+  private static final long PING_MS = 2_000;
+  private static final int MISSED_PINGS = 3;
+  private static final int PINGS_WITHOUT_NEWS = 5;
+  private static final long MAX_VIEW_BYTES = 16 << 20;
+
+  private final Vertx vertx;
+  private final Context context;
+  private final GrpcClient client;
+  private final String secret;
+  private final CatalogFeed feed;
+  private final BooleanSupplier isNeeded;
+  private final Supplier<List<SocketAddress>> nodes;
+  private int turn;
+  private @Nullable GrpcClientRequest<WatchCatalogRequest, CatalogView> stream;
+  private int unanswered;
+  private int withoutNews;
+  private boolean closed;
+
+  /**
+   * @param http for connections to other nodes
+   * @param isNeeded false while the catalog is read from a replica of this node
+   * @param nodes where to watch, without this node
+   */
+  public CatalogFollower(
+      Vertx vertx,
+      HttpClientOptions http,
+      String secret,
+      CatalogFeed feed,
+      BooleanSupplier isNeeded,
+      Supplier<List<SocketAddress>> nodes) {
+    this.vertx = vertx;
+    this.context = vertx.getOrCreateContext();
+    this.client =
+        GrpcClient.client(vertx, new GrpcClientOptions().setMaxMessageSize(MAX_VIEW_BYTES), http);
+    this.secret = secret;
+    this.feed = feed;
+    this.isNeeded = isNeeded;
+    this.nodes = nodes;
+  }
+
+  public void start() {
+    context.runOnContext(
+        ignored -> {
+          vertx.setPeriodic(PING_MS, id -> ping());
+          next(0);
+        });
+  }
+
+  public void stop() {
+    context.runOnContext(
+        ignored -> {
+          closed = true;
+          end();
+          client.close().onFailure(error -> LOG.debug("the catalog's client", error));
+        });
+  }
+
+  private void next(long delayMs) {
+    if (!closed) {
+      vertx.setTimer(Math.max(1, delayMs), id -> connect());
+    }
+  }
+
+  private void connect() {
+    List<SocketAddress> addresses = nodes.get();
+    if (closed) {
+      return;
+    }
+    if (!isNeeded.getAsBoolean() || addresses.isEmpty()) {
+      next(RETRY_MS);
+      return;
+    }
+    SocketAddress address = addresses.get(Math.floorMod(turn++, addresses.size()));
+    GrpcRequests.inTime(client.request(address, Methods.CATALOG_WATCH.client()))
+        .onSuccess(request -> watch(address, request))
+        .onFailure(error -> lost(address, error.getMessage()));
+  }
+
+  private void watch(
+      SocketAddress address, GrpcClientRequest<WatchCatalogRequest, CatalogView> request) {
+    stream = request;
+    unanswered = 0;
+    withoutNews = 0;
+    request.headers().set(ClusterKey.HEADER, secret);
+    Consumer<String> ended =
+        why -> {
+          if (stream == request) {
+            stream = null;
+            lost(address, why);
+          }
+        };
+    request.response().onSuccess(response -> receive(response, ended));
+    request.response().onFailure(error -> ended.accept(String.valueOf(error.getMessage())));
+    long known = feed.current().map(CatalogView::getRevision).orElse(0L);
+    request.end(WatchCatalogRequest.newBuilder().setKnownRevision(known).build());
+  }
+
+  private void receive(GrpcClientResponse<?, CatalogView> response, Consumer<String> ended) {
+    response.handler(
+        view -> {
+          withoutNews = 0;
+          feed.publish(view);
+        });
+    response.errorHandler(error -> ended.accept(error.toString()));
+    response.exceptionHandler(error -> ended.accept(String.valueOf(error.getMessage())));
+    response.endHandler(end -> ended.accept(String.valueOf(response.status())));
+  }
+
+  private void lost(SocketAddress address, @Nullable String why) {
+    LOG.debug("the catalog of {} is not watched any more: {}", address, why);
+    next(RETRY_MS);
+  }
+
+  private void ping() {
+    GrpcClientRequest<WatchCatalogRequest, CatalogView> open = stream;
+    if (open == null) {
+      return;
+    }
+    boolean isQuiet = ++withoutNews > PINGS_WITHOUT_NEWS;
+    if (!isNeeded.getAsBoolean() || ++unanswered > MISSED_PINGS || isQuiet) {
+      end();
+      next(RETRY_MS);
+      return;
+    }
+    open.connection().ping(Buffer.buffer(new byte[8])).onSuccess(pong -> unanswered = 0);
+  }
+
+  private void end() {
+    GrpcClientRequest<WatchCatalogRequest, CatalogView> open = stream;
+    stream = null;
+    if (open != null) {
+      open.cancel();
+    }
+  }
+}

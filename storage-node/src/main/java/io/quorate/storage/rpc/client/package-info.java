@@ -1,0 +1,2 @@
+/** Clients of other nodes' internal services. */
+package io.quorate.storage.rpc.client;

@@ -1,0 +1,168 @@
+package io.quorate.storage.rpc.internal;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.quorate.proto.bytes.ByteReader;
+import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.proto.bytes.MalformedException;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.frame.CallFrames;
+import io.quorate.proto.frame.DataFrame;
+import io.quorate.proto.frame.ReadFrames;
+import io.quorate.proto.frame.Reply;
+import io.quorate.proto.frame.WriteFrames;
+import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.rpc.Method;
+import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.group.Group;
+import io.quorate.storage.group.Groups;
+import io.quorate.storage.rpc.FrameMeters;
+import io.quorate.storage.rpc.InboundCall;
+import io.quorate.storage.rpc.Service;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.grpc.server.GrpcServer;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The hot path: the stream {@code Data/Exchange} and its unary forms, {@code Data/Write} and {@code
+ * Data/Read}. A frame is passed to its group unchanged, and the reply frame is encoded by the
+ * thread that has the results, so that event loops only do I/O.
+ */
+public final class DataService implements Service {
+  private static final Logger LOG = LoggerFactory.getLogger(DataService.class);
+
+  private final Groups groups;
+  private final FrameMeters writes;
+  private final FrameMeters reads;
+  private final FrameMeters watches;
+
+  public DataService(Groups groups, MeterRegistry registry) {
+    this.groups = groups;
+    this.writes = new FrameMeters(registry, "write");
+    this.reads = new FrameMeters(registry, "read");
+    this.watches = new FrameMeters(registry, "watch");
+  }
+
+  @Override
+  public void bind(GrpcServer server) {
+    DataStream.Frames frames = new DataStream.Frames(this::write, this::read, this::watch);
+    server.callHandler(Methods.DATA_EXCHANGE.server(), call -> DataStream.accept(call, frames));
+    unary(server, Methods.DATA_WRITE, ErrorCode.OUTCOME_UNKNOWN, frames.write());
+    unary(server, Methods.DATA_READ, ErrorCode.DEADLINE_EXCEEDED, frames.read());
+  }
+
+  private static void unary(
+      GrpcServer server,
+      Method<Buffer, Buffer> method,
+      ErrorCode onDeadline,
+      DataStream.FrameHandler handler) {
+    InboundCall.serve(
+        server,
+        method,
+        onDeadline,
+        (call, message) ->
+            handler.handle(
+                CallFrames.reader(message),
+                call.hasHeader(DataFrame.TIMES_HEADER),
+                reply -> call.reply(Buffer.buffer(reply.toByteArray()))));
+  }
+
+  private void write(ByteReader frame, boolean isTimed, Consumer<ByteWriter> out) {
+    Answer<Outcome> answer = new Answer<>(writes, isTimed, out, WriteFrames::writeReply, 256);
+    answer.of(
+        () -> {
+          WriteFrames.Request request = WriteFrames.readRequest(frame);
+          Group group = serving(request.groupId());
+          answer.began(request.operations().size());
+          group.write(request.operations(), answer);
+        });
+  }
+
+  private void read(ByteReader frame, boolean isTimed, Consumer<ByteWriter> out) {
+    read(frame, new Answer<>(reads, isTimed, out, ReadFrames::writeReply, 4_096));
+  }
+
+  private void watch(ByteReader frame, boolean isTimed, Consumer<ByteWriter> out) {
+    read(frame, new Answer<>(watches, isTimed, out, ReadFrames::writeReply, 512));
+  }
+
+  private void read(ByteReader frame, Answer<ReadResult> answer) {
+    answer.of(
+        () -> {
+          ReadFrames.Request request = ReadFrames.readRequest(frame);
+          if (answer.meters == watches
+              && !(request.operations().size() == 1
+                  && request.operations().get(0) instanceof ReadOperation.Changes)) {
+            throw new MalformedException("a watch frame asks for changes, once");
+          }
+          Group group = serving(request.groupId());
+          answer.began(request.operations().size());
+          group.read(request, answer);
+        });
+  }
+
+  private Group serving(String groupId) {
+    return groups
+        .serving(groupId)
+        .orElseThrow(() -> ErrorCode.NOT_LEADER.error(groups.whyNotServing(groupId)));
+  }
+
+  /** The reply to one frame, encoded by the thread that has the results. */
+  private static final class Answer<T> implements Consumer<Reply<T>> {
+    private final FrameMeters meters;
+    private final boolean isTimed;
+    private final Consumer<ByteWriter> out;
+    private final BiConsumer<Reply<T>, ByteWriter> writer;
+    private final int usualBytes;
+    private long beganNanos;
+
+    Answer(
+        FrameMeters meters,
+        boolean isTimed,
+        Consumer<ByteWriter> out,
+        BiConsumer<Reply<T>, ByteWriter> writer,
+        int usualBytes) {
+      this.meters = meters;
+      this.isTimed = isTimed;
+      this.out = out;
+      this.writer = writer;
+      this.usualBytes = usualBytes;
+    }
+
+    /** Runs the frame's work, and sends any exception as an error reply. */
+    void of(Runnable work) {
+      try {
+        work.run();
+      } catch (MalformedException e) {
+        send(new Reply.Failed<>(ErrorCode.INVALID_ARGUMENT, "malformed frame: " + e.getMessage()));
+      } catch (QuorateException e) {
+        send(new Reply.Failed<>(e.code(), e.detail()));
+      } catch (RuntimeException e) {
+        LOG.error("a frame failed", e);
+        send(new Reply.Failed<>(ErrorCode.INTERNAL, "internal error; the node's log says more"));
+      }
+    }
+
+    void began(int operations) {
+      beganNanos = meters.began(operations);
+    }
+
+    @Override
+    public void accept(Reply<T> reply) {
+      long micros = (System.nanoTime() - beganNanos) / 1_000;
+      send(isTimed ? reply.within(micros) : reply.withoutTimes());
+      meters.answered(beganNanos);
+    }
+
+    private void send(Reply<T> reply) {
+      ByteWriter frame = new ByteWriter(usualBytes);
+      writer.accept(reply, frame);
+      out.accept(frame);
+    }
+  }
+}

@@ -1,0 +1,32 @@
+package io.quorate.storage.rpc.internal;
+
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.rpc.Method;
+import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.catalog.CatalogFeed;
+import io.quorate.storage.group.Groups;
+import io.quorate.storage.rates.RateShares;
+import io.quorate.storage.rpc.InboundCall;
+import io.quorate.storage.rpc.Leaders;
+import io.quorate.storage.rpc.Service;
+import io.vertx.grpc.server.GrpcServer;
+import java.util.function.Function;
+
+/** {@code quorate.internal.v1.Rates}, served by the leader of {@code meta}. */
+public record RatesService(CatalogFeed feed, Groups groups, RateShares shares) implements Service {
+  @Override
+  public void bind(GrpcServer server) {
+    serve(server, Methods.RATES_SHARE, shares::share);
+    serve(server, Methods.RATES_TRAFFIC, request -> shares.traffic(request.getTenantId()));
+  }
+
+  private <Q, R> void serve(GrpcServer server, Method<Q, R> method, Function<Q, R> answer) {
+    InboundCall.serveInline(
+        server,
+        method,
+        request -> {
+          var unused = new Leaders(feed.require(), groups).require(CatalogKeys.GROUP, false);
+          return answer.apply(request);
+        });
+  }
+}

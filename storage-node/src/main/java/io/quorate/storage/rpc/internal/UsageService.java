@@ -1,0 +1,82 @@
+package io.quorate.storage.rpc.internal;
+
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.NodeState;
+import io.quorate.internal.v1.TenantUsageRequest;
+import io.quorate.internal.v1.UsageReport;
+import io.quorate.internal.v1.UsageTotals;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.catalog.CatalogFeed;
+import io.quorate.storage.group.Groups;
+import io.quorate.storage.health.NodeStates;
+import io.quorate.storage.quota.ClusterUsage;
+import io.quorate.storage.rpc.InboundCall;
+import io.quorate.storage.rpc.Leaders;
+import io.quorate.storage.rpc.Service;
+import io.vertx.grpc.server.GrpcServer;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * {@code quorate.internal.v1.Usage}, at the leader of {@code meta}.
+ *
+ * @param states receives the node states in the reports
+ * @param duplicates says why a report is from a second process of its node, if it is
+ */
+public record UsageService(
+    CatalogFeed feed,
+    Groups groups,
+    ClusterUsage usage,
+    NodeStates states,
+    Function<NodeState, Optional<String>> duplicates)
+    implements Service {
+
+  @Override
+  public void bind(GrpcServer server) {
+    InboundCall.serveInline(server, Methods.USAGE_REPORT, this::report);
+    InboundCall.serveInline(server, Methods.USAGE_GET, this::get);
+  }
+
+  private UsageTotals report(UsageReport report) {
+    CatalogView view = feed.require();
+    long term = leaderTerm(view);
+    long nowMs = nowMs();
+    if (report.hasState()) {
+      requireOnlyProcess(report.getState());
+      states.report(term, report.getState(), nowMs);
+    }
+    UsageTotals totals = usage.report(term, report, view, nowMs);
+    return totals.toBuilder()
+        .setEpoch(view.getEpoch())
+        .putAllCatalogEpochs(states.catalogEpochs())
+        .putAllLeaderCounts(states.leaderCounts())
+        .build();
+  }
+
+  /** A second process must not replace the node's address in the catalog, nor its reports. */
+  private void requireOnlyProcess(NodeState state) {
+    duplicates
+        .apply(state)
+        .ifPresent(
+            refusal -> {
+              throw ErrorCode.CONFLICT.error(refusal);
+            });
+  }
+
+  private UsageTotals get(TenantUsageRequest request) {
+    CatalogView view = feed.require();
+    return usage.of(leaderTerm(view), request.getTenantId(), view, nowMs());
+  }
+
+  /** Returns the term of {@code meta}; fails with the leader's address on other nodes. */
+  private long leaderTerm(CatalogView view) {
+    return new Leaders(view, groups).require(CatalogKeys.GROUP, false).replica().status().term();
+  }
+
+  private static long nowMs() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+  }
+}

@@ -1,0 +1,84 @@
+package io.quorate.storage.status;
+
+import io.quorate.internal.v1.Finding;
+import io.quorate.internal.v1.MemberStatus;
+import io.quorate.internal.v1.ReplicaStatus;
+import io.quorate.storage.apply.Checkpoint;
+import io.quorate.storage.group.Group;
+import io.quorate.storage.mvcc.Position;
+import io.quorate.storage.raft.RaftReplica;
+import io.quorate.storage.replica.Replica;
+import io.quorate.storage.replica.ReplicaState;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the status of replicas for operators. Pure, except for reading their status. */
+public final class NodeReport {
+  private NodeReport() {}
+
+  /**
+   * Returns a replica's status.
+   *
+   * @param rejected why peers reject this node, if they do; the replica is then reported as failed
+   */
+  public static ReplicaStatus replica(Replica replica, Optional<Finding> rejected) {
+    ReplicaStatus.Builder status = ReplicaStatus.newBuilder().setGroupId(replica.groupId());
+    ReplicaState state = replica.state();
+    if (state instanceof ReplicaState.Serving serving) {
+      serving(serving.group(), status);
+    } else if (state instanceof ReplicaState.Failed failed) {
+      status.setRole("failed").addFindings(failed.finding());
+    } else {
+      status.setRole(state instanceof ReplicaState.Starting ? "starting" : "stopping");
+    }
+    rejected.ifPresent(reason -> status.setRole("failed").addFindings(reason));
+    return status.build();
+  }
+
+  private static void serving(Group group, ReplicaStatus.Builder into) {
+    RaftReplica.Status raft = group.replica().status();
+    Position position = group.machine().position();
+    String leaderId = raft.leaderId();
+    into.setRole(raft.role())
+        .setTerm(raft.term())
+        .setLeaderId(leaderId == null ? "" : leaderId)
+        .setCommittedIndex(raft.committedIndex())
+        .setAppliedIndex(raft.appliedIndex())
+        .setAppliedTimeMs(position.stampMs())
+        .setCopiedBytes(group.replica().copiedBytes())
+        .setLogFirstIndex(raft.logFirstIndex())
+        .setLogLastIndex(raft.logLastIndex())
+        .setLogLastTerm(raft.logLastTerm())
+        .setLogBytes(raft.logBytes())
+        .setSnapshotIndex(raft.snapshotIndex())
+        .setRevision(position.revision())
+        .setCompactRevision(position.compactRevision())
+        .setKeys(position.keys())
+        .setChecksum(position.checksum())
+        .setVerifiedRevision(verifiedRevision(group.machine().lastCheckpoint()))
+        .setSizeBytes(group.machine().sizeBytes());
+    for (RaftReplica.Member member : raft.members()) {
+      MemberStatus.Builder status =
+          into.addMembersBuilder()
+              .setNodeId(member.nodeId())
+              .setLearner(member.learner())
+              .setMatchIndex(member.matchIndex())
+              .setNextIndex(member.nextIndex())
+              .setLagEntries(
+                  member.matchIndex() == 0
+                      ? 0
+                      : Math.max(0, raft.logLastIndex() - member.matchIndex()))
+              .setAlive(member.alive());
+      if (member.silentMs() >= 0) {
+        status.setSilentMs(member.silentMs());
+      }
+    }
+    if (group.machine().failure() != null) {
+      into.setRole("failed");
+    }
+  }
+
+  private static long verifiedRevision(@Nullable Checkpoint last) {
+    return last == null ? 0 : Math.max(0, last.comparedRevision());
+  }
+}
