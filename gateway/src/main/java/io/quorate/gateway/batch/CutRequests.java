@@ -1,11 +1,11 @@
 package io.quorate.gateway.batch;
 
 import io.quorate.gateway.problem.Problems;
-import io.quorate.gateway.routing.GroupRoute;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.TakeCutRequest;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.routing.GroupRoute;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

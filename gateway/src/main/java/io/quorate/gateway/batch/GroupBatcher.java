@@ -2,7 +2,6 @@ package io.quorate.gateway.batch;
 
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.routing.CurrentRouting;
-import io.quorate.gateway.routing.GroupRoute;
 import io.quorate.gateway.trace.BatchTiming;
 import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
@@ -13,6 +12,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.NodeTimes;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.routing.GroupLeader;
+import io.quorate.proto.routing.GroupRoute;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;

@@ -7,6 +7,7 @@ import io.quorate.internal.v1.WatchCatalogRequest;
 import io.quorate.proto.catalog.CatalogOrder;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.rpc.ServiceRecords;
 import io.vertx.core.Context;

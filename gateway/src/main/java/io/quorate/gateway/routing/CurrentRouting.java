@@ -1,5 +1,7 @@
 package io.quorate.gateway.routing;
 
+import io.quorate.proto.routing.RoutingTable;
+
 /** The newest routing table. Thread-safe. */
 public interface CurrentRouting {
   /**

@@ -1,2 +1,2 @@
-/** Routing of a key to its shard, group and leader, based on the catalog. */
+/** Keeps the gateway's routing table current by watching the catalog. */
 package io.quorate.gateway.routing;

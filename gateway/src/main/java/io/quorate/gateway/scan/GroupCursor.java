@@ -1,10 +1,10 @@
 package io.quorate.gateway.scan;
 
-import io.quorate.gateway.routing.GroupRoute;
-import io.quorate.gateway.routing.TenantRoute.GroupShards;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.routing.GroupRoute;
+import io.quorate.proto.routing.TenantRoute.GroupShards;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

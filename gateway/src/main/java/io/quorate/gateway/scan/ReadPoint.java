@@ -1,11 +1,11 @@
 package io.quorate.gateway.scan;
 
 import io.quorate.gateway.batch.Dispatcher;
-import io.quorate.gateway.routing.GroupRoute;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Refusals;
+import io.quorate.proto.routing.GroupRoute;
 import io.vertx.core.Future;
 import java.time.Instant;
 import java.util.List;

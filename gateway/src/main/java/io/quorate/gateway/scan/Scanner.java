@@ -2,14 +2,14 @@ package io.quorate.gateway.scan;
 
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.problem.Problems;
-import io.quorate.gateway.routing.RoutingTable;
-import io.quorate.gateway.routing.TenantRoute;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.routing.RoutingTable;
+import io.quorate.proto.routing.TenantRoute;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Instant;

@@ -6,7 +6,7 @@ import io.quorate.gateway.problem.ProblemException;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Change;
 import io.quorate.proto.op.Entry;
-import io.quorate.proto.op.Positions;
+import io.quorate.proto.watch.Positions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;

@@ -7,6 +7,7 @@ import io.quorate.proto.auth.Permission;
 import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.rpc.WatchMessages;
+import io.quorate.proto.watch.WatchedKeys;
 import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
 

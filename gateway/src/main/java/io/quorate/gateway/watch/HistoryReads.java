@@ -1,9 +1,10 @@
 package io.quorate.gateway.watch;
 
 import io.quorate.gateway.batch.Dispatcher;
-import io.quorate.gateway.routing.TenantRoute.GroupShards;
-import io.quorate.proto.op.Positions;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.routing.TenantRoute.GroupShards;
+import io.quorate.proto.watch.Positions;
+import io.quorate.proto.watch.WatchedKeys;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.nio.IntBuffer;

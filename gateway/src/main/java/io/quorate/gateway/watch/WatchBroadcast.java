@@ -1,12 +1,13 @@
 package io.quorate.gateway.watch;
 
 import io.quorate.gateway.batch.Dispatcher;
-import io.quorate.gateway.routing.RoutingTable;
-import io.quorate.gateway.routing.TenantRoute.GroupShards;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.op.Positions;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.routing.RoutingTable;
+import io.quorate.proto.routing.TenantRoute.GroupShards;
+import io.quorate.proto.watch.Positions;
+import io.quorate.proto.watch.WatchedKeys;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

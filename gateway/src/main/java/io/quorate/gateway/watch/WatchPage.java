@@ -1,8 +1,8 @@
 package io.quorate.gateway.watch;
 
 import io.quorate.proto.op.Change;
-import io.quorate.proto.op.Positions;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.watch.Positions;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;

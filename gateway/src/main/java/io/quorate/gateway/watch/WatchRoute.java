@@ -12,6 +12,7 @@ import io.quorate.proto.auth.Principal;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.Keys;
+import io.quorate.proto.watch.WatchedKeys;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Set;
 

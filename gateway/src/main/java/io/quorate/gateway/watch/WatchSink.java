@@ -1,7 +1,7 @@
 package io.quorate.gateway.watch;
 
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.op.Positions;
+import io.quorate.proto.watch.Positions;
 
 /** The stream of one watching client. On its event loop only; throws nothing. */
 public interface WatchSink {

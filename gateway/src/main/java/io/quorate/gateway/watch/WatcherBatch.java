@@ -1,7 +1,7 @@
 package io.quorate.gateway.watch;
 
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.op.Positions;
+import io.quorate.proto.watch.Positions;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

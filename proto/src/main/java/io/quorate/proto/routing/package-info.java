@@ -1,2 +1,2 @@
-/** Leader discovery, for gateways and for clients that access storage nodes directly. */
+/** Routing of a key to its shard, group and leader, for gateways, storage nodes and clients. */
 package io.quorate.proto.routing;

@@ -2,7 +2,7 @@ package io.quorate.proto.rpc;
 
 import io.quorate.proto.op.Change;
 import io.quorate.proto.op.Limits;
-import io.quorate.proto.op.Positions;
+import io.quorate.proto.watch.Positions;
 import io.quorate.v1.KeyChange;
 import io.quorate.v1.WatchResponse;
 import io.quorate.v1.WatchTransaction;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.proto.op.Change;
 import io.quorate.proto.op.Entry;
-import io.quorate.proto.op.Positions;
+import io.quorate.proto.watch.Positions;
 import io.quorate.v1.KeyChange;
 import io.quorate.v1.WatchResponse;
 import io.quorate.v1.WatchTransaction;

@@ -1,11 +1,11 @@
 package io.quorate.system.simulation;
 
-import io.quorate.gateway.routing.RoutingTable;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.routing.RoutingTable;
 import io.quorate.system.simulation.ReferenceState.Place;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -5,7 +5,7 @@ import static io.quorate.system.simulation.World.MS;
 import io.quorate.gateway.watch.WatchPage;
 import io.quorate.gateway.watch.WatchSink;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.op.Positions;
+import io.quorate.proto.watch.Positions;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

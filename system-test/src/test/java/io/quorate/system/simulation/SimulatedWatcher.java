@@ -4,11 +4,11 @@ import static io.quorate.system.simulation.World.MS;
 
 import io.quorate.gateway.watch.WatchHub;
 import io.quorate.gateway.watch.WatchPage;
-import io.quorate.gateway.watch.WatchedKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.ChangeFilter;
-import io.quorate.proto.op.Positions;
+import io.quorate.proto.watch.Positions;
+import io.quorate.proto.watch.WatchedKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

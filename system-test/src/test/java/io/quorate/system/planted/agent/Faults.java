@@ -1,7 +1,7 @@
 package io.quorate.system.planted.agent;
 
-import io.quorate.gateway.routing.GroupRoute;
-import io.quorate.gateway.routing.TenantRoute.GroupShards;
+import io.quorate.proto.routing.GroupRoute;
+import io.quorate.proto.routing.TenantRoute.GroupShards;
 import io.quorate.storage.apply.AppliedProposal;
 import java.nio.file.Path;
 import java.util.List;

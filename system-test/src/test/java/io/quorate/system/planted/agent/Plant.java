@@ -141,7 +141,9 @@ public enum Plant {
       new Graft(
           "com.alipay.sofa.jraft.core.NodeImpl", "handleStepDownTimeout", 0, Faults.CutOff.class)),
   /** Fault: the gateway's routing table is an old one, in which shards live elsewhere. */
-  OLD_ROUTE(Server.GATEWAY, new Graft("routing.TenantRoute", "groupOf", 1, Faults.OldRoute.class)),
+  OLD_ROUTE(
+      Server.GATEWAY,
+      new Graft("io.quorate.proto.routing.TenantRoute", "groupOf", 1, Faults.OldRoute.class)),
 
   /** Always there: what was not synced is known, for a power loss. Changes nothing else. */
   POWER(Server.NODE, new Graft("raft.log.WalFile", "open", 1, Faults.Power.class)),

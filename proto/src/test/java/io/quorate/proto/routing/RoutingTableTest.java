@@ -1,4 +1,4 @@
-package io.quorate.gateway.routing;
+package io.quorate.proto.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

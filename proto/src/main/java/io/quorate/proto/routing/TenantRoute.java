@@ -1,4 +1,4 @@
-package io.quorate.gateway.routing;
+package io.quorate.proto.routing;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;

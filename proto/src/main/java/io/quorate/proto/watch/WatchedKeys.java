@@ -1,10 +1,10 @@
-package io.quorate.gateway.watch;
+package io.quorate.proto.watch;
 
-import io.quorate.gateway.routing.RoutingTable;
-import io.quorate.gateway.routing.TenantRoute.GroupShards;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.routing.RoutingTable;
+import io.quorate.proto.routing.TenantRoute.GroupShards;
 import java.util.Arrays;
 import java.util.List;
 
@@ -34,7 +34,7 @@ public record WatchedKeys(int tenantId, byte[] start, byte[] end, ChangeFilter f
         tenantId, shards, epoch, false, revision, start, end, filter, maxBytes, waitMs);
   }
 
-  ReadOperation.Changes fromNow(int[] shards, long epoch) {
+  public ReadOperation.Changes fromNow(int[] shards, long epoch) {
     return new ReadOperation.Changes(tenantId, shards, epoch, true, 0, start, end, filter, 0, 0);
   }
 

@@ -1,4 +1,4 @@
-package io.quorate.proto.op;
+package io.quorate.proto.watch;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,4 +1,4 @@
-package io.quorate.gateway.routing;
+package io.quorate.proto.routing;
 
 import java.util.List;
 

@@ -1,4 +1,4 @@
-package io.quorate.proto.op;
+package io.quorate.proto.watch;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;

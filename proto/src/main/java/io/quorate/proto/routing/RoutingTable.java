@@ -1,4 +1,4 @@
-package io.quorate.gateway.routing;
+package io.quorate.proto.routing;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
