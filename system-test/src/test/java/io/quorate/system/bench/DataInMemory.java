@@ -1,6 +1,6 @@
 package io.quorate.system.bench;
 
-import io.quorate.system.cluster.Distribution;
+import io.quorate.system.harness.Distribution;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

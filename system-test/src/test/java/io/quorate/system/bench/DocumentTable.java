@@ -1,7 +1,7 @@
 package io.quorate.system.bench;
 
-import io.quorate.system.cluster.Distribution;
-import io.quorate.system.report.MarkedText;
+import io.quorate.system.harness.Distribution;
+import io.quorate.system.harness.MarkedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

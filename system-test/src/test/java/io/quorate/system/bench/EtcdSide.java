@@ -8,10 +8,12 @@ import io.quorate.cli.bench.load.Protocol;
 import io.quorate.cli.bench.wire.Server;
 import io.quorate.cli.bench.workload.ValuePool;
 import io.quorate.cli.bench.workload.Workload;
-import io.quorate.system.cluster.Distribution;
-import io.quorate.system.etcd.EtcdGrpc;
-import io.quorate.system.etcd.EtcdHttp;
-import io.quorate.system.etcd.EtcdPeer;
+import io.quorate.system.bench.etcd.EtcdGrpc;
+import io.quorate.system.bench.etcd.EtcdHttp;
+import io.quorate.system.bench.etcd.EtcdPeer;
+import io.quorate.system.harness.Distribution;
+import io.quorate.system.workload.LoadPlans;
+import io.quorate.system.workload.LoadSpec;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -46,7 +48,7 @@ public final class EtcdSide implements Side {
   }
 
   @Override
-  public Protocol protocol(Load load) {
+  public Protocol protocol(LoadSpec load) {
     return switch (load.wire()) {
       case HTTP -> http(load.workload());
       case GRPC -> {

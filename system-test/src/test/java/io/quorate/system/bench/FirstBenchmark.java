@@ -1,8 +1,9 @@
 package io.quorate.system.bench;
 
 import io.quorate.cli.bench.workload.Mix;
-import io.quorate.system.cluster.KvApi;
-import io.quorate.system.unicode.RoundTrip;
+import io.quorate.system.harness.KvApi;
+import io.quorate.system.workload.LoadSpec;
+import io.quorate.system.workload.RoundTrip;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -75,14 +76,14 @@ public final class FirstBenchmark {
             "import < 30 s");
       }
       if (parts.contains("load")) {
-        side.fill(Load.workload(Mix.PUTS));
-        add(side, "PUT, 256 bytes, 64 connections", Load.http(Mix.PUTS, 64), "≤ 60 µs CPU");
-        add(side, "linearizable GET, 64 connections", Load.http(Mix.GETS, 64), "≤ 30 µs CPU");
+        side.fill(LoadSpec.workload(Mix.PUTS));
+        add(side, "PUT, 256 bytes, 64 connections", LoadSpec.http(Mix.PUTS, 64), "≤ 60 µs CPU");
+        add(side, "linearizable GET, 64 connections", LoadSpec.http(Mix.GETS, 64), "≤ 30 µs CPU");
       }
     }
   }
 
-  private void add(Side side, String measure, Load load, String target)
+  private void add(Side side, String measure, LoadSpec load, String target)
       throws IOException, InterruptedException {
     Measured measured = Measured.warmed(side, load, warmUp(), measured());
     table.add(measure, measured.summary(), target);

@@ -2,7 +2,8 @@ package io.quorate.system.bench;
 
 import io.quorate.cli.bench.load.LoadGenerator;
 import io.quorate.cli.bench.load.LoadResult;
-import io.quorate.system.cluster.Await;
+import io.quorate.system.harness.Await;
+import io.quorate.system.workload.LoadSpec;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
@@ -28,7 +29,7 @@ public record Measured(LoadResult load, Map<String, Long> cpuMicros) {
    *
    * @param most of load, without the pauses
    */
-  public static void warmUp(Side side, Load load, Duration most)
+  public static void warmUp(Side side, LoadSpec load, Duration most)
       throws IOException, InterruptedException {
     double least = Double.MAX_VALUE;
     int steady = 0;
@@ -57,7 +58,7 @@ public record Measured(LoadResult load, Map<String, Long> cpuMicros) {
   }
 
   /** Measures a load after its {@link #warmUp}. */
-  public static Measured warmed(Side side, Load load, Duration warmUp, Duration measured)
+  public static Measured warmed(Side side, LoadSpec load, Duration warmUp, Duration measured)
       throws IOException, InterruptedException {
     warmUp(side, load, warmUp);
     Measured result = once(side, load, measured);
@@ -70,7 +71,7 @@ public record Measured(LoadResult load, Map<String, Long> cpuMicros) {
   }
 
   /** Runs a load once, as it is. */
-  public static Measured once(Side side, Load load, Duration duration)
+  public static Measured once(Side side, LoadSpec load, Duration duration)
       throws IOException, InterruptedException {
     CpuMeter meter = new CpuMeter(side.pids());
     LoadResult result = LoadGenerator.run(load.plan(duration), side.protocol(load));

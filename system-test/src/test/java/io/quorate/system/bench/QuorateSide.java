@@ -12,8 +12,9 @@ import io.quorate.cli.bench.workload.ValuePool;
 import io.quorate.cli.bench.workload.Workload;
 import io.quorate.cli.dev.DevCommand;
 import io.quorate.client.QuorateClient;
-import io.quorate.system.cluster.DevCluster;
-import io.quorate.system.cluster.ServerProcess;
+import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.ServerProcess;
+import io.quorate.system.workload.LoadSpec;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -103,7 +104,7 @@ public final class QuorateSide implements Side {
   }
 
   @Override
-  public Protocol protocol(Load load) {
+  public Protocol protocol(LoadSpec load) {
     Workload workload = load.workload();
     ValuePool values = workload.values();
     return switch (load.wire()) {

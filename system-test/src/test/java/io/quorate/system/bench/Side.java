@@ -2,6 +2,7 @@ package io.quorate.system.bench;
 
 import io.quorate.cli.bench.load.Protocol;
 import io.quorate.cli.bench.workload.Workload;
+import io.quorate.system.workload.LoadSpec;
 import java.io.IOException;
 import java.util.Map;
 
@@ -12,7 +13,7 @@ public interface Side extends AutoCloseable {
   /** Of all server processes, by name. */
   Map<String, Long> pids();
 
-  Protocol protocol(Load load);
+  Protocol protocol(LoadSpec load);
 
   /** Stores all keys. */
   void fill(Workload workload) throws IOException, InterruptedException;

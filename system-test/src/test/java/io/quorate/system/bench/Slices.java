@@ -1,5 +1,6 @@
 package io.quorate.system.bench;
 
+import io.quorate.system.workload.LoadSpec;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,9 +13,9 @@ import java.util.Locale;
  */
 public final class Slices {
   private final Side side;
-  private final Load load;
+  private final LoadSpec load;
   private final Side plainSide;
-  private final Load plain;
+  private final LoadSpec plain;
   private final Duration slice;
   private final List<Double> with = new ArrayList<>();
   private final List<Double> without = new ArrayList<>();
@@ -24,7 +25,7 @@ public final class Slices {
   private final List<Double> cpuWithout = new ArrayList<>();
 
   /** By turns the same load. */
-  public Slices(Side side, Load load, Duration slice) {
+  public Slices(Side side, LoadSpec load, Duration slice) {
     this(side, load, side, load, slice);
   }
 
@@ -34,7 +35,7 @@ public final class Slices {
    * @param plainSide under the load without
    * @param plain the load without
    */
-  public Slices(Side side, Load load, Side plainSide, Load plain, Duration slice) {
+  public Slices(Side side, LoadSpec load, Side plainSide, LoadSpec plain, Duration slice) {
     this.side = side;
     this.load = load;
     this.plainSide = plainSide;
@@ -51,7 +52,7 @@ public final class Slices {
   }
 
   private void add(
-      Side at, Load turn, List<Double> rates, List<Double> p99s, List<Double> cpuMicros)
+      Side at, LoadSpec turn, List<Double> rates, List<Double> p99s, List<Double> cpuMicros)
       throws IOException, InterruptedException {
     Measured measured = Measured.once(at, turn, slice);
     rates.add(measured.load().perSecond());

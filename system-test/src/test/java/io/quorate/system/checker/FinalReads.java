@@ -1,7 +1,7 @@
 package io.quorate.system.checker;
 
-import io.quorate.system.history.Action;
-import io.quorate.system.history.Operation;
+import io.quorate.system.workload.history.Action;
+import io.quorate.system.workload.history.Operation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

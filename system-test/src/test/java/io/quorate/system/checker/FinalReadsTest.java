@@ -2,9 +2,9 @@ package io.quorate.system.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.system.history.Action;
-import io.quorate.system.history.Operation;
-import io.quorate.system.history.Result;
+import io.quorate.system.workload.history.Action;
+import io.quorate.system.workload.history.Operation;
+import io.quorate.system.workload.history.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.quorate.system.checker;
 
-import io.quorate.system.history.Operation;
-import io.quorate.system.history.Result;
-import io.quorate.system.history.Scan;
+import io.quorate.system.workload.history.Operation;
+import io.quorate.system.workload.history.RecordedScan;
+import io.quorate.system.workload.history.Result;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -30,7 +30,7 @@ public final class RevisionOrder {
    * @param groupOf the group of a key or a prefix
    */
   public static List<String> contradictions(
-      Collection<Operation> history, Collection<Scan> scans, Function<String, String> groupOf) {
+      Collection<Operation> history, Collection<RecordedScan> scans, Function<String, String> groupOf) {
     Map<String, List<Told>> byGroup = new HashMap<>();
     for (Operation operation : history) {
       if (operation.result() instanceof Result.Written written) {
@@ -40,7 +40,7 @@ public final class RevisionOrder {
       }
     }
     Map<String, List<Told>> scansByGroup = new HashMap<>();
-    for (Scan scan : scans) {
+    for (RecordedScan scan : scans) {
       Told told = new Told(scan, false, scan.calledNanos(), scan.returnedNanos(), scan.revision());
       add(byGroup, groupOf.apply(scan.prefix()), told);
       add(scansByGroup, groupOf.apply(scan.prefix()), told);

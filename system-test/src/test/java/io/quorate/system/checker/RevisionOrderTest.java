@@ -2,17 +2,17 @@ package io.quorate.system.checker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.system.history.Action;
-import io.quorate.system.history.Operation;
-import io.quorate.system.history.Result;
-import io.quorate.system.history.Scan;
+import io.quorate.system.workload.history.Action;
+import io.quorate.system.workload.history.Operation;
+import io.quorate.system.workload.history.RecordedScan;
+import io.quorate.system.workload.history.Result;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class RevisionOrderTest {
   private final List<Operation> history = new ArrayList<>();
-  private final List<Scan> scans = new ArrayList<>();
+  private final List<RecordedScan> scans = new ArrayList<>();
 
   private void put(String key, long called, long returned, long revision) {
     history.add(
@@ -30,7 +30,7 @@ final class RevisionOrderTest {
     put("g1/b", 15, 25, 4);
     put("g2/a", 30, 40, 1);
     put("g1/a", 30, 40, 6);
-    scans.add(new Scan(1, "g1/", 50, 60, 6, List.of()));
+    scans.add(new RecordedScan(1, "g1/", 50, 60, 6, List.of()));
     assertThat(judge()).isEmpty();
   }
 
@@ -51,7 +51,7 @@ final class RevisionOrderTest {
   @Test
   void aScanOfAnOldStateIsFound() {
     put("g1/a", 10, 20, 5);
-    scans.add(new Scan(1, "g1/", 21, 30, 4, List.of()));
+    scans.add(new RecordedScan(1, "g1/", 21, 30, 4, List.of()));
     assertThat(judge()).singleElement().asString().contains("a revision fell behind");
   }
 

@@ -1,9 +1,9 @@
 package io.quorate.system.checker;
 
-import io.quorate.system.history.Action;
-import io.quorate.system.history.Operation;
-import io.quorate.system.history.Result;
-import io.quorate.system.history.Scan;
+import io.quorate.system.workload.history.Action;
+import io.quorate.system.workload.history.Operation;
+import io.quorate.system.workload.history.RecordedScan;
+import io.quorate.system.workload.history.Result;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -46,10 +46,10 @@ public final class ScanSnapshots {
   private ScanSnapshots() {}
 
   /** For each scan a read of each key that the history knows under its prefix. */
-  public static List<Operation> asReads(Collection<Operation> history, Collection<Scan> scans) {
+  public static List<Operation> asReads(Collection<Operation> history, Collection<RecordedScan> scans) {
     Map<String, Map<String, Key>> byPrefix = byPrefix(history, scans);
     List<Operation> reads = new ArrayList<>();
-    for (Scan scan : scans) {
+    for (RecordedScan scan : scans) {
       Map<String, Result> results = new HashMap<>();
       keysOf(scan, byPrefix).keySet().forEach(key -> results.put(key, new Result.Absent()));
       scan.rows()
@@ -59,13 +59,13 @@ public final class ScanSnapshots {
     return reads;
   }
 
-  private static Operation read(Scan scan, String key, Result result) {
+  private static Operation read(RecordedScan scan, String key, Result result) {
     return new Operation(
         scan.client(), key, new Action.Read(), scan.calledNanos(), scan.returnedNanos(), result);
   }
 
   private static Map<String, Map<String, Key>> byPrefix(
-      Collection<Operation> history, Collection<Scan> scans) {
+      Collection<Operation> history, Collection<RecordedScan> scans) {
     Map<String, Map<String, Key>> byPrefix = new HashMap<>();
     scans.forEach(scan -> byPrefix.putIfAbsent(scan.prefix(), new HashMap<>()));
     for (Operation operation : history) {
@@ -79,17 +79,17 @@ public final class ScanSnapshots {
     return byPrefix;
   }
 
-  private static Map<String, Key> keysOf(Scan scan, Map<String, Map<String, Key>> byPrefix) {
+  private static Map<String, Key> keysOf(RecordedScan scan, Map<String, Map<String, Key>> byPrefix) {
     return byPrefix.getOrDefault(scan.prefix(), Map.of());
   }
 
   /** Every scan that is not of its revision. */
-  public static List<String> contradictions(Collection<Operation> history, Collection<Scan> scans) {
+  public static List<String> contradictions(Collection<Operation> history, Collection<RecordedScan> scans) {
     Map<String, Map<String, Key>> byPrefix = byPrefix(history, scans);
     List<String> found = new ArrayList<>();
-    for (Scan scan : scans) {
+    for (RecordedScan scan : scans) {
       Map<String, Long> revisions = new HashMap<>();
-      for (Scan.Row row : scan.rows()) {
+      for (RecordedScan.Row row : scan.rows()) {
         if (revisions.put(row.key(), row.revision()) != null) {
           found.add(row.key() + " is twice in " + scan);
         }

@@ -3,10 +3,10 @@ package io.quorate.system.checker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.quorate.system.history.Action;
-import io.quorate.system.history.Operation;
-import io.quorate.system.history.Result;
-import io.quorate.system.history.Scan;
+import io.quorate.system.workload.history.Action;
+import io.quorate.system.workload.history.Operation;
+import io.quorate.system.workload.history.RecordedScan;
+import io.quorate.system.workload.history.Result;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -20,11 +20,11 @@ final class ScanSnapshotsTest {
             1, key, new Action.Put(value), at, at + 5, new Result.Written(revision, false)));
   }
 
-  private static Scan scan(long at, long revision, Scan.Row... rows) {
-    return new Scan(2, "p/", at, at + 5, revision, List.of(rows));
+  private static RecordedScan scan(long at, long revision, RecordedScan.Row... rows) {
+    return new RecordedScan(2, "p/", at, at + 5, revision, List.of(rows));
   }
 
-  private List<String> judge(Scan... scans) {
+  private List<String> judge(RecordedScan... scans) {
     return ScanSnapshots.contradictions(history, List.of(scans));
   }
 
@@ -35,8 +35,8 @@ final class ScanSnapshotsTest {
     put("p/a", "3", 30, 3);
     assertThat(
             judge(
-                scan(25, 2, new Scan.Row("p/a", "1", 1), new Scan.Row("p/b", "2", 2)),
-                scan(25, 3, new Scan.Row("p/a", "3", 3), new Scan.Row("p/b", "2", 2)),
+                scan(25, 2, new RecordedScan.Row("p/a", "1", 1), new RecordedScan.Row("p/b", "2", 2)),
+                scan(25, 3, new RecordedScan.Row("p/a", "3", 3), new RecordedScan.Row("p/b", "2", 2)),
                 scan(25, 0)))
         .isEmpty();
   }
@@ -47,7 +47,7 @@ final class ScanSnapshotsTest {
     put("p/a", "3", 30, 3);
     put("p/b", "4", 40, 4);
     // Of revision 4 by b, but a is older.
-    assertThat(judge(scan(42, 4, new Scan.Row("p/a", "1", 1), new Scan.Row("p/b", "4", 4))))
+    assertThat(judge(scan(42, 4, new RecordedScan.Row("p/a", "1", 1), new RecordedScan.Row("p/b", "4", 4))))
         .singleElement()
         .asString()
         .contains("value=3");
@@ -63,7 +63,7 @@ final class ScanSnapshotsTest {
 
   @Test
   void rowsFromTheFutureAndRowsShownTwiceAreFound() {
-    Scan.Row row = new Scan.Row("p/a", "1", 7);
+    RecordedScan.Row row = new RecordedScan.Row("p/a", "1", 7);
     assertThat(judge(scan(20, 6, row))).hasSize(1);
     assertThat(judge(scan(20, 7, row, row))).hasSize(1);
   }
@@ -74,7 +74,7 @@ final class ScanSnapshotsTest {
     put("p/b", "2", 20, 2);
     put("q/c", "3", 30, 3);
     List<Operation> reads =
-        ScanSnapshots.asReads(history, List.of(scan(40, 3, new Scan.Row("p/b", "2", 2))));
+        ScanSnapshots.asReads(history, List.of(scan(40, 3, new RecordedScan.Row("p/b", "2", 2))));
     assertThat(reads)
         .extracting(Operation::key, Operation::result)
         .containsExactlyInAnyOrder(

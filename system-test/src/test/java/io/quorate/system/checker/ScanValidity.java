@@ -1,7 +1,7 @@
 package io.quorate.system.checker;
 
-import io.quorate.system.history.Operation;
-import io.quorate.system.history.Result;
+import io.quorate.system.workload.history.Operation;
+import io.quorate.system.workload.history.Result;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

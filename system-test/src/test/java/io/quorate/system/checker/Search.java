@@ -1,7 +1,7 @@
 package io.quorate.system.checker;
 
-import io.quorate.system.history.Operation;
-import io.quorate.system.history.Result;
+import io.quorate.system.workload.history.Operation;
+import io.quorate.system.workload.history.Result;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Deque;
@@ -36,13 +36,13 @@ final class Search {
     GAVE_UP
   }
 
-  private record Step(Timeline.Event call, RegisterState before, boolean isForced) {}
+  private record Step(EventList.Event call, RegisterState before, boolean isForced) {}
 
   private record Configuration(BitSet linearized, RegisterState state) {}
 
   private final List<Operation> operations;
   private final long maxConfigurations;
-  private final Timeline timeline;
+  private final EventList timeline;
   private final BitSet linearized = new BitSet();
   private final Set<Configuration> seen = new HashSet<>();
   private final Deque<Step> steps = new ArrayDeque<>();
@@ -52,11 +52,11 @@ final class Search {
   Search(List<Operation> operations, long maxConfigurations) {
     this.operations = operations;
     this.maxConfigurations = maxConfigurations;
-    this.timeline = new Timeline(operations);
+    this.timeline = new EventList(operations);
   }
 
   End run() {
-    Timeline.Event candidate = timeline.firstCandidate();
+    EventList.Event candidate = timeline.firstCandidate();
     while (timeline.openReturns() > 0) {
       if (seen.size() > maxConfigurations) {
         return End.GAVE_UP;
@@ -77,7 +77,7 @@ final class Search {
     return End.LINEARIZABLE;
   }
 
-  private boolean linearize(Timeline.Event call) {
+  private boolean linearize(EventList.Event call) {
     RegisterState next = state.after(operations.get(call.id()));
     if (next == null) {
       return false;
@@ -97,7 +97,7 @@ final class Search {
   }
 
   /** Whether the last step was an unanswered write and this one comes to the same without it. */
-  private boolean needsNotTheLast(Timeline.Event call, RegisterState next) {
+  private boolean needsNotTheLast(EventList.Event call, RegisterState next) {
     Step last = steps.peek();
     return last != null
         && !last.call().isAnswered()

@@ -1,8 +1,8 @@
 package io.quorate.system.checker;
 
-import io.quorate.system.history.Action;
-import io.quorate.system.history.Operation;
-import io.quorate.system.history.Result;
+import io.quorate.system.workload.history.Action;
+import io.quorate.system.workload.history.Operation;
+import io.quorate.system.workload.history.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -106,7 +106,7 @@ final class ApplyLoop {
       }
     } catch (RuntimeException e) {
       machine.failed(e);
-      site.world().broken(Invariant.NO_REPLICA_FAILS, site.name() + ": " + Broken.stackOf(e));
+      site.world().broken(Invariant.NO_REPLICA_FAILS, site.name() + ": " + InvariantViolation.stackOf(e));
       return;
     }
     appliedIndex = to;
@@ -117,7 +117,7 @@ final class ApplyLoop {
   }
 
   private void afterwards() {
-    Leadership leadership = raft.leadership();
+    LeaderState leadership = raft.leadership();
     if (leadership != null) {
       if (!leaderTold && appliedIndex >= leadership.firstOwnIndex()) {
         leaderTold = true;
@@ -162,7 +162,7 @@ final class ApplyLoop {
           public void failed(Throwable error) {
             snapshotting = false;
             site.world()
-                .broken(Invariant.NO_REPLICA_FAILS, site.name() + ": " + Broken.stackOf(error));
+                .broken(Invariant.NO_REPLICA_FAILS, site.name() + ": " + InvariantViolation.stackOf(error));
           }
         });
   }
@@ -199,7 +199,7 @@ final class ApplyLoop {
     try {
       isWhole = machine.loadSnapshot(snapshot.directory());
     } catch (RuntimeException e) {
-      site.world().broken(Invariant.NO_REPLICA_FAILS, site.name() + ": " + Broken.stackOf(e));
+      site.world().broken(Invariant.NO_REPLICA_FAILS, site.name() + ": " + InvariantViolation.stackOf(e));
     }
     site.world()
         .require(
@@ -288,7 +288,7 @@ final class ApplyLoop {
 
     @Override
     public @Nullable Proposal proposal() {
-      Leadership leadership = raft.leadership();
+      LeaderState leadership = raft.leadership();
       Proposal proposal = leadership == null ? null : leadership.take(index);
       return proposal == null ? null : JudgedProposal.of(site, reference, index, proposal);
     }

@@ -7,8 +7,8 @@ import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadResult;
-import io.quorate.system.history.Action;
-import io.quorate.system.history.Result;
+import io.quorate.system.workload.history.Action;
+import io.quorate.system.workload.history.Result;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -59,10 +59,10 @@ final class BatchCall {
   }
 
   private static BatchOperation operation(Part part) {
-    byte[] key = Keys.bytes(part.key());
+    byte[] key = SimulatedKeys.bytes(part.key());
     if (part.action() instanceof Action.Put put) {
       return new BatchOperation.Put(
-          key, Keys.bytes(put.value()), Condition.ALWAYS, Lifetime.FOREVER);
+          key, SimulatedKeys.bytes(put.value()), Condition.ALWAYS, Lifetime.FOREVER);
     }
     return part.action().isRead()
         ? new BatchOperation.Get(key)
@@ -78,11 +78,11 @@ final class BatchCall {
 
   private Result result(Object answer) {
     if (answer instanceof Outcome outcome) {
-      return Answers.of(outcome);
+      return ClientResults.of(outcome);
     }
     return answer instanceof ReadResult read
-        ? Answers.of(read)
-        : Answers.of(world, (Throwable) answer);
+        ? ClientResults.of(read)
+        : ClientResults.of(world, (Throwable) answer);
   }
 
   private void record(Part part, long called, Result result) {

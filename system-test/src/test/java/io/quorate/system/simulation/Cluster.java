@@ -14,8 +14,8 @@ final class Cluster {
   static final List<String> GROUPS = List.of("g1", "g2");
 
   private final World world;
-  private final Weather weather;
-  private final Network network;
+  private final FaultRates weather;
+  private final SimulatedNetwork network;
   private final Mistake mistake;
   private final boolean movesShards;
   private final boolean usesMapDb;
@@ -26,9 +26,9 @@ final class Cluster {
 
   Cluster(World world, Mistake mistake, boolean usesMapDb, Path home) {
     this.world = world;
-    this.weather = Weather.drawn(world);
+    this.weather = FaultRates.drawn(world);
     this.movesShards = world.chance(500);
-    this.network = new Network(world, weather);
+    this.network = new SimulatedNetwork(world, weather);
     this.mistake = mistake;
     this.usesMapDb = usesMapDb;
     GROUPS.forEach(group -> references.put(group, new ReferenceGroup(world, group)));
@@ -44,11 +44,11 @@ final class Cluster {
     return world;
   }
 
-  Weather weather() {
+  FaultRates weather() {
     return weather;
   }
 
-  Network network() {
+  SimulatedNetwork network() {
     return network;
   }
 
@@ -116,7 +116,7 @@ final class Cluster {
   }
 
   /** Brings a message between nodes late, twice, or never. */
-  void deliver(String from, String to, RaftMessage message) {
+  void deliver(String from, String to, ReplicaMessage message) {
     if (network.loses(from, to)) {
       return;
     }
@@ -126,7 +126,7 @@ final class Cluster {
     }
   }
 
-  private void receive(String to, RaftMessage message) {
+  private void receive(String to, ReplicaMessage message) {
     node(to).receive(message);
   }
 

@@ -33,7 +33,7 @@ final class GatewayCalls implements NodeClient {
 
   private final Cluster cluster;
   private final World world;
-  private final Network network;
+  private final SimulatedNetwork network;
   private final Actor process;
   private final Set<Call> open = new LinkedHashSet<>();
 

@@ -34,7 +34,7 @@ final class PagedScan {
     this.client = client;
     this.world = client.world();
     String prefix = List.of("", "a", "b").get(world.below(3));
-    this.range = ScanRange.ofPrefix(Keys.bytes(prefix), false, world.chance(300));
+    this.range = ScanRange.ofPrefix(SimulatedKeys.bytes(prefix), false, world.chance(300));
     this.limit = 1 + world.below(6);
   }
 
@@ -59,7 +59,7 @@ final class PagedScan {
               ? Scanner.begin(gateway.dispatcher(), client.tenantAtGateway(), range, false)
               : Scanner.resume(gateway.dispatcher(), client.tenantId(), range, false, from);
     } catch (QuorateException e) {
-      Answers.of(world, e);
+      ClientResults.of(world, e);
       client.next();
       return;
     }
@@ -79,7 +79,7 @@ final class PagedScan {
                     answer,
                     it -> {
                       if (it.failed()) {
-                        Answers.of(world, it.cause());
+                        ClientResults.of(world, it.cause());
                         client.next();
                       } else {
                         took(scanner, groups, it.result());

@@ -2,7 +2,7 @@ package io.quorate.system.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.system.cluster.LongTest;
+import io.quorate.system.harness.LongTest;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -106,7 +106,7 @@ final class PlantedMistakesTest {
     for (long seed = firstSeed; seed < firstSeed + withinSeeds; seed++) {
       try {
         Simulation.run(seed, mistake, home, null);
-      } catch (Broken broken) {
+      } catch (InvariantViolation broken) {
         System.out.printf("%s: %s, with seed %d%n", mistake, broken.invariant(), seed);
         assertThat(by).contains(broken.invariant());
         return;
@@ -124,10 +124,10 @@ final class PlantedMistakesTest {
 
   @Test
   void aBrokenRunSaysHowToSeeItAgain() {
-    Broken broken = null;
+    InvariantViolation broken = null;
     try {
       Simulation.run(1, Mistake.SKIPPED_ENTRY, home, null);
-    } catch (Broken e) {
+    } catch (InvariantViolation e) {
       broken = e;
     }
     assertThat(broken)

@@ -3,9 +3,9 @@ package io.quorate.system.simulation;
 import io.quorate.gateway.batch.WriteOrigin;
 import io.quorate.gateway.scan.ScanRange;
 import io.quorate.proto.op.Outcome;
-import io.quorate.system.history.Action;
-import io.quorate.system.history.Result;
 import io.quorate.system.simulation.ReferenceState.Place;
+import io.quorate.system.workload.history.Action;
+import io.quorate.system.workload.history.Result;
 
 /**
  * A prefix's deletion, shard by shard in small steps. Which keys a step took it does not tell: in
@@ -47,7 +47,7 @@ final class RangeDeletion {
               record(shard, called, new Result.Unknown("the gateway ended"));
               client.next();
             });
-    ScanRange range = ScanRange.ofPrefix(Keys.bytes(prefix), true, false);
+    ScanRange range = ScanRange.ofPrefix(SimulatedKeys.bytes(prefix), true, false);
     gateway
         .dispatcher()
         .deleteRange(
@@ -73,8 +73,8 @@ final class RangeDeletion {
                       } else {
                         Result result =
                             it.succeeded()
-                                ? Answers.of(it.result())
-                                : Answers.of(world, it.cause());
+                                ? ClientResults.of(it.result())
+                                : ClientResults.of(world, it.cause());
                         record(shard, called, result);
                         client.next();
                       }
@@ -82,7 +82,7 @@ final class RangeDeletion {
   }
 
   private void record(int shard, long called, Result result) {
-    for (String key : Keys.of(new Place(client.tenantId(), shard))) {
+    for (String key : SimulatedKeys.of(new Place(client.tenantId(), shard))) {
       if (key.startsWith(prefix)) {
         client.record(key, new Action.Delete(), called, result);
       }

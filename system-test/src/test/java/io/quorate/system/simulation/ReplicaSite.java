@@ -5,7 +5,7 @@ import java.util.List;
 /** Where a replica runs, and what it shares with the others of its run. */
 record ReplicaSite(
     World world,
-    Weather weather,
+    FaultRates weather,
     Actor process,
     Post post,
     Mistake mistake,
@@ -15,7 +15,7 @@ record ReplicaSite(
 
   /** Brings messages to other nodes, perhaps. */
   interface Post {
-    void send(String to, RaftMessage message);
+    void send(String to, ReplicaMessage message);
   }
 
   int majority() {
@@ -30,7 +30,7 @@ record ReplicaSite(
     return nodeId + "/" + groupId;
   }
 
-  void send(String to, RaftMessage message) {
+  void send(String to, ReplicaMessage message) {
     post.send(to, message);
   }
 

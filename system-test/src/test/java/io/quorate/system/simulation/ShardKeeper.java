@@ -3,11 +3,11 @@ package io.quorate.system.simulation;
 import static io.quorate.system.simulation.World.MS;
 
 import io.quorate.storage.command.Command;
-import io.quorate.system.history.Action;
-import io.quorate.system.history.Operation;
-import io.quorate.system.history.Recorder;
-import io.quorate.system.history.Result;
 import io.quorate.system.simulation.ReferenceState.Place;
+import io.quorate.system.workload.history.Action;
+import io.quorate.system.workload.history.Operation;
+import io.quorate.system.workload.history.Recorder;
+import io.quorate.system.workload.history.Result;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -138,11 +138,11 @@ final class ShardKeeper {
         .state()
         .at(done.place(), "", "", Long.MAX_VALUE)
         .forEach(row -> present.add(row.key()));
-    for (String key : Keys.of(done.place())) {
+    for (String key : SimulatedKeys.of(done.place())) {
       history.add(
           new Operation(
               MOVER,
-              Keys.named(done.place().tenantId(), key),
+              SimulatedKeys.named(done.place().tenantId(), key),
               new Action.Delete(),
               done.beganNanos(),
               world.nowNanos(),

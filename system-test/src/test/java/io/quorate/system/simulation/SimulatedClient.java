@@ -9,11 +9,11 @@ import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.RequestId;
-import io.quorate.system.history.Action;
-import io.quorate.system.history.Operation;
-import io.quorate.system.history.Recorder;
-import io.quorate.system.history.Result;
 import io.quorate.system.simulation.ReferenceState.Place;
+import io.quorate.system.workload.history.Action;
+import io.quorate.system.workload.history.Operation;
+import io.quorate.system.workload.history.Recorder;
+import io.quorate.system.workload.history.Result;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.Map;
@@ -29,14 +29,14 @@ final class SimulatedClient {
   private final int tenantId;
   private long requests;
   private final Recorder history;
-  private final Floors floors;
+  private final RevisionFloors floors;
   private final Actor process;
   private final Map<String, Long> seen = new HashMap<>();
   private int left;
   private int values;
 
   SimulatedClient(
-      Cluster cluster, int id, int tenantId, int operations, Recorder history, Floors floors) {
+      Cluster cluster, int id, int tenantId, int operations, Recorder history, RevisionFloors floors) {
     this.cluster = cluster;
     this.world = cluster.world();
     this.id = id;
@@ -64,7 +64,7 @@ final class SimulatedClient {
     return tenantId;
   }
 
-  Floors floors() {
+  RevisionFloors floors() {
     return floors;
   }
 
@@ -90,7 +90,7 @@ final class SimulatedClient {
       case 15, 16 -> new PagedScan(this).start();
       case 17 -> new BatchCall(this).start();
       case 18 -> rare();
-      case 19, 20, 21 -> new EndingKeys(this).start();
+      case 19, 20, 21 -> new ExpiryCalls(this).start();
       default -> readStale(key);
     }
   }
@@ -133,7 +133,7 @@ final class SimulatedClient {
   }
 
   String key() {
-    return Keys.ALL.get(world.below(Keys.ALL.size()));
+    return SimulatedKeys.ALL.get(world.below(SimulatedKeys.ALL.size()));
   }
 
   /** Names its tenant, so that a stranger's is known at sight. */
@@ -159,11 +159,11 @@ final class SimulatedClient {
     SimulatedGateway gateway = gateway();
     long called = world.nowNanos();
     long timeout = timeoutNanos();
-    Place place = Keys.placeOf(tenantId, key);
+    Place place = SimulatedKeys.placeOf(tenantId, key);
     long floor = floors.of(place);
     CallWatch watch = new CallWatch(world, process, gateway, "get", timeout, done);
     Future<ReadResult> future =
-        gateway.dispatcher().get(tenantId, Keys.bytes(key), 0, false, false, called + timeout);
+        gateway.dispatcher().get(tenantId, SimulatedKeys.bytes(key), 0, false, false, called + timeout);
     gateway.counts(tenantId, future);
     future.onComplete(
         answer ->
@@ -171,7 +171,7 @@ final class SimulatedClient {
                 answer,
                 it -> {
                   Result result =
-                      it.succeeded() ? Answers.of(it.result()) : Answers.of(world, it.cause());
+                      it.succeeded() ? ClientResults.of(it.result()) : ClientResults.of(world, it.cause());
                   if (it.result() instanceof ReadResult.Absent absent) {
                     floors.told(place, floor, absent.revision());
                   }
@@ -186,15 +186,15 @@ final class SimulatedClient {
     CallWatch watch = new CallWatch(world, process, gateway, "stale get", timeout, this::next);
     gateway
         .dispatcher()
-        .get(tenantId, Keys.bytes(key), 0, false, true, world.nowNanos() + timeout)
+        .get(tenantId, SimulatedKeys.bytes(key), 0, false, true, world.nowNanos() + timeout)
         .onComplete(
             answer ->
                 watch.answered(
                     answer,
                     it -> {
                       if (it.failed()) {
-                        Answers.of(world, it.cause());
-                      } else if (Answers.of(it.result()) instanceof Result.Found found) {
+                        ClientResults.of(world, it.cause());
+                      } else if (ClientResults.of(it.result()) instanceof Result.Found found) {
                         requireOwn(found.value());
                       }
                       next();
@@ -205,7 +205,7 @@ final class SimulatedClient {
     SimulatedGateway gateway = gateway();
     long called = world.nowNanos();
     long timeout = timeoutNanos();
-    Place place = Keys.placeOf(tenantId, key);
+    Place place = SimulatedKeys.placeOf(tenantId, key);
     long floor = floors.of(place);
     CallWatch watch =
         new CallWatch(
@@ -226,7 +226,7 @@ final class SimulatedClient {
                 answer,
                 it -> {
                   Result result =
-                      it.succeeded() ? Answers.of(it.result()) : Answers.of(world, it.cause());
+                      it.succeeded() ? ClientResults.of(it.result()) : ClientResults.of(world, it.cause());
                   if (it.result() instanceof Outcome.Deleted deleted) {
                     floors.told(place, floor, deleted.revision());
                   }
@@ -240,12 +240,12 @@ final class SimulatedClient {
 
   private Future<Outcome> send(Dispatcher dispatcher, String key, Action action, long deadline) {
     return action instanceof Action.Delete
-        ? dispatcher.delete(origin(), Condition.ALWAYS, Keys.bytes(key), deadline)
+        ? dispatcher.delete(origin(), Condition.ALWAYS, SimulatedKeys.bytes(key), deadline)
         : dispatcher.put(
             origin(),
             conditionOf(action),
-            Keys.bytes(key),
-            Keys.bytes(valueOf(action)),
+            SimulatedKeys.bytes(key),
+            SimulatedKeys.bytes(valueOf(action)),
             Lifetime.FOREVER,
             deadline);
   }
@@ -283,7 +283,7 @@ final class SimulatedClient {
     } else if (result instanceof Result.ConditionFailed failed && failed.currentRevision() > 0) {
       seen.put(key, failed.currentRevision());
     }
-    String name = Keys.named(tenantId, key);
+    String name = SimulatedKeys.named(tenantId, key);
     world.note(process.id(), action.getClass().getSimpleName(), name + " " + result, 0);
     history.add(new Operation(id, name, action, called, world.nowNanos(), result));
   }

@@ -160,11 +160,11 @@ final class SimulatedNode {
     }
   }
 
-  private void send(String to, RaftMessage message) {
+  private void send(String to, ReplicaMessage message) {
     cluster.deliver(id, to, message);
   }
 
-  void receive(RaftMessage message) {
+  void receive(ReplicaMessage message) {
     SimulatedReplica replica = replicas.get(message.groupId());
     if (isUp() && replica != null) {
       replica.raft().receive(message);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A model of one Raft replica behind the product's own port: elections here, the leader's part in
- * {@link Leadership}, what is committed in {@link ApplyLoop}. As small as Raft can be (Ongaro and
+ * {@link LeaderState}, what is committed in {@link ApplyLoop}. As small as Raft can be (Ongaro and
  * Ousterhout, 2014, figure 2), since what is tested is what stands on it.
  */
 final class SimulatedRaft implements RaftReplica {
@@ -33,7 +33,7 @@ final class SimulatedRaft implements RaftReplica {
   private final Set<String> votes = new HashSet<>();
   private Role role = Role.FOLLOWER;
   private @Nullable String leader;
-  private @Nullable Leadership leadership;
+  private @Nullable LeaderState leadership;
   private long heardAtNanos;
   private long patienceNanos;
 
@@ -62,7 +62,7 @@ final class SimulatedRaft implements RaftReplica {
     return applying;
   }
 
-  @Nullable Leadership leadership() {
+  @Nullable LeaderState leadership() {
     return leadership;
   }
 
@@ -103,12 +103,12 @@ final class SimulatedRaft implements RaftReplica {
     for (String peer : site.peers()) {
       site.send(
           peer,
-          new RaftMessage.VoteRequest(
+          new ReplicaMessage.VoteRequest(
               site.groupId(), site.nodeId(), disk.term, disk.lastIndex(), disk.lastTerm()));
     }
   }
 
-  void receive(RaftMessage message) {
+  void receive(ReplicaMessage message) {
     if (closed) {
       return;
     }
@@ -117,24 +117,24 @@ final class SimulatedRaft implements RaftReplica {
       disk.votedFor = null;
       follow(null, "a newer term");
     }
-    if (message instanceof RaftMessage.VoteRequest request) {
+    if (message instanceof ReplicaMessage.VoteRequest request) {
       vote(request);
-    } else if (message instanceof RaftMessage.Vote vote) {
+    } else if (message instanceof ReplicaMessage.Vote vote) {
       count(vote);
-    } else if (message instanceof RaftMessage.Append append) {
+    } else if (message instanceof ReplicaMessage.Append append) {
       append(append);
-    } else if (message instanceof RaftMessage.AppendReply reply) {
+    } else if (message instanceof ReplicaMessage.AppendReply reply) {
       if (leadership != null && reply.term() == disk.term) {
         leadership.replied(reply);
       }
-    } else if (message instanceof RaftMessage.Install install) {
+    } else if (message instanceof ReplicaMessage.Install install) {
       install(install);
-    } else if (message instanceof RaftMessage.TimeoutNow now && now.term() == disk.term) {
+    } else if (message instanceof ReplicaMessage.TimeoutNow now && now.term() == disk.term) {
       campaign();
     }
   }
 
-  private void vote(RaftMessage.VoteRequest request) {
+  private void vote(ReplicaMessage.VoteRequest request) {
     boolean isUpToDate =
         request.lastTerm() > disk.lastTerm()
             || (request.lastTerm() == disk.lastTerm() && request.lastIndex() >= disk.lastIndex());
@@ -145,10 +145,10 @@ final class SimulatedRaft implements RaftReplica {
       hear();
     }
     site.send(
-        request.from(), new RaftMessage.Vote(site.groupId(), site.nodeId(), disk.term, granted));
+        request.from(), new ReplicaMessage.Vote(site.groupId(), site.nodeId(), disk.term, granted));
   }
 
-  private void count(RaftMessage.Vote vote) {
+  private void count(ReplicaMessage.Vote vote) {
     if (role == Role.CANDIDATE && vote.term() == disk.term && vote.granted()) {
       votes.add(vote.from());
       if (votes.size() >= site.majority()) {
@@ -156,7 +156,7 @@ final class SimulatedRaft implements RaftReplica {
         leader = site.nodeId();
         site.note("leads", "", disk.term);
         applying.elected(disk.term);
-        leadership = new Leadership(site, disk, this);
+        leadership = new LeaderState(site, disk, this);
         leadership.begin();
       }
     }
@@ -167,7 +167,7 @@ final class SimulatedRaft implements RaftReplica {
     verifiedIndex = newLeader == null ? 0 : verifiedIndex;
     leader = newLeader;
     role = Role.FOLLOWER;
-    Leadership ended = leadership;
+    LeaderState ended = leadership;
     if (ended != null) {
       leadership = null;
       site.note("leads no more", why, disk.term);
@@ -183,7 +183,7 @@ final class SimulatedRaft implements RaftReplica {
     }
   }
 
-  private void append(RaftMessage.Append append) {
+  private void append(ReplicaMessage.Append append) {
     if (append.term() < disk.term) {
       reply(append, false, 0);
       return;
@@ -233,7 +233,7 @@ final class SimulatedRaft implements RaftReplica {
   void sync(Runnable done) {
     long upTo = disk.lastIndex();
     long termOfLast = disk.lastTerm();
-    Weather weather = site.weather();
+    FaultRates weather = site.weather();
     long nanos = site.world().between(weather.syncNanos / 4, weather.syncNanos);
     if (site.world().chance(weather.slowSyncPerMille)) {
       nanos += site.world().between(MS, 200 * MS);
@@ -250,14 +250,14 @@ final class SimulatedRaft implements RaftReplica {
             });
   }
 
-  private void reply(RaftMessage.Append append, boolean fits, long lastIndex) {
+  private void reply(ReplicaMessage.Append append, boolean fits, long lastIndex) {
     long match =
         site.mistake() == Mistake.ACKNOWLEDGED_BEFORE_SYNC
             ? verifiedIndex
             : Math.min(verifiedIndex, disk.syncedIndex());
     site.send(
         append.from(),
-        new RaftMessage.AppendReply(
+        new ReplicaMessage.AppendReply(
             site.groupId(),
             site.nodeId(),
             disk.term,
@@ -267,7 +267,7 @@ final class SimulatedRaft implements RaftReplica {
             append.round()));
   }
 
-  private void install(RaftMessage.Install install) {
+  private void install(ReplicaMessage.Install install) {
     if (install.term() < disk.term) {
       return;
     }
@@ -281,7 +281,7 @@ final class SimulatedRaft implements RaftReplica {
           verifiedIndex = Math.max(verifiedIndex, index);
           site.send(
               install.from(),
-              new RaftMessage.AppendReply(
+              new ReplicaMessage.AppendReply(
                   site.groupId(), site.nodeId(), disk.term, true, index, 0, 0));
         });
   }
@@ -293,7 +293,7 @@ final class SimulatedRaft implements RaftReplica {
 
   @Override
   public void propose(byte[] entry, long term, Proposal proposal) {
-    Leadership present = leadership;
+    LeaderState present = leadership;
     applying.proposed(entry);
     if (closed) {
       proposal.rejected(Rejection.SHUTTING_DOWN, "closed");
@@ -308,7 +308,7 @@ final class SimulatedRaft implements RaftReplica {
 
   @Override
   public void readIndex(ReadCallback callback) {
-    Leadership present = leadership;
+    LeaderState present = leadership;
     if (present == null || !isLeader()) {
       callback.failed(Rejection.NOT_LEADER, "simulated");
     } else if (site.mistake() == Mistake.READ_WITHOUT_ROUND) {
@@ -320,7 +320,7 @@ final class SimulatedRaft implements RaftReplica {
 
   @Override
   public boolean isLeader() {
-    Leadership present = leadership;
+    LeaderState present = leadership;
     return present != null && applying.appliedIndex() >= present.firstOwnIndex();
   }
 
@@ -356,7 +356,7 @@ final class SimulatedRaft implements RaftReplica {
     if (leadership == null || targetNodeId == null) {
       return CompletableFuture.failedFuture(new IllegalStateException("not the leader"));
     }
-    site.send(targetNodeId, new RaftMessage.TimeoutNow(site.groupId(), site.nodeId(), disk.term));
+    site.send(targetNodeId, new ReplicaMessage.TimeoutNow(site.groupId(), site.nodeId(), disk.term));
     return CompletableFuture.completedFuture(targetNodeId);
   }
 

@@ -90,7 +90,7 @@ final class SimulatedWatcher implements SimulatedStream.Reader {
     this.tenantId = tenantId;
     this.prefix = List.of("", "a", "b").get(world.below(3));
     ChangeFilter filter = new ChangeFilter(true, true, world.chance(500));
-    this.keys = WatchedKeys.ofPrefix(tenantId, Keys.bytes(prefix), filter);
+    this.keys = WatchedKeys.ofPrefix(tenantId, SimulatedKeys.bytes(prefix), filter);
     open();
   }
 
@@ -163,7 +163,7 @@ final class SimulatedWatcher implements SimulatedStream.Reader {
     if (failure instanceof QuorateException error) {
       judge(error);
     } else {
-      world.broken(Invariant.NOTHING_ELSE_IS_THROWN, Broken.stackOf(failure));
+      world.broken(Invariant.NOTHING_ELSE_IS_THROWN, InvariantViolation.stackOf(failure));
     }
   }
 
@@ -260,6 +260,6 @@ final class SimulatedWatcher implements SimulatedStream.Reader {
     Span present = span;
     return present != null
         && stream != null
-        && WatchJudgement.isWhole(cluster, keeper, this, present);
+        && WatchChecks.isWhole(cluster, keeper, this, present);
   }
 }

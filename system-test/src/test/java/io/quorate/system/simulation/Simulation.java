@@ -2,8 +2,8 @@ package io.quorate.system.simulation;
 
 import static io.quorate.system.simulation.World.MS;
 
-import io.quorate.system.history.Operation;
-import io.quorate.system.history.Recorder;
+import io.quorate.system.workload.history.Operation;
+import io.quorate.system.workload.history.Recorder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -38,7 +38,7 @@ final class Simulation {
   private final List<SimulatedWatcher> watchers = new ArrayList<>();
   private final Cluster cluster;
   private final ShardKeeper keeper;
-  private final Fate fate;
+  private final FaultInjector fate;
 
   /** What a run was like. */
   record Report(long traceHash, int steps, List<Operation> history, long virtualNanos) {}
@@ -50,12 +50,12 @@ final class Simulation {
     boolean usesMapDb = mistake == Mistake.NONE && Math.floorMod(seed, MAP_DB_EVERY) == 17;
     this.cluster = new Cluster(world, mistake, usesMapDb, home);
     this.keeper = new ShardKeeper(cluster, history);
-    this.fate = new Fate(cluster, keeper);
+    this.fate = new FaultInjector(cluster, keeper);
     for (int i = 0; i < WATCHERS; i++) {
       int tenantId = Catalog.TENANTS.get(i % Catalog.TENANTS.size());
       watchers.add(new SimulatedWatcher(cluster, keeper, i, tenantId));
     }
-    Floors floors = new Floors(world);
+    RevisionFloors floors = new RevisionFloors(world);
     for (int i = 0; i < CLIENTS; i++) {
       int tenantId = Catalog.TENANTS.get(i % Catalog.TENANTS.size());
       clients.add(new SimulatedClient(cluster, i, tenantId, OPERATIONS, history, floors));
@@ -67,7 +67,7 @@ final class Simulation {
    *
    * @param parent of the run's files, which are removed
    * @param listener gets the trace as it grows; null for none
-   * @throws Broken when an invariant is
+   * @throws InvariantViolation when an invariant is
    */
   static Report run(long seed, Mistake mistake, Path parent, @Nullable Consumer<String> listener) {
     Path home = parent.resolve("seed-" + seed);
@@ -90,13 +90,13 @@ final class Simulation {
     world.require(
         isCalm(), Invariant.REPLICAS_CONVERGE, () -> "not calm after " + CALM_NANOS / MS + " ms");
     if (world.breach() == null) {
-      Judgement.of(world, cluster, history.all());
-      watchers.forEach(watcher -> WatchJudgement.of(world, cluster, keeper, watcher));
+      FinalChecks.of(world, cluster, history.all());
+      watchers.forEach(watcher -> WatchChecks.of(world, cluster, keeper, watcher));
     }
     World.Breach breach = world.breach();
     cluster.nodes().forEach(node -> node.crash(false));
     if (breach != null) {
-      throw new Broken(seed, breach, trace);
+      throw new InvariantViolation(seed, breach, trace);
     }
     return new Report(trace.hash(), trace.steps(), history.all(), world.nowNanos());
   }

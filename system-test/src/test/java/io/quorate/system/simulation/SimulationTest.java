@@ -2,8 +2,8 @@ package io.quorate.system.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.system.cluster.LongTest;
-import io.quorate.system.history.Result;
+import io.quorate.system.harness.LongTest;
+import io.quorate.system.workload.history.Result;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;

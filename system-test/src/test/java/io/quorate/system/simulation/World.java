@@ -82,7 +82,7 @@ final class World {
     try {
       task.run();
     } catch (RuntimeException | AssertionError e) {
-      broken(Invariant.NOTHING_ELSE_IS_THROWN, Broken.stackOf(e));
+      broken(Invariant.NOTHING_ELSE_IS_THROWN, InvariantViolation.stackOf(e));
     }
   }
 

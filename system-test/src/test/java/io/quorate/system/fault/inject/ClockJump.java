@@ -4,12 +4,12 @@ import java.time.Duration;
 
 /** The wall clock of a node, or of a gateway, jumps while it runs, and jumps back. */
 final class ClockJump implements Fault {
-  private final Scene scene;
+  private final FaultContext scene;
   private final Pause.Choice choice;
   private final Duration jump;
   private String victim = "";
 
-  ClockJump(Scene scene, Pause.Choice choice, Duration jump) {
+  ClockJump(FaultContext scene, Pause.Choice choice, Duration jump) {
     this.scene = scene;
     this.choice = choice;
     this.jump = jump;

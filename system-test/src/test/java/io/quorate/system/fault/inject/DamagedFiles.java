@@ -1,8 +1,8 @@
 package io.quorate.system.fault.inject;
 
-import io.quorate.system.cluster.AdminApi;
-import io.quorate.system.damage.FileDamage;
-import io.quorate.system.damage.NodeFiles;
+import io.quorate.system.fault.damage.FileDamage;
+import io.quorate.system.fault.damage.NodeFiles;
+import io.quorate.system.harness.AdminApi;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,24 +16,24 @@ final class DamagedFiles implements Fault {
     List<Path> of(NodeFiles files, String group) throws IOException;
   }
 
-  private final Scene scene;
+  private final FaultContext scene;
   private final boolean isCleanStop;
   private final Choice choice;
   private String victim = "";
 
-  private DamagedFiles(Scene scene, boolean isCleanStop, Choice choice) {
+  private DamagedFiles(FaultContext scene, boolean isCleanStop, Choice choice) {
     this.scene = scene;
     this.isCleanStop = isCleanStop;
     this.choice = choice;
   }
 
   /** Stores are only used again after a clean stop. */
-  static DamagedFiles stores(Scene scene) {
+  static DamagedFiles stores(FaultContext scene) {
     return new DamagedFiles(scene, true, NodeFiles::store);
   }
 
   /** Snapshots are only used when the stores are not, as after a kill. */
-  static DamagedFiles snapshots(Scene scene) {
+  static DamagedFiles snapshots(FaultContext scene) {
     return new DamagedFiles(scene, false, NodeFiles::snapshot);
   }
 

@@ -1,10 +1,10 @@
 package io.quorate.system.fault.inject;
 
-import static io.quorate.system.cluster.Await.PATIENCE;
+import static io.quorate.system.harness.Await.PATIENCE;
 
-import io.quorate.system.cluster.AdminApi;
-import io.quorate.system.cluster.Await;
-import io.quorate.system.cluster.ServerProcess;
+import io.quorate.system.harness.AdminApi;
+import io.quorate.system.harness.Await;
+import io.quorate.system.harness.ServerProcess;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -14,24 +14,24 @@ import java.util.Optional;
  * or ends. Healing makes the disk good and starts the node again.
  */
 final class DiskError implements Fault {
-  private final Scene scene;
+  private final FaultContext scene;
   private final String calls;
   private final String error;
   private String victim = "";
   private Tracer tracer;
 
-  private DiskError(Scene scene, String calls, String error) {
+  private DiskError(FaultContext scene, String calls, String error) {
     this.scene = scene;
     this.calls = calls;
     this.error = error;
   }
 
-  static DiskError ofSyncs(Scene scene) {
+  static DiskError ofSyncs(FaultContext scene) {
     return new DiskError(scene, "fdatasync,fsync", "EIO");
   }
 
   /** Positioned writes only: they go to files, never to sockets. */
-  static DiskError ofWrites(Scene scene) {
+  static DiskError ofWrites(FaultContext scene) {
     return new DiskError(scene, "pwrite64,pwritev", "EIO");
   }
 

@@ -1,6 +1,6 @@
 package io.quorate.system.fault.inject;
 
-import io.quorate.system.fault.net.Shape;
+import io.quorate.system.harness.net.Shape;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -73,14 +73,14 @@ public enum FaultKind {
       scene -> new Pause(scene, scene::takeGateway)),
   ROLLING_RESTART(
       "rolling restart", "SIGTERM, one after the other", Medium.PROCESS, 0, 1, RollingRestart::new),
-  PARTITION("partition", "nftables", Medium.NETWORK, 1_000, 8_000, Cut::partition),
-  ONE_WAY_PARTITION("one-way partition", "nftables", Medium.NETWORK, 1_000, 8_000, Cut::oneWay),
-  BRIDGE("bridge", "nftables", Medium.NETWORK, 1_000, 8_000, Cut::bridge),
+  PARTITION("partition", "nftables", Medium.NETWORK, 1_000, 8_000, Partition::partition),
+  ONE_WAY_PARTITION("one-way partition", "nftables", Medium.NETWORK, 1_000, 8_000, Partition::oneWay),
+  BRIDGE("bridge", "nftables", Medium.NETWORK, 1_000, 8_000, Partition::bridge),
   ISOLATED_LEADER(
-      "leader without followers", "nftables", Medium.NETWORK, 1_000, 8_000, Cut::isolatedLeader),
+      "leader without followers", "nftables", Medium.NETWORK, 1_000, 8_000, Partition::isolatedLeader),
   GATEWAY_FROM_NODE(
-      "gateway without one node", "nftables", Medium.NETWORK, 1_000, 8_000, Cut::gatewayFromNode),
-  LOSS("lost packets", "nftables, at random", Medium.NETWORK, 2_000, 8_000, Cut::loss),
+      "gateway without one node", "nftables", Medium.NETWORK, 1_000, 8_000, Partition::gatewayFromNode),
+  LOSS("lost packets", "nftables, at random", Medium.NETWORK, 2_000, 8_000, Partition::loss),
   DELAY(
       "late packets",
       "a TUN device",
@@ -144,37 +144,37 @@ public enum FaultKind {
       Medium.PROCESS,
       0,
       1,
-      MembershipChange::moreVotersAndBack),
+      MembershipFault::moreVotersAndBack),
   LEADER_REPLACED(
       "a leader's replica moved",
       "the admin routes, and SIGKILL",
       Medium.PROCESS,
       0,
       1,
-      MembershipChange::leaderReplaced),
+      MembershipFault::leaderReplaced),
   NODE_DRAINED(
       "a node drained",
       "the admin routes, and SIGKILL",
       Medium.PROCESS,
       0,
       1,
-      MembershipChange::nodeDrained),
+      MembershipFault::nodeDrained),
   NODE_REPLACED(
       "a dead node's replicas moved",
       "SIGKILL, and the admin routes",
       Medium.PROCESS,
       0,
       1,
-      MembershipChange::deadNodeReplaced),
+      MembershipFault::deadNodeReplaced),
   NODES_RESTARTED(
       "nodes restarted in turn",
       "the admin route, and SIGTERM",
       Medium.PROCESS,
       0,
       1,
-      MembershipChange::nodesRestarted),
-  SLOW_CLIENTS("slow clients", "sockets", Medium.REQUESTS, 2_000, 6_000, Crowd::slow),
-  FLOOD("flood of connections", "sockets", Medium.REQUESTS, 2_000, 6_000, Crowd::flood);
+      MembershipFault::nodesRestarted),
+  SLOW_CLIENTS("slow clients", "sockets", Medium.REQUESTS, 2_000, 6_000, ConnectionFlood::slow),
+  FLOOD("flood of connections", "sockets", Medium.REQUESTS, 2_000, 6_000, ConnectionFlood::flood);
 
   /** What is attacked. Faults of one medium never overlap: one's end would end the other. */
   public enum Medium {
@@ -192,7 +192,7 @@ public enum FaultKind {
   private final int mostMs;
 
   @SuppressWarnings("ImmutableEnumChecker") // makers hold no state
-  private final Function<Scene, Fault> maker;
+  private final Function<FaultContext, Fault> maker;
 
   FaultKind(
       String label,
@@ -200,7 +200,7 @@ public enum FaultKind {
       Medium medium,
       int leastMs,
       int mostMs,
-      Function<Scene, Fault> maker) {
+      Function<FaultContext, Fault> maker) {
     this.label = label;
     this.means = means;
     this.medium = medium;
@@ -227,7 +227,7 @@ public enum FaultKind {
     return Duration.ofMillis(leastMs + random.nextInt(mostMs - leastMs + 1));
   }
 
-  public Fault in(Scene scene) {
+  public Fault in(FaultContext scene) {
     return maker.apply(scene);
   }
 }

@@ -2,10 +2,10 @@ package io.quorate.system.fault.inject;
 
 /** The disk of one node has no byte left; healing makes room, and starts the node if it ended. */
 final class FullDisk implements Fault {
-  private final Scene scene;
+  private final FaultContext scene;
   private String victim = "";
 
-  FullDisk(Scene scene) {
+  FullDisk(FaultContext scene) {
     this.scene = scene;
   }
 

@@ -1,7 +1,7 @@
 package io.quorate.system.fault.inject;
 
-import io.quorate.system.fault.net.Network;
-import io.quorate.system.fault.net.NetworkedCluster;
+import io.quorate.system.harness.net.Network;
+import io.quorate.system.harness.net.NetworkedCluster;
 import java.util.List;
 
 /** SIGKILL, all victims at once; healing starts them again. */
@@ -12,7 +12,7 @@ final class Kill implements Fault {
     List<String> victims() throws InterruptedException, NoVictimException;
   }
 
-  private final Scene scene;
+  private final FaultContext scene;
   private final Choice choice;
 
   /** Whether the machine is gone too: nobody is told, ports do not refuse. */
@@ -20,7 +20,7 @@ final class Kill implements Fault {
 
   private List<String> victims = List.of();
 
-  Kill(Scene scene, Choice choice, boolean isSilent) {
+  Kill(FaultContext scene, Choice choice, boolean isSilent) {
     this.scene = scene;
     this.choice = choice;
     this.isSilent = isSilent;

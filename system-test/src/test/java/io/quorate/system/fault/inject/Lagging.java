@@ -1,6 +1,6 @@
 package io.quorate.system.fault.inject;
 
-import io.quorate.system.cluster.AdminApi;
+import io.quorate.system.harness.AdminApi;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,11 +11,11 @@ import java.util.Map;
  * snapshots when it comes back.
  */
 final class Lagging implements Fault {
-  private final Scene scene;
+  private final FaultContext scene;
   private final Map<String, Long> indexes = new HashMap<>();
   private String victim = "";
 
-  Lagging(Scene scene) {
+  Lagging(FaultContext scene) {
     this.scene = scene;
   }
 

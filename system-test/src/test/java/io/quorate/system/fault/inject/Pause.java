@@ -8,11 +8,11 @@ final class Pause implements Fault {
     String victim() throws InterruptedException, NoVictimException;
   }
 
-  private final Scene scene;
+  private final FaultContext scene;
   private final Choice choice;
   private String victim = "";
 
-  Pause(Scene scene, Choice choice) {
+  Pause(FaultContext scene, Choice choice) {
     this.scene = scene;
     this.choice = choice;
   }

@@ -2,7 +2,7 @@ package io.quorate.system.fault.inject;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.TokenStore;
-import io.quorate.system.fault.net.NetworkedCluster;
+import io.quorate.system.harness.net.NetworkedCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -4,9 +4,9 @@ import java.util.List;
 
 /** Every node is stopped cleanly and started again, one after the other, then the gateways. */
 final class RollingRestart implements Fault {
-  private final Scene scene;
+  private final FaultContext scene;
 
-  RollingRestart(Scene scene) {
+  RollingRestart(FaultContext scene) {
     this.scene = scene;
   }
 

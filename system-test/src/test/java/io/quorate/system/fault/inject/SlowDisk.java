@@ -4,12 +4,12 @@ import java.util.Locale;
 
 /** Each sync to disk of one node takes long. */
 final class SlowDisk implements Fault {
-  private final Scene scene;
+  private final FaultContext scene;
   private final int delayMs;
   private String victim = "";
   private Tracer tracer;
 
-  SlowDisk(Scene scene, int delayMs) {
+  SlowDisk(FaultContext scene, int delayMs) {
     this.scene = scene;
     this.delayMs = delayMs;
   }

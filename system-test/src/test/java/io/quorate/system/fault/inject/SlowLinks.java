@@ -1,18 +1,18 @@
 package io.quorate.system.fault.inject;
 
-import io.quorate.system.fault.net.Link;
-import io.quorate.system.fault.net.Network;
-import io.quorate.system.fault.net.Shape;
+import io.quorate.system.harness.net.Link;
+import io.quorate.system.harness.net.Network;
+import io.quorate.system.harness.net.Shape;
 import java.util.List;
 import java.util.Set;
 
 /** Packets between one node and the others that come late, out of order, or twice. */
 final class SlowLinks implements Fault {
-  private final Scene scene;
+  private final FaultContext scene;
   private final Shape shape;
   private Set<Link> links = Set.of();
 
-  SlowLinks(Scene scene, Shape shape) {
+  SlowLinks(FaultContext scene, Shape shape) {
     this.scene = scene;
     this.shape = shape;
   }

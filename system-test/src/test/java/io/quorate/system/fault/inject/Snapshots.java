@@ -1,14 +1,14 @@
 package io.quorate.system.fault.inject;
 
-import io.quorate.system.cluster.AdminApi;
+import io.quorate.system.harness.AdminApi;
 import java.io.IOException;
 import java.util.List;
 
 /** Every replica makes a snapshot, under load, and none may be missed. */
 final class Snapshots implements Fault {
-  private final Scene scene;
+  private final FaultContext scene;
 
-  Snapshots(Scene scene) {
+  Snapshots(FaultContext scene) {
     this.scene = scene;
   }
 
@@ -19,7 +19,7 @@ final class Snapshots implements Fault {
   }
 
   /** Makes a snapshot of each group of data on these nodes; returns how many were refused. */
-  static int make(Scene scene, List<String> nodes) throws Exception {
+  static int make(FaultContext scene, List<String> nodes) throws Exception {
     AdminApi admin = scene.cluster().admin(scene.pick(scene.cluster().gatewayIds()));
     int refused = 0;
     for (AdminApi.Group group : scene.dataGroups()) {

@@ -1,8 +1,8 @@
 package io.quorate.system.fault.inject;
 
-import static io.quorate.system.cluster.Await.PATIENCE;
+import static io.quorate.system.harness.Await.PATIENCE;
 
-import io.quorate.system.cluster.Await;
+import io.quorate.system.harness.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,15 +1,15 @@
 package io.quorate.system.fault.inject;
 
-import io.quorate.system.cluster.AdminApi;
+import io.quorate.system.harness.AdminApi;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Every group of data is told to give its leadership to another node. */
 final class Transfers implements Fault {
-  private final Scene scene;
+  private final FaultContext scene;
 
-  Transfers(Scene scene) {
+  Transfers(FaultContext scene) {
     this.scene = scene;
   }
 

@@ -1,0 +1,256 @@
+package io.quorate.system.acceptance.api;
+
+import static io.quorate.system.harness.Await.PATIENCE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.quorate.client.Batch;
+import io.quorate.client.BatchResult;
+import io.quorate.client.KeyValue;
+import io.quorate.client.Kv;
+import io.quorate.client.ProblemDetails;
+import io.quorate.client.PutOptions;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.Transaction;
+import io.quorate.client.TransactionResult;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.op.Condition;
+import io.quorate.system.harness.Await;
+import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.LongTest;
+import io.quorate.system.harness.SharedCluster;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** The Java client's way straight to storage nodes, on a cluster whose operator allows it. */
+final class DirectIT {
+  private static final int COUNTERS = 8;
+  private static final int INCREMENTS = 400;
+  private static final int KILLS = 2;
+
+  private static DevCluster cluster;
+
+  @BeforeAll
+  static void useSharedCluster() {
+    cluster = SharedCluster.get();
+  }
+
+  private static QuorateClient signedIn(QuorateClient.Builder builder) throws IOException {
+    QuorateClient client = builder.timeout(Duration.ofSeconds(60)).build();
+    var unused = client.auth().login("default", "admin", cluster.password());
+    return client;
+  }
+
+  /** A client that goes to nodes already. */
+  private static QuorateClient direct(URI url) throws IOException, InterruptedException {
+    QuorateClient client = signedIn(QuorateClient.builder(url).direct());
+    Await.until(
+        "a node's answer",
+        PATIENCE,
+        () -> {
+          var unused = client.kv().get("direct/warm");
+          return client.directAnswers() > 0 ? Optional.empty() : Optional.of("none yet");
+        });
+    return client;
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(UTF_8);
+  }
+
+  private static ErrorCode refusal(Runnable call) {
+    QuorateException error = catchThrowableOfType(QuorateException.class, call::run);
+    assertThat(error).isNotNull();
+    return error.code();
+  }
+
+  @Test
+  void nodesAndGatewaysSayTheSame() throws Exception {
+    try (QuorateClient direct = direct(cluster.url())) {
+      QuorateClient gateway = signedIn(QuorateClient.builder(cluster.url()));
+      long before = direct.directAnswers();
+      everything(direct.kv(), "direct/a/");
+      long answers = direct.directAnswers() - before;
+      everything(gateway.kv(), "direct/b/");
+      assertThat(answers).as("calls that nodes answered").isGreaterThan(10);
+      assertThat(gateway.kv().get("direct/a/log").map(KeyValue::valueText)).hasValue("one;two;");
+    }
+  }
+
+  private static void everything(Kv kv, String prefix) {
+    byte[] key = bytes(prefix + "k");
+    assertThat(kv.get(key)).isEmpty();
+    assertThat(kv.put(key, bytes("v"), Condition.ABSENT).created()).isTrue();
+    long revision = kv.get(key).orElseThrow().modRevision();
+    assertThat(kv.get(key).map(KeyValue::valueText)).hasValue("v");
+    QuorateException refused =
+        catchThrowableOfType(
+            QuorateException.class, () -> kv.put(key, bytes("w"), Condition.ABSENT));
+    assertThat(refused.code()).isEqualTo(ErrorCode.PRECONDITION_FAILED);
+    assertThat(ProblemDetails.of(refused).orElseThrow().currentRevision()).hasValue(revision);
+    assertThat(kv.increment(bytes(prefix + "n"), 5).count()).isEqualTo(5);
+    assertThat(kv.increment(bytes(prefix + "n"), 2, Condition.EXISTS).count()).isEqualTo(7);
+    QuorateException isThere =
+        catchThrowableOfType(
+            QuorateException.class, () -> kv.increment(bytes(prefix + "n"), 1, Condition.ABSENT));
+    assertThat(isThere.code()).isEqualTo(ErrorCode.PRECONDITION_FAILED);
+    assertThat(ProblemDetails.of(isThere).orElseThrow().currentRevision()).isNotEmpty();
+    assertThat(refusal(() -> kv.increment(key, 1))).isEqualTo(ErrorCode.NOT_A_COUNTER);
+    assertThat(kv.append(prefix + "log", bytes("one;")).version()).isEqualTo(1);
+    assertThat(kv.append(prefix + "log", bytes("two;")).version()).isEqualTo(2);
+    PutOptions nobodys = PutOptions.DEFAULT.endsWith(4_711);
+    assertThat(refusal(() -> kv.put(key, bytes("v"), nobodys)))
+        .isEqualTo(ErrorCode.LEASE_NOT_FOUND);
+    TransactionResult result =
+        kv.commit(
+            Transaction.when()
+                .value(key, bytes("v"))
+                .then()
+                .put(key, bytes("x"))
+                .get(key)
+                .getWithoutValue(key)
+                .delete(key)
+                .build());
+    assertThat(result.succeeded()).isTrue();
+    assertThat(result.got(1).map(KeyValue::valueText)).hasValue("x");
+    assertThat(result.got(2).orElseThrow().value()).isNull();
+    assertThat(result.deleted(3)).isEqualTo(1);
+    assertThat(kv.delete(key, Condition.ALWAYS)).isFalse();
+    batches(kv, prefix);
+  }
+
+  /** Over all groups. */
+  private static void batches(Kv kv, String prefix) {
+    Batch batch = new Batch();
+    for (int i = 0; i < 40; i++) {
+      batch.put(bytes(prefix + i), bytes("v" + i), Condition.ABSENT);
+    }
+    assertThat(kv.batch(batch)).hasSize(40).allMatch(BatchResult::ok);
+    Batch mixed = new Batch().get(bytes(prefix + 7)).delete(bytes(prefix + "none"));
+    mixed.put(bytes(prefix + 3), bytes("w"), Condition.ABSENT);
+    List<BatchResult> results = kv.batch(mixed);
+    assertThat(results).extracting(BatchResult::status).containsExactly(200, 404, 412);
+    assertThat(results.get(0).item().valueText()).isEqualTo("v7");
+    assertThat(results.get(2).currentRevision()).isPositive();
+  }
+
+  /** A node applied it, nobody heard of it, and the gateway is asked under the same id. */
+  @Test
+  void aWriteWhoseAnswerIsLostHappensOnceByBothWays() throws Exception {
+    try (RelayedCluster relayed = new RelayedCluster(cluster.url());
+        QuorateClient direct = direct(relayed.url())) {
+      Kv seen = signedIn(QuorateClient.builder(cluster.url())).kv();
+      Losing losing = new Losing(relayed, direct, seen);
+      var async = direct.async().kv();
+      byte[] key = bytes("{direct}/lost");
+      assertThat(losing.run("a put", key, () -> async.put(key, bytes("1"), Condition.ABSENT)))
+          .satisfies(put -> assertThat(put.created()).isTrue());
+      PutOptions hour = PutOptions.DEFAULT.endsAfter(Duration.ofHours(1));
+      assertThat(losing.run("with a time", key, () -> async.put(key, bytes("2"), hour)).version())
+          .isEqualTo(2);
+      assertThat(losing.run("an increment", key, () -> async.increment(key, 5)).count())
+          .isEqualTo(7);
+      assertThat(
+              losing
+                  .run("a conditional one", key, () -> async.increment(key, 5, Condition.EXISTS))
+                  .count())
+          .isEqualTo(12);
+      assertThat(losing.run("an append", key, () -> async.append(key, bytes("3"))).version())
+          .isEqualTo(5);
+      Transaction txn =
+          Transaction.when().value(key, bytes("123")).then().increment(key, 1).build();
+      assertThat(losing.run("a transaction", key, () -> async.commit(txn)).counted(0).count())
+          .isEqualTo(124);
+      Batch batch = new Batch().put(key, bytes("b")).put(bytes("{direct}/b"), bytes("c"));
+      assertThat(losing.run("a batch", key, () -> async.batch(batch))).allMatch(BatchResult::ok);
+      assertThat(losing.run("a deletion", key, () -> async.delete(key, Condition.EXISTS))).isTrue();
+    }
+  }
+
+  /** Makes a call whose answer gets lost after it was applied. */
+  private record Losing(RelayedCluster relayed, QuorateClient direct, Kv seen) {
+    <T> T run(String what, byte[] key, Supplier<CompletableFuture<T>> call) throws Exception {
+      // The first one after a cut finds out whom to ask.
+      Await.until(
+          what + ": a node's answer",
+          PATIENCE,
+          () -> {
+            long before = direct.directAnswers();
+            var unused = direct.kv().get(key);
+            return direct.directAnswers() > before ? Optional.empty() : Optional.of("none");
+          });
+      long answers = direct.directAnswers();
+      long before = revision(key);
+      relayed.swallowAnswers(true);
+      CompletableFuture<T> pending = call.get();
+      Await.until(
+          what + " is applied",
+          PATIENCE,
+          () -> revision(key) == before ? Optional.of("not yet") : Optional.empty());
+      relayed.cut();
+      T result = pending.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      assertThat(direct.directAnswers()).as(what + ": no node was heard").isEqualTo(answers);
+      relayed.swallowAnswers(false);
+      relayed.cut();
+      return result;
+    }
+
+    private long revision(byte[] key) {
+      return seen.get(key).map(KeyValue::modRevision).orElse(0L);
+    }
+  }
+
+  @Test
+  @LongTest(seconds = 60)
+  void incrementsAreCountedOnceWhileLeadersAreKilled() throws Exception {
+    try (QuorateClient direct = direct(cluster.url())) {
+      List<CompletableFuture<Void>> lanes = new ArrayList<>();
+      long before = direct.directAnswers();
+      for (int i = 0; i < COUNTERS; i++) {
+        lanes.add(count(direct, "direct/counter/" + i, INCREMENTS));
+      }
+      for (int kill = 0; kill < KILLS; kill++) {
+        Await.until(
+            "some increments",
+            PATIENCE,
+            () ->
+                direct.directAnswers() - before > 100
+                    ? Optional.empty()
+                    : Optional.of("only " + (direct.directAnswers() - before)));
+        String leader = cluster.admin().group("g" + (kill + 1)).leader();
+        cluster.node(leader).kill();
+        cluster.startAgain();
+      }
+      for (CompletableFuture<Void> lane : lanes) {
+        lane.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      }
+      Kv kv = signedIn(QuorateClient.builder(cluster.url())).kv();
+      for (int i = 0; i < COUNTERS; i++) {
+        assertThat(kv.get("direct/counter/" + i).orElseThrow().valueText())
+            .isEqualTo(Integer.toString(INCREMENTS));
+      }
+    }
+  }
+
+  /** One after the other. */
+  private static CompletableFuture<Void> count(QuorateClient client, String key, int left) {
+    return left == 0
+        ? CompletableFuture.completedFuture(null)
+        : client
+            .async()
+            .kv()
+            .increment(key, 1)
+            .thenCompose(counted -> count(client, key, left - 1));
+  }
+}

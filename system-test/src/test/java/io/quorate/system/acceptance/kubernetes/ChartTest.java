@@ -1,0 +1,152 @@
+package io.quorate.system.acceptance.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.gson.Gson;
+import com.marcnuri.helm.Helm;
+import io.quorate.system.harness.Distribution;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The chart renders objects that Kubernetes' API accepts, and rejects harmful values. */
+final class ChartTest {
+  /** Their values, by what they are. */
+  static Set<Map.Entry<String, Map<String, Object>>> clusters() {
+    return Map.<String, Map<String, Object>>of(
+            "as it is",
+            Map.of(),
+            "large, with backups to S3 and an own certificate",
+            Map.ofEntries(
+                Map.entry("nodes.replicas", 5),
+                Map.entry("nodes.rejoin[0]", 1),
+                Map.entry("nodes.storage.className", "fast"),
+                Map.entry("nodes.config.backup.s3.bucket", "backups"),
+                Map.entry("nodes.env[0].name", "AWS_ACCESS_KEY_ID"),
+                Map.entry("nodes.env[0].value", "id"),
+                Map.entry("nodes.serviceAccount.annotations.role", "backups"),
+                Map.entry("nodes.nodeSelector.disk", "local"),
+                Map.entry("nodes.tolerations[0].key", "storage"),
+                Map.entry("gateways.replicas", 4),
+                Map.entry("gateways.tlsSecret", "kv-example"),
+                Map.entry("gateways.service.type", "LoadBalancer"),
+                Map.entry("gateways.service.annotations.owner", "storage"),
+                Map.entry("imagePullSecrets[0].name", "registry")),
+            "for tests, on one machine",
+            Map.of(
+                "nodes.initial", 1,
+                "nodes.replicas", 1,
+                "nodes.spread", false,
+                "gateways.replicas", 1,
+                "networkPolicy.enabled", false))
+        .entrySet();
+  }
+
+  @ParameterizedTest
+  @MethodSource("clusters")
+  void isValid(Map.Entry<String, Map<String, Object>> cluster) throws Exception {
+    Chart chart = Chart.render(cluster.getValue());
+    assertThat(chart.objects()).hasSizeGreaterThanOrEqualTo(8);
+    for (Map<String, Object> object : chart.objects()) {
+      judge(object);
+    }
+  }
+
+  @Test
+  void hasNothingThatHelmWarnsOf() {
+    assertThat(new Helm(Chart.DIRECTORY).lint().strict().call().isFailed()).isFalse();
+  }
+
+  @Test
+  void wrongFieldsAreFound() {
+    Map<String, Object> budget =
+        Chart.render(Map.of()).object("PodDisruptionBudget", "quorate-node");
+    Chart.map(budget.get("spec")).put("maxUnavalable", 1);
+    assertThatThrownBy(() -> judge(budget)).cause().hasMessageContaining("`maxUnavalable`");
+  }
+
+  @Test
+  void aJobRestartsTheNodesInsteadOfTheController(@TempDir Path copy) throws IOException {
+    Chart chart = Chart.renderWithHooks(copy);
+    JsonNode nodes = tree(chart, "StatefulSet", "quorate-node");
+    assertThat(nodes.at("/spec/updateStrategy/type").asText()).isEqualTo("OnDelete");
+    // The field is immutable, and with OrderedReady the first pod would wait for a quorum forever.
+    assertThat(nodes.at("/spec/podManagementPolicy").asText()).isEqualTo("Parallel");
+    JsonNode job = tree(chart, "Job", "quorate-rollout");
+    assertThat(job.at("/metadata/annotations/hook").asText()).contains("post-upgrade");
+    assertThat(job.at("/spec/template/spec/containers/0/args"))
+        .map(JsonNode::asText)
+        .containsExactly("kubernetes-rollout", "--job", "quorate-rollout", "quorate-node");
+  }
+
+  @Test
+  void theHooksAreValid(@TempDir Path copy) throws Exception {
+    for (Map<String, Object> object : Chart.renderWithHooks(copy).objects()) {
+      judge(object);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "nodes.replicas, 1, nodes.replicas (1) is less than nodes.initial (3)",
+    "nodes.initial, 5, nodes.replicas (3) is less than nodes.initial (5)",
+    "nodes.initial, 0, initial",
+    "nodes.replica, 5, replica",
+    "gateway.replicas, 5, gateway",
+    "nodes.resources.limit.memory, 1Gi, limit",
+    "nodes.rejoin[0], 3, nodes.rejoin has 3"
+  })
+  void wrongValuesAreRejected(String key, String value, String message) {
+    assertThatThrownBy(() -> Chart.render(Map.of(key, value))).hasMessageContaining(message);
+  }
+
+  @Test
+  void theDefaultImageIsTheOneThatTheBuildMakes() throws IOException {
+    String pom = Files.readString(Distribution.find().root().resolve("pom.xml"));
+    String version =
+        Pattern.compile("<version>(.*)<").matcher(pom).results().findFirst().orElseThrow().group(1);
+    assertThat(nodePod(Chart.render(Map.of())).at("/containers/0/image").asText())
+        .isEqualTo("quorate:" + version);
+  }
+
+  @Test
+  void annotationsCreateAServiceAccountForTheNodes() {
+    Chart chart = Chart.render(Map.of("nodes.serviceAccount.annotations.role", "backups"));
+    JsonNode account = tree(chart, "ServiceAccount", "quorate-node");
+    assertThat(account.at("/metadata/annotations/role").asText()).isEqualTo("backups");
+    assertThat(nodePod(chart).path("serviceAccountName").asText()).isEqualTo("quorate-node");
+  }
+
+  @Test
+  void aNameAloneSelectsAnExistingServiceAccount() {
+    Chart chart = Chart.render(Map.of("nodes.serviceAccount.name", "existing"));
+    assertThat(nodePod(chart).path("serviceAccountName").asText()).isEqualTo("existing");
+    assertThat(chart.objects()).hasSameSizeAs(Chart.render(Map.of()).objects());
+  }
+
+  private static JsonNode nodePod(Chart chart) {
+    return tree(chart, "StatefulSet", "quorate-node").at("/spec/template/spec");
+  }
+
+  private static JsonNode tree(Chart chart, String kind, String name) {
+    return new ObjectMapper().valueToTree(chart.object(kind, name));
+  }
+
+  /** By the class that was made of the kind's schema. */
+  private static void judge(Map<String, Object> object) throws Exception {
+    Class.forName("io.kubernetes.client.openapi.models.V1" + object.get("kind"))
+        .getMethod("fromJson", String.class)
+        .invoke(null, new Gson().toJson(object));
+  }
+}

@@ -1,0 +1,189 @@
+package io.quorate.system.acceptance.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.system.harness.Await;
+import io.quorate.system.harness.Command;
+import io.quorate.system.harness.Distribution;
+import io.quorate.system.harness.LongTest;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Helm upgrades the chart against Kubernetes' own controllers. The state of the three pods is
+ * written as their image tags, with an exclamation mark for a pod that is not ready.
+ */
+@LongTest(seconds = 150)
+@EnabledIfSystemProperty(named = ControlPlane.PROGRAMS, matches = ".+")
+final class HelmUpgradeIT {
+  private static final String RELEASED_COMMIT = "73c84f75";
+  private static final ControlPlane PLANE = new ControlPlane();
+
+  private static Path releasedChart;
+  private static int namespaces;
+
+  private String namespace;
+  private FakeKubelet kubelet;
+
+  @BeforeAll
+  static void startControlPlane() throws Exception {
+    PLANE.start();
+    Command.run(
+            List.of(
+                "sh",
+                "-c",
+                "git -C \"$0\" archive $1 deploy/kubernetes | tar -x -C \"$2\"",
+                Distribution.find().root().toString(),
+                RELEASED_COMMIT,
+                PLANE.directory().toString()),
+            Map.of(),
+            Await.PATIENCE)
+        .orFail();
+    releasedChart = PLANE.directory().resolve("deploy/kubernetes");
+  }
+
+  @AfterAll
+  static void stopControlPlane() throws InterruptedException {
+    PLANE.stop();
+  }
+
+  @BeforeEach
+  void createNamespace() throws Exception {
+    namespace = "test-" + namespaces++;
+    PLANE.call("POST", "/api/v1/namespaces", "{\"metadata\": {\"name\": \"" + namespace + "\"}}");
+    kubelet = new FakeKubelet(PLANE, namespace);
+  }
+
+  @AfterEach
+  void stopKubelet() {
+    kubelet.stop();
+  }
+
+  /** Shows why the chart needs its rollout job, and that these tests notice a lost quorum. */
+  @Test
+  void theControllersRollingUpdateLosesTheQuorum() throws Exception {
+    install(releasedChart, "--set image.tag=old");
+    kubelet.broken.add("quorate-node-0");
+    awaitPods("old! old old");
+    helm("upgrade", releasedChart, "--set image.tag=new").orFail();
+    awaitPods("new! new new");
+    assertThat(Collections.min(kubelet.readyCounts)).isEqualTo(1);
+  }
+
+  @ParameterizedTest(name = "server-side apply: {0}")
+  @ValueSource(booleans = {true, false})
+  void anUpgradeFromTheReleasedChartWaitsForAnUnreadyPod(boolean isServerSide) throws Exception {
+    install(releasedChart, "--set image.tag=old --server-side=" + isServerSide);
+    kubelet.broken.add("quorate-node-0");
+    awaitPods("old! old old");
+
+    Future<Command.Ended> upgrade = startUpgrade("--reuse-values --set image.tag=new");
+    awaitPods("new! old old");
+    assertPodsStay("new! old old");
+    assertThat(upgrade).isNotDone();
+
+    kubelet.broken.clear();
+    upgrade.get().orFail();
+    awaitPods("new new new");
+    assertThat(Collections.min(kubelet.readyCounts)).isEqualTo(2);
+  }
+
+  @Test
+  void aRollbackRepairsAnUpgradeThatStoppedAtItsFirstPod() throws Exception {
+    install(Chart.DIRECTORY, "--set image.tag=old");
+    helm("upgrade", Chart.DIRECTORY, "--reuse-values").orFail();
+    kubelet.broken.add("quorate-node-2");
+    awaitPods("old old old!");
+    Command.Ended failed = helm("upgrade", Chart.DIRECTORY, "--set image.tag=bad --timeout=15s");
+    assertThat(failed.exitCode()).isNotZero();
+    awaitPods("old old bad!");
+
+    Future<Command.Ended> rollback = inBackground("rollback quorate -n " + namespace);
+    awaitPods("old old old!");
+    kubelet.broken.clear();
+    rollback.get().orFail();
+    awaitPods("old old old");
+    assertThat(Collections.min(kubelet.readyCounts)).isEqualTo(2);
+  }
+
+  @Test
+  void allPodsReturnAfterTheyWereDeletedAtOnce() throws Exception {
+    install(Chart.DIRECTORY, "--set image.tag=old");
+    PLANE.call("DELETE", "/api/v1/namespaces/" + namespace + "/pods", "");
+    awaitPods("old! old! old!");
+    awaitPods("old old old");
+  }
+
+  @Test
+  void anUpgradeThatWouldStopVotersIsRejected() throws Exception {
+    install(releasedChart, "--set image.tag=old");
+    assertThat(helm("upgrade", Chart.DIRECTORY, "--set nodes.initial=1").err())
+        .contains("nodes.initial can't change from 3 to 1");
+    helm("upgrade", Chart.DIRECTORY, "--reuse-values --set nodes.replicas=5").orFail();
+    assertThat(helm("upgrade", Chart.DIRECTORY, "--reuse-values --set nodes.replicas=3").err())
+        .contains("nodes.replicas can't fall from 5 to 3");
+    helm("upgrade", Chart.DIRECTORY, "--reuse-values --set nodes.replicas=4").orFail();
+    awaitPods("old old old old");
+  }
+
+  private void install(Path chart, String options) throws Exception {
+    helm("install", chart, options).orFail();
+    awaitPods("old old old");
+    kubelet.readyCounts.clear();
+  }
+
+  private Command.Ended helm(String action, Path chart, String options) throws Exception {
+    return PLANE.helm(arguments(action, chart, options));
+  }
+
+  private Future<Command.Ended> startUpgrade(String options) {
+    return inBackground(arguments("upgrade", Chart.DIRECTORY, options));
+  }
+
+  private String arguments(String action, Path chart, String options) {
+    return action + " quorate " + chart + " -n " + namespace + " " + options;
+  }
+
+  private static Future<Command.Ended> inBackground(String arguments) {
+    FutureTask<Command.Ended> task = new FutureTask<>(() -> PLANE.helm(arguments));
+    new Thread(task, "helm").start();
+    return task;
+  }
+
+  private void awaitPods(String wanted) throws InterruptedException {
+    Await.until(
+        wanted,
+        Await.PATIENCE.dividedBy(3),
+        () -> Optional.of(pods()).filter(pods -> !pods.equals(wanted)));
+  }
+
+  /** Watches the pods for several of the rollout job's polls. */
+  private void assertPodsStay(String wanted) throws InterruptedException {
+    for (int n = 0; n < 50; n++) {
+      assertThat(pods()).isEqualTo(wanted);
+      Thread.sleep(100);
+    }
+  }
+
+  private String pods() {
+    return new TreeMap<>(kubelet.nodes())
+        .values().stream()
+            .map(pod -> pod.image().replace("quorate:", "") + (pod.isReady() ? "" : "!"))
+            .collect(Collectors.joining(" "));
+  }
+}

@@ -1,0 +1,58 @@
+package io.quorate.system.acceptance.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.system.harness.Distribution;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+/** Alert rules and the dashboard ask for metrics that exist, and name sections that exist. */
+final class MonitoringTest {
+  private static final Path ROOT = Distribution.find().root();
+  private static final Pattern METRIC = Pattern.compile("quorate_\\w+");
+  private static final Pattern RUNBOOK = Pattern.compile("runbook: docs/OPERATIONS.md#(\\S+)");
+
+  @Test
+  void metricsExist() throws IOException {
+    Set<String> known = found(METRIC, "docs/METRICS.md");
+    for (String file : List.of("deploy/prometheus/alerts.yaml", "deploy/grafana/quorate.json")) {
+      assertThat(found(METRIC, file))
+          .as(file)
+          .isNotEmpty()
+          .allMatch(name -> known.contains(name.replaceFirst("_bucket$", "")));
+    }
+  }
+
+  @Test
+  void sectionsOfTheRunbookExist() throws IOException {
+    Set<String> sections =
+        Files.readAllLines(ROOT.resolve("docs/OPERATIONS.md")).stream()
+            .filter(line -> line.startsWith("## "))
+            .map(line -> line.substring(3).toLowerCase(Locale.ROOT))
+            .map(line -> line.replaceAll("[^a-z0-9 -]", "").replace(' ', '-'))
+            .collect(Collectors.toSet());
+    Set<String> named =
+        RUNBOOK
+            .matcher(Files.readString(ROOT.resolve("deploy/prometheus/alerts.yaml")))
+            .results()
+            .map(found -> found.group(1))
+            .collect(Collectors.toSet());
+    assertThat(named).isNotEmpty().isSubsetOf(sections);
+  }
+
+  private static Set<String> found(Pattern pattern, String file) throws IOException {
+    return pattern
+        .matcher(Files.readString(ROOT.resolve(file)))
+        .results()
+        .map(MatchResult::group)
+        .collect(Collectors.toSet());
+  }
+}

@@ -1,0 +1,102 @@
+package io.quorate.system.acceptance.start;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.system.harness.Await;
+import io.quorate.system.harness.Command;
+import io.quorate.system.harness.Distribution;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * The flags with which the launcher starts a JVM, as that JVM reports them. {@code MaxRAM} and
+ * {@code ActiveProcessorCount} stand in for the limits that the JVM reads from a container.
+ */
+final class LauncherTest {
+  private static final Pattern FLAG = Pattern.compile("(\\w+) += (\\S+)");
+
+  @TempDir Path lib;
+
+  @ParameterizedTest
+  @CsvSource({
+    "node, 16g, 2, '', 384, 384",
+    "node, 512m, 2, '', 256, 256",
+    "node, 16g, 2, -Xmx1g, 1024, 1024",
+    "node, 16g, 2, -Xms2g, 2048, 2048",
+    "node, 16g, 2, -Xms128m -Xmx1g, 128, 1024",
+    "node, 2g, 2, -XX:MaxRAMPercentage=75, 1536, 1536",
+    "gateway, 16g, 1, '', 256, 256",
+    "gateway, 16g, 8, '', 1024, 1024",
+    "gateway, 1g, 64, '', 512, 512",
+    "gateway, 1g, 64, -Xmx768m, 768, 768"
+  })
+  void theHeapFollowsTheUsersFlagsOrElseTheLimits(
+      String server, String memory, int cores, String options, long initialMb, long maxMb)
+      throws Exception {
+    String limits = "-XX:MaxRAM=" + memory + " -XX:ActiveProcessorCount=" + cores;
+    assertThat(flags(server, limits + " " + options, Map.of()))
+        .containsEntry("InitialHeapSize", Long.toString(initialMb << 20))
+        .containsEntry("MaxHeapSize", Long.toString(maxMb << 20));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"node, UseG1GC", "gateway, UseParallelGC", "cli, UseG1GC"})
+  void theUsersCollectorWins(String process, String collector) throws Exception {
+    Map<String, String> flags = flags(process, "-XX:+" + collector, Map.of());
+    assertThat(flags).containsEntry(collector, "true");
+    assertThat(flags.get("MaxNewSize")).isNotEqualTo(Long.toString(64 << 20));
+  }
+
+  @Test
+  void theDefaultIsTheSerialCollectorWithASmallYoungGeneration() throws Exception {
+    assertThat(flags("node", "", Map.of()))
+        .containsEntry("UseSerialGC", "true")
+        .containsEntry("MaxNewSize", Long.toString(64 << 20));
+  }
+
+  @Test
+  void theUsersYoungGenerationWins() throws Exception {
+    assertThat(flags("node", "-Xmx512m -XX:NewRatio=1", Map.of()))
+        .containsEntry("MaxNewSize", Long.toString(256 << 20));
+  }
+
+  @Test
+  void flagsInTheJvmsOwnVariablesWin() throws Exception {
+    assertThat(flags("gateway", "", Map.of("JAVA_TOOL_OPTIONS", "-XX:+UseG1GC -Xmx640m")))
+        .containsEntry("UseG1GC", "true")
+        .containsEntry("MaxHeapSize", Long.toString(640 << 20));
+  }
+
+  @Test
+  void theCliStartsWithAnInitialHeapAboveItsDefault() throws Exception {
+    assertThat(flags("cli", "-Xms512m", Map.of()))
+        .containsEntry("MaxHeapSize", Long.toString(512 << 20));
+  }
+
+  /** The JVM exits before it loads a class, so the jars can be empty. */
+  private Map<String, String> flags(String process, String options, Map<String, String> variables)
+      throws Exception {
+    for (String module : List.of("storage-node", "gateway", "cli")) {
+      Files.writeString(lib.resolve("quorate-" + module + "-1.jar"), "");
+    }
+    Map<String, String> environment = new HashMap<>(variables);
+    environment.put("QUORATE_LIB", lib.toString());
+    environment.put(
+        "QUORATE_" + process.toUpperCase(Locale.ROOT) + "_OPTS",
+        options + " -XX:+PrintFlagsFinal -version");
+    List<String> command = Distribution.find().command(process, "--config", "unused.yaml");
+    return FLAG.matcher(Command.run(command, environment, Await.PATIENCE).orFail().out())
+        .results()
+        .collect(Collectors.toMap(flag -> flag.group(1), flag -> flag.group(2), (a, b) -> a));
+  }
+}

@@ -1,0 +1,327 @@
+package io.quorate.system.acceptance.ui;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import com.microsoft.playwright.Locator;
+import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
+import com.microsoft.playwright.options.AriaRole;
+import com.microsoft.playwright.options.ColorScheme;
+import io.quorate.client.Batch;
+import io.quorate.client.BatchResult;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.TokenStore;
+import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.LongTest;
+import io.quorate.system.harness.SharedCluster;
+import io.quorate.system.workload.TenantContents;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The pages of the UI on a real cluster, for staff and for users of a tenant. */
+@ExtendWith(SharedCluster.class)
+final class AdminUiPagesIT {
+  /** What would be markup if it were not shown as text. */
+  private static final String MARKUP = "<img src=x onerror=alert(1)>";
+
+  /** Stubs the first watch, and records the position at which the second one resumes. */
+  private static final String STUB_WATCH =
+      """
+      () => {
+        const real = window.fetch;
+        const change = {type: 'delete', key: 'tree/gone', mod_revision: 7};
+        const data = JSON.stringify({changes: [change]});
+        const event = new TextEncoder().encode(`id: g1:7\\nevent: change\\ndata: ${data}\\n\\n`);
+        let resume;
+        window.resumedAt = new Promise((resolve) => (resume = resolve));
+        window.fetch = async (path, init) => {
+          if (!path.startsWith('/v1/watch')) return real(path, init);
+          if (!window.stub) {
+            const start = (stream) => (window.stub = stream).enqueue(event);
+            return new Response(new ReadableStream({start}));
+          }
+          const response = await real(path, {...init, headers: {'Quorate-UI': '1'}});
+          resume(init.headers['Last-Event-ID'] ?? '');
+          return response;
+        };
+      }""";
+
+  private static Chromium chromium;
+
+  private final DevCluster cluster;
+  private QuorateClient client;
+  private Screen screen;
+
+  AdminUiPagesIT(DevCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  @BeforeAll
+  static void start() {
+    chromium = Chromium.start();
+  }
+
+  @AfterAll
+  static void stop() {
+    if (chromium != null) {
+      chromium.close();
+    }
+  }
+
+  @BeforeEach
+  void signIn() throws IOException {
+    client = QuorateClient.builder(cluster.url()).tokens(TokenStore.inMemory()).build();
+    var unused = client.auth().login("default", "admin", cluster.password());
+  }
+
+  @AfterEach
+  void nothingWasComplainedOf() {
+    client.close();
+    List<String> complaints = screen.complaints();
+    screen.close();
+    assertThat(complaints).as("console errors and policy breaches").isEmpty();
+  }
+
+  private Screen open(ColorScheme scheme, int width, String tenant, String path) {
+    String url = cluster.url().toString().replaceFirst("/$", "");
+    screen = new Screen(chromium.browser(), url, scheme, width).open(path);
+    return screen.signIn(tenant, "admin", cluster.password());
+  }
+
+  /** In both schemes and widths; all four combinations with {@code -Dui.all=true}. */
+  static Stream<Arguments> appearances() {
+    return Stream.of(
+            arguments(ColorScheme.LIGHT, Screen.WIDE),
+            arguments(ColorScheme.DARK, Screen.NARROW),
+            arguments(ColorScheme.DARK, Screen.WIDE),
+            arguments(ColorScheme.LIGHT, Screen.NARROW))
+        .limit(Boolean.getBoolean("ui.all") ? 4 : 2);
+  }
+
+  @ParameterizedTest
+  @MethodSource("appearances")
+  void everyPageIsAccessibleAndFits(ColorScheme scheme, int width) {
+    String suffix = "-" + scheme.name().toLowerCase(Locale.ROOT) + "-" + width;
+    open(scheme, width, "system", "/ui/").heading("Healthy").waitFor();
+    var unused = client.kv().put("pages/" + MARKUP, MARKUP.getBytes(UTF_8));
+    for (String page :
+        List.of(
+            "/ Healthy",
+            "/groups Groups",
+            "/groups/g1 Replicas",
+            "/nodes/n2 Maintenance",
+            "/tenants Created",
+            "/tenants/default Signed in",
+            "/backups Schedules",
+            "/jobs Jobs",
+            "/metrics Heap",
+            "/audit checksum of the one before")) {
+      String path = page.substring(0, page.indexOf(' '));
+      String words = page.substring(path.length() + 1);
+      screen.open("/ui" + path).page.locator("main").getByText(words).first().waitFor();
+      check(path.substring(1).replace('/', '-') + suffix);
+    }
+    screen.open("/ui/settings").waitForText("raft.history_ms");
+    check("settings" + suffix);
+    screen.page.keyboard().press("Control+k");
+    screen.page.getByRole(AriaRole.COMBOBOX).fill("g1");
+    check("palette" + suffix);
+    screen.close();
+
+    open(scheme, width, "default", "/ui/keys?prefix=pages%2f&key=pages%2f" + escaped(MARKUP));
+    screen.waitForText("revision");
+    assertThat(screen.page.locator("pre.value").innerText()).isEqualTo(MARKUP);
+    check("keys" + suffix);
+    screen.open("/ui/access").waitForText("Signed in");
+    check("access" + suffix);
+  }
+
+  private static String escaped(String text) {
+    StringBuilder escaped = new StringBuilder();
+    for (byte one : text.getBytes(UTF_8)) {
+      escaped.append(String.format(Locale.ROOT, "%%%02x", one));
+    }
+    return escaped.toString();
+  }
+
+  private void check(String name) {
+    screen.shoot("page-" + name);
+    boolean isFirst = name.endsWith("-light-" + Screen.WIDE);
+    assertThat(isFirst ? screen.axe() : screen.contrast()).as(name).isEmpty();
+    assertThat(screen.overflows()).as(name + " needs sideways scrolling").isFalse();
+  }
+
+  @Test
+  void keysAreBrowsedEditedAndRestored() {
+    Batch many = new Batch();
+    for (int i = 0; i < 1_000; i++) {
+      many = many.put(("tree/many/" + i).getBytes(UTF_8), "x".getBytes(UTF_8));
+    }
+    assertThat(client.kv().batch(many)).allMatch(BatchResult::ok);
+    var unused = client.kv().put("tree/one", "first".getBytes(UTF_8));
+    var second = client.kv().put("tree/one", "second".getBytes(UTF_8));
+    open(ColorScheme.LIGHT, Screen.WIDE, "default", "/ui/keys");
+    screen.page.getByRole(AriaRole.LINK, named("tree/")).click();
+    screen.page.getByRole(AriaRole.LINK, named("many/")).waitFor();
+    screen.page.getByRole(AriaRole.LINK, named("one")).click();
+    Locator value = screen.page.locator("pre.value");
+    value.waitFor();
+    assertThat(value.innerText()).isEqualTo("second");
+
+    screen.page.evaluate(STUB_WATCH);
+    screen.button("Watch changes").click();
+    screen.waitForText("tree/gone");
+    screen.page.evaluate("window.stub.error(new TypeError('network error'))");
+    assertThat(screen.page.evaluate("window.resumedAt")).isEqualTo("g1:7");
+    screen.page.getByText("The gateway does not respond").waitFor(hidden());
+    screen.button("Edit").click();
+    screen.page.getByLabel("Value").fill("mine");
+    var unusedToo = client.kv().put("tree/one", "theirs".getBytes(UTF_8));
+    screen.waitForText("written");
+    screen.button("Save").click();
+    screen.waitForText("Somebody else has changed this key meanwhile");
+    assertThat(screen.axe()).isEmpty();
+    screen.shoot("flow-conflict");
+    assertThat(client.kv().get("tree/one").orElseThrow().value())
+        .isEqualTo("theirs".getBytes(UTF_8));
+    screen.button("Go on with mine").click();
+    screen.button("Save").click();
+    screen.waitForText("Saved as revision");
+    assertThat(client.kv().get("tree/one").orElseThrow().value()).isEqualTo("mine".getBytes(UTF_8));
+
+    screen.button("Older versions").click();
+    screen.button("Restore revision " + second.modRevision()).click();
+    screen.waitForText("Saved as revision");
+    value.getByText("second").waitFor();
+    // What was not shown is not deleted.
+    screen.button("Delete…").click();
+    var unusedEither = client.kv().put("tree/one", "newer".getBytes(UTF_8));
+    screen.button("Delete tree/one").click();
+    screen.waitForText("precondition_failed");
+    value.getByText("newer").waitFor();
+    long last = client.kv().get("tree/one").orElseThrow().modRevision();
+    screen.button("Delete…").click();
+    screen.button("Delete tree/one").click();
+    screen.waitForText("Deleted.");
+    screen.page.getByRole(AriaRole.LINK, named("one")).waitFor(hidden());
+    assertThat(client.kv().get("tree/one")).isEmpty();
+    // By mistake.
+    screen.button("Restore revision " + last).click();
+    screen.waitForText("Saved as revision");
+    assertThat(client.kv().get("tree/one").orElseThrow().value())
+        .isEqualTo("newer".getBytes(UTF_8));
+  }
+
+  @Test
+  void staffReadATenantsKeysAndItsAuditLogSaysSo() {
+    var unused = client.kv().put("staff/sees", "this".getBytes(UTF_8));
+    open(ColorScheme.LIGHT, Screen.WIDE, "system", "/ui/tenants/default");
+    String partial = "{\"keys\":0,\"bytes\":0,\"complete\":false}";
+    screen.page.route(
+        "**/usage", route -> route.fulfill(new Route.FulfillOptions().setBody(partial)));
+    screen.waitForText("Keys–");
+    screen.page.getByRole(AriaRole.LINK, named("Browse keys")).click();
+    screen.page.getByRole(AriaRole.LINK, named("staff/")).click();
+    screen.page.getByRole(AriaRole.LINK, named("sees")).click();
+    Locator value = screen.page.locator("pre.value");
+    value.waitFor();
+    assertThat(value.innerText()).isEqualTo("this");
+    assertThat(screen.button("Edit").count()).isZero();
+    assertThat(screen.axe()).isEmpty();
+    screen.shoot("staff-keys");
+    screen.close();
+
+    open(ColorScheme.LIGHT, Screen.WIDE, "default", "/ui/audit");
+    screen.waitForText("tenant.read");
+  }
+
+  /** A folder with a million keys must not cost more than one with ten. */
+  @Test
+  @LongTest(seconds = 240)
+  void aMillionKeysAreBrowsed() {
+    TenantContents.fill(client, 0, 1_000_000, 16);
+    open(ColorScheme.LIGHT, Screen.WIDE, "default", "/ui/keys");
+    screen.page.getByRole(AriaRole.LINK, named("object/")).waitFor();
+    long start = System.nanoTime();
+    screen.page.reload();
+    screen.page.getByRole(AriaRole.LINK, named("object/")).click();
+    screen.page.getByRole(AriaRole.LINK, named("00000199")).waitFor();
+    screen.button("Show more").click();
+    screen.page.getByRole(AriaRole.LINK, named("00000399")).waitFor();
+    System.out.printf(
+        Locale.ROOT,
+        "three pages of a million keys took %,d ms%n",
+        (System.nanoTime() - start) / 1_000_000);
+  }
+
+  @Test
+  void aTenantIsMadeWithAUserARoleAndAnApiKey() {
+    open(ColorScheme.DARK, Screen.WIDE, "system", "/ui/tenants");
+    screen.button("Create a tenant…").click();
+    fill("Name", "shop");
+    fill("First user (an owner)", "ann");
+    screen.page.getByLabel("Password of that user").fill("a staple for the horse");
+    screen.button("Create a tenant").click();
+    screen.page.getByRole(AriaRole.LINK, named("shop")).click();
+    screen.button("Create a role…").click();
+    fill("Name", "billing");
+    fill("Keys that begin with (empty: all)", "bills/");
+    screen.button("Create a role").click();
+    screen.waitForText("read keys that begin with bills/");
+    screen.button("Create a user…").click();
+    fill("User name", "bot");
+    fill("Roles (owner, writer, reader, or your own)", "billing");
+    screen.page.getByLabel("It is a service, which signs in by API keys").check();
+    screen.button("Create a user").click();
+    screen.page.getByRole(AriaRole.ROWHEADER, rowheader("bot")).waitFor();
+    screen.button("Create an API key…").click();
+    fill("What it is for", "nightly bills");
+    screen.button("Create an API key").click();
+    screen.waitForText("Copy this now");
+    String key = screen.page.locator("code.secret").innerText();
+    assertThat(screen.axe()).isEmpty();
+    screen.shoot("flow-api-key");
+    try (QuorateClient bot =
+        QuorateClient.builder(cluster.url()).tokens(TokenStore.inMemory()).build()) {
+      var unused = bot.auth().loginWithApiKey(key);
+      assertThat(bot.kv().get("bills/1")).isEmpty();
+    }
+    screen.button("Suspend…").click();
+    screen.button("Suspend shop").click();
+    screen.waitForText("Suspended");
+  }
+
+  private void fill(String label, String text) {
+    screen
+        .page
+        .locator("dialog")
+        .getByLabel(label, new Locator.GetByLabelOptions().setExact(true))
+        .fill(text);
+  }
+
+  private static Page.GetByRoleOptions named(String name) {
+    return new Page.GetByRoleOptions().setName(name).setExact(true);
+  }
+
+  private static Page.GetByRoleOptions rowheader(String name) {
+    return named(name);
+  }
+
+  private static Locator.WaitForOptions hidden() {
+    return new Locator.WaitForOptions()
+        .setState(com.microsoft.playwright.options.WaitForSelectorState.HIDDEN);
+  }
+}

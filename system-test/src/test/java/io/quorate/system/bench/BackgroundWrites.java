@@ -1,0 +1,149 @@
+package io.quorate.system.bench;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.bench.load.LoadPlan;
+import io.quorate.cli.bench.load.LoadResult;
+import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.http.Json;
+import io.quorate.system.harness.http.Response;
+import io.quorate.system.workload.LoadPlans;
+import io.quorate.system.workload.TenantLoad;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.HdrHistogram.Histogram;
+
+/** Writes at a steady rate, also while a job of the cluster runs, and how long they take. */
+final class BackgroundWrites {
+  private static final int WRITERS = 16;
+  private static final Duration SLICE = Duration.ofSeconds(2);
+
+  /** Of each slice, which does not count: the first requests of connections take longer. */
+  private static final Duration START = Duration.ofMillis(500);
+
+  private static final Duration WARM_UP = Duration.ofSeconds(60);
+
+  private static final long CHECK_INTERVAL_MS = 100;
+
+  private final DevCluster cluster;
+  private final int perSecond;
+  private final Map<String, Long> errors = new TreeMap<>();
+
+  /**
+   * How it went.
+   *
+   * @param bytes the most memory that a storage node took
+   * @param job as the admin API has it at its end
+   */
+  record Run(double seconds, Histogram nanos, long bytes, JsonNode job) {}
+
+  BackgroundWrites(DevCluster cluster, int perSecond) {
+    this.cluster = cluster;
+    this.perSecond = perSecond;
+  }
+
+  /**
+   * Writes as fast as it goes, and then at the rate, at which the compilers have time: later
+   * nothing is left to compile.
+   */
+  void warmUp() throws IOException, InterruptedException {
+    var unusedWarmUp = load(LoadPlans.closed(TenantLoad.PUTS, 2 * WRITERS, WARM_UP));
+    var unusedSteady = run(WARM_UP);
+    errors.clear();
+  }
+
+  Histogram run(Duration length) throws IOException, InterruptedException {
+    LoadResult result = load(LoadPlans.atRate(perSecond, TenantLoad.PUTS, WRITERS, START, length));
+    result.errors().forEach((code, count) -> errors.merge(code, count, Long::sum));
+    return result.latency();
+  }
+
+  /** With a new token, since a job may take longer than one is valid. */
+  private LoadResult load(LoadPlan plan) throws IOException, InterruptedException {
+    return TenantLoad.ofDefault(cluster).run(cluster.url(), plan);
+  }
+
+  /** Begins a job with a request, and writes until it has ended. */
+  Run during(String path, String body) throws IOException, InterruptedException {
+    return during(path, body, () -> run(SLICE));
+  }
+
+  /** Writes without a job, in the same slices and with the same requests between them. */
+  Histogram alone(Duration length, Run ended) throws IOException, InterruptedException {
+    Histogram nanos = new Histogram(3);
+    for (long left = length.dividedBy(SLICE); left > 0; left--) {
+      nanos.add(run(SLICE));
+      var unused = job(ended.job().required("job_id").asText());
+    }
+    return nanos;
+  }
+
+  private JsonNode job(String id) throws IOException {
+    return cluster.admin().get("/admin/v1/jobs/" + id);
+  }
+
+  /** The same as {@link #during} without writes. */
+  Run without(String path, String body) throws IOException, InterruptedException {
+    return during(
+        path,
+        body,
+        () -> {
+          Thread.sleep(CHECK_INTERVAL_MS);
+          return new Histogram(3);
+        });
+  }
+
+  private interface Slice {
+    Histogram run() throws IOException, InterruptedException;
+  }
+
+  private Run during(String path, String body, Slice slice)
+      throws IOException, InterruptedException {
+    long start = System.nanoTime();
+    JsonNode begun = Json.parse(sent(path, body).text());
+    String job = begun.path("job").isObject() ? begun.path("job").path("job_id").asText() : "";
+    String id = job.isEmpty() ? begun.required("job_id").asText() : job;
+    Histogram nanos = new Histogram(3);
+    long bytes = 0;
+    JsonNode state;
+    do {
+      nanos.add(slice.run());
+      bytes = Math.max(bytes, nodeBytes());
+      state = job(id);
+    } while (state.required("ended_at").isNull());
+    return new Run((System.nanoTime() - start) / 1e9, nanos, bytes, state);
+  }
+
+  /** Of the storage node that takes most memory. */
+  long nodeBytes() throws IOException {
+    long bytes = 0;
+    for (String node : cluster.nodeIds()) {
+      bytes = Math.max(bytes, ProcessUsage.anonymousBytes(cluster.node(node).pid()));
+    }
+    return bytes;
+  }
+
+  private Response sent(String path, String body) throws IOException {
+    Response response = cluster.admin().send("POST", path, body);
+    if (response.status() >= 400) {
+      throw new IOException(path + ": " + response.text());
+    }
+    return response;
+  }
+
+  /** Failed writes by their code, without retries. */
+  Map<String, Long> errors() {
+    return errors;
+  }
+
+  static double p99(Histogram nanos) {
+    return nanos.getValueAtPercentile(99) / 1e6;
+  }
+
+  static String latencies(Histogram nanos) {
+    return String.format(
+        Locale.ROOT, "p50 %.1f ms, p99 %.1f ms", nanos.getValueAtPercentile(50) / 1e6, p99(nanos));
+  }
+}

@@ -1,0 +1,5 @@
+/** CPU time by layer of the servers, from the stacks that a profiler saw. */
+@NullMarked
+package io.quorate.system.bench.profile;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,53 @@
+package io.quorate.system.checker;
+
+import io.quorate.system.workload.expiry.ExpiryRecorder;
+import io.quorate.system.workload.expiry.ExpiryTimes;
+import io.quorate.system.workload.expiry.LeaseLifetime;
+import io.quorate.system.workload.history.Operation;
+import io.quorate.system.workload.history.Result;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Decides whether what clients were told of keys that end can have been: each key is a register
+ * that may be deleted by the server itself, from the earliest moment on at which its value may end.
+ * Pure. The history must hold a read of each key at the end, after all that does not last has
+ * ended.
+ *
+ * <p>The simulation has the log, and its reference knows when each entry was made; here is only
+ * what clients saw, so this is another judge of the same promises.
+ */
+public final class ExpiryChecker {
+  private ExpiryChecker() {}
+
+  /** What can't have been, and what could not be decided. */
+  public static List<Verdict> failures(ExpiryRecorder recorder) {
+    List<Operation> history = recorder.operations().all();
+    List<Operation> withEnds = new ArrayList<>(history);
+    withEnds.addAll(recorder.ends().asOperations());
+    return new LinearizabilityChecker().failures(withEnds);
+  }
+
+  /** What else is wrong, by plain words. */
+  public static List<String> contradictions(
+      ExpiryRecorder recorder, Function<String, String> groupOf) {
+    List<Operation> history = recorder.operations().all();
+    List<String> found = new ArrayList<>(RevisionOrder.contradictions(history, List.of(), groupOf));
+    ExpiryTimes ends = recorder.ends();
+    for (Operation operation : history) {
+      String seen =
+          operation.result() instanceof Result.Found read
+              ? read.value()
+              : operation.result() instanceof Result.Written
+                  ? FinalReads.valueOf(operation.action())
+                  : null;
+      LeaseLifetime lease = seen == null ? null : ends.leaseOf(seen);
+      // The search lets a value stay after its lease: an end is never owed there. Here it is.
+      if (lease != null && operation.calledNanos() > lease.goneNanos()) {
+        found.add("its lease was gone, " + lease + ": " + operation);
+      }
+    }
+    return found;
+  }
+}

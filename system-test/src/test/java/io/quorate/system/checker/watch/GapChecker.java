@@ -1,0 +1,79 @@
+package io.quorate.system.checker.watch;
+
+import io.quorate.system.workload.watch.KeyChange.Put;
+import io.quorate.system.workload.watch.WatchHistory;
+import io.quorate.system.workload.watch.WatchScope;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Holds the gaps that watchers were told of against what was given up, and what they read anew
+ * against the history of all: exactly what that came to at the revisions of their reading. So
+ * nothing is lost between what they were told last and that, and nothing of it is told twice after.
+ *
+ * <p>This wants one watcher that was told everything; it is who decides what is given up, and so
+ * has no gap itself.
+ */
+final class GapChecker {
+  private GapChecker() {}
+
+  /**
+   * Every contradiction.
+   *
+   * @param prefix of the load's keys
+   * @param givenUp by group the highest revision below which history was asked to be given up
+   */
+  static List<String> contradictions(
+      WatchHistory told, MergedHistory history, String prefix, Map<String, Long> givenUp) {
+    List<String> found = new ArrayList<>();
+    WatchHistory.Gap gap = null;
+    for (WatchHistory.Span span : told.spans()) {
+      if (gap != null) {
+        judge(told.scope(), gap, givenUp, found);
+        judge(told.scope(), gap, span, history.rowsAt(span.start(), prefix), found);
+      }
+      gap = span.gap();
+    }
+    return found;
+  }
+
+  private static void judge(
+      WatchScope scope, WatchHistory.Gap gap, Map<String, Long> givenUp, List<String> found) {
+    long end = gap.end().getOrDefault(gap.group(), Long.MAX_VALUE);
+    if (gap.compactRevision() <= end) {
+      found.add(scope + ": was told that history is gone which is there: " + gap);
+    }
+    if (gap.compactRevision() > givenUp.getOrDefault(gap.group(), 0L)) {
+      found.add(scope + ": more history is gone than anybody gave up, " + givenUp + ": " + gap);
+    }
+  }
+
+  private static void judge(
+      WatchScope scope,
+      WatchHistory.Gap gap,
+      WatchHistory.Span span,
+      Map<String, Put> expected,
+      List<String> found) {
+    gap.end()
+        .forEach(
+            (group, end) -> {
+              if (span.start().getOrDefault(group, 0L) < end) {
+                found.add(scope + ": read anew what is older, " + span.start() + ": " + gap);
+              }
+            });
+    Set<String> keys = new TreeSet<>(expected.keySet());
+    keys.addAll(span.base().keySet());
+    for (String key : keys) {
+      Put read = span.base().get(key);
+      if (scope.covers(key) && !Objects.equals(read, expected.get(key))) {
+        found.add(
+            "%s: read anew at %s %s is %s, all were told %s"
+                .formatted(scope, span.start(), key, read, expected.get(key)));
+      }
+    }
+  }
+}

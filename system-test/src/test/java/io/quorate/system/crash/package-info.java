@@ -1,5 +1,0 @@
-/** Processes killed under load. */
-@NullMarked
-package io.quorate.system.crash;
-
-import org.jspecify.annotations.NullMarked;

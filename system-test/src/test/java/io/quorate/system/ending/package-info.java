@@ -1,5 +1,0 @@
-/** Keys that end by themselves and with leases, under load, and the judgement of their ends. */
-@NullMarked
-package io.quorate.system.ending;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,44 @@
+package io.quorate.system.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.system.fault.inject.FaultKind;
+import io.quorate.system.harness.LongTest;
+import io.quorate.system.harness.net.FaultTools;
+import io.quorate.system.harness.net.NetworkedCluster;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Replicas move between five nodes under load, also while the node that moves them is killed:
+ * clients are told nothing untrue. {@code -Dfault.seed=N} replays the choices.
+ */
+@LongTest(seconds = 240)
+@Order(81)
+final class MembershipFaultIT {
+  private static final long SEED = Long.getLong("fault.seed", System.nanoTime());
+
+  @BeforeAll
+  static void machineAllowsIt() throws Exception {
+    FaultTools.require();
+  }
+
+  @Test
+  void membersChangeUnderLoad() throws Exception {
+    List<FaultKind> kinds =
+        List.of(
+            FaultKind.MORE_VOTERS,
+            FaultKind.LEADER_REPLACED,
+            FaultKind.NODE_DRAINED,
+            FaultKind.NODE_REPLACED,
+            FaultKind.NODES_RESTARTED);
+    RunResult outcome =
+        FaultRun.run(
+            FaultRun.Options.once("membership", SEED, kinds)
+                .withCluster(NetworkedCluster.Options.DEFAULT.withNodes(5).withFastStart()));
+    assertThat(outcome.problems()).as("seed " + SEED).isEmpty();
+    assertThat(outcome.slots()).hasSize(kinds.size());
+  }
+}

@@ -1,0 +1,82 @@
+package io.quorate.system.fault.planted;
+
+import static io.quorate.system.harness.Await.PATIENCE;
+
+import io.quorate.system.fault.planted.agent.Plant;
+import io.quorate.system.harness.AdminApi;
+import io.quorate.system.harness.Await;
+import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.KvApi;
+import io.quorate.system.workload.LoadKeys;
+import io.quorate.system.workload.RegisterLoad;
+import io.quorate.system.workload.history.Operation;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * The load of the crash test: clients that fight over registers, with conditions and deletions, and
+ * write ledgers. With a fault, or without.
+ */
+final class Contention implements Scenario {
+  private static final int OPERATIONS = 800;
+
+  private final Set<Plant> faults;
+
+  Contention(Set<Plant> faults) {
+    this.faults = faults;
+  }
+
+  @Override
+  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random) throws Exception {
+    DevCluster cluster = planted.cluster();
+    LoadKeys keys;
+    try (KvApi kv = new KvApi(cluster)) {
+      keys = new LoadKeys(run, kv.tagsOfGroups(cluster.admin().groups().size() - 1, 1));
+    }
+    Set<Plant> armed = EnumSet.noneOf(Plant.class);
+    armed.addAll(faults);
+    armed.addAll(bugs);
+    planted.arm(armed);
+    RegisterLoad load = new RegisterLoad(cluster.url(), cluster.session(), keys, random.nextLong());
+    try (load) {
+      Await.until(
+          OPERATIONS + " operations",
+          PATIENCE,
+          () -> {
+            int done = load.recorder().size();
+            return done < OPERATIONS ? Optional.of("only " + done) : Optional.empty();
+          });
+    }
+    List<Operation> history = load.recorder().all();
+    awaitAppliedEverywhere(cluster);
+    planted.disarm();
+    Findings found = new Findings();
+    found.judgeOrder(history);
+    try (KvApi kv = new KvApi(cluster)) {
+      Map<String, String> stored = kv.scan(keys.prefix());
+      found.judgeEnd(history, stored);
+    }
+    return found;
+  }
+
+  /** What one replica applies with a bug and another without it would make them differ. */
+  static void awaitAppliedEverywhere(DevCluster cluster) throws InterruptedException {
+    Await.until(
+        "all replicas have applied everything",
+        PATIENCE,
+        () ->
+            cluster.admin().groups().stream()
+                .filter(group -> !isAppliedEverywhere(group))
+                .findFirst()
+                .map(AdminApi.Group::toString));
+  }
+
+  private static boolean isAppliedEverywhere(AdminApi.Group group) {
+    return group.members().stream()
+        .allMatch(member -> member.appliedIndex() == group.committedIndex());
+  }
+}

@@ -1,0 +1,45 @@
+package io.quorate.system.fault.planted;
+
+import io.quorate.system.fault.planted.agent.Plant;
+import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.ServerProcess;
+import io.quorate.system.workload.history.Result;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * Both followers are killed; the leader is written to before it notices, and is killed too. The
+ * followers come back without it, and then the old leader.
+ */
+final class DeadFollowers implements Scenario {
+
+  @Override
+  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random) throws Exception {
+    DevCluster cluster = planted.cluster();
+    List<String> nodes = cluster.nodeIds();
+    ServerProcess leader = cluster.node(nodes.get(random.nextInt(nodes.size())));
+    List<ServerProcess> followers = Leaders.others(cluster, leader);
+    Leaders.everything(cluster, leader);
+    Findings found = new Findings();
+    try (Ledger ledger = new Ledger(cluster, run)) {
+      ledger.write("before", 2);
+      planted.arm(bugs);
+      for (ServerProcess follower : followers) {
+        follower.kill();
+      }
+      Result unused = ledger.write(ledger.keys("alone").get(0));
+      leader.kill();
+      planted.disarm();
+      for (ServerProcess follower : followers) {
+        planted.restart(follower);
+      }
+      cluster.awaitServingWithout(leader.id());
+      planted.restart(leader);
+      cluster.awaitServing();
+      ledger.judge(found);
+    }
+    ReplicaComparison.judge(cluster, found);
+    return found;
+  }
+}

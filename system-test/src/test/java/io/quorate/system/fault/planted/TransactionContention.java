@@ -1,0 +1,68 @@
+package io.quorate.system.fault.planted;
+
+import static io.quorate.system.harness.Await.PATIENCE;
+
+import io.quorate.system.checker.transaction.Anomaly;
+import io.quorate.system.checker.transaction.CounterChecker;
+import io.quorate.system.checker.transaction.TransactionChecker;
+import io.quorate.system.fault.planted.agent.Plant;
+import io.quorate.system.harness.Await;
+import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.KvApi;
+import io.quorate.system.workload.LoadKeys;
+import io.quorate.system.workload.RegisterLoad.SignedInGateway;
+import io.quorate.system.workload.transaction.TransactionLoad;
+import io.quorate.system.workload.transaction.TransactionRecorder;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+
+/**
+ * Clients that append to lists and read them in transactions, and count, with some answers lost.
+ */
+final class TransactionContention implements Scenario {
+  private static final int TRANSACTIONS = 300;
+  private static final int INCREMENTS = 200;
+
+  @Override
+  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random) throws Exception {
+    DevCluster cluster = planted.cluster();
+    LoadKeys keys;
+    try (KvApi kv = new KvApi(cluster)) {
+      keys = new LoadKeys(run, kv.tagsOfGroups(cluster.admin().groups().size() - 1, 1));
+    }
+    Set<Plant> armed = EnumSet.of(Plant.LOST_ANSWER);
+    armed.addAll(bugs);
+    planted.arm(armed);
+    List<SignedInGateway> doors = List.of(new SignedInGateway(cluster.url(), cluster.session()));
+    TransactionLoad load = new TransactionLoad(doors, keys, random.nextLong());
+    TransactionRecorder recorder = load.recorder();
+    try (load) {
+      Await.until(
+          TRANSACTIONS + " transactions and " + INCREMENTS + " increments",
+          PATIENCE,
+          () -> {
+            int transactions = recorder.transactions().size();
+            int increments = recorder.increments().size();
+            return transactions < TRANSACTIONS || increments < INCREMENTS
+                ? Optional.of("only " + transactions + " and " + increments)
+                : Optional.empty();
+          });
+    }
+    Contention.awaitAppliedEverywhere(cluster);
+    planted.disarm();
+    Findings found = new Findings();
+    try (KvApi kv = new KvApi(cluster)) {
+      Map<String, String> stored = kv.scan(recorder.prefix());
+      for (Anomaly anomaly : new TransactionChecker().anomalies(recorder.with(stored))) {
+        found.add(Detector.TRANSACTIONS, anomaly.toString());
+      }
+      CounterChecker.contradictions(recorder.increments(), stored)
+          .forEach(text -> found.add(Detector.COUNTERS, text));
+    }
+    return found;
+  }
+}

@@ -1,5 +1,0 @@
-/** Tests of the Helm chart: as it is rendered, and against a Kubernetes control plane. */
-@NullMarked
-package io.quorate.system.kubernetes;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Locks and elections on a real cluster: who holds, and who only believes so. */
-@NullMarked
-package io.quorate.system.lock;
-
-import org.jspecify.annotations.NullMarked;

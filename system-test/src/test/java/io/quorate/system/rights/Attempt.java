@@ -1,9 +1,0 @@
-package io.quorate.system.rights;
-
-import java.util.SplittableRandom;
-
-/** One thing that a stranger tries; it throws when another tenant's things show in the answer. */
-@FunctionalInterface
-interface Attempt {
-  void make(SplittableRandom random);
-}

@@ -1,5 +1,0 @@
-/** What a cluster with TLS shows to whom, and that its certificates can change while it serves. */
-@NullMarked
-package io.quorate.system.tls;
-
-import org.jspecify.annotations.NullMarked;

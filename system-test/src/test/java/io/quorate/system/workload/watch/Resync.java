@@ -1,0 +1,64 @@
+package io.quorate.system.workload.watch;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.system.harness.http.HttpConnection;
+import io.quorate.system.harness.http.Json;
+import io.quorate.system.harness.http.Response;
+import io.quorate.system.harness.http.Targets;
+import io.quorate.system.workload.RegisterLoad.SignedInGateway;
+import io.quorate.system.workload.watch.KeyChange.Put;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * What a watcher finds who reads its keys anew, since history is gone: all of one revision of each
+ * group, from which it can watch on.
+ */
+record Resync(Map<String, Long> revisions, Map<String, Put> rows) {
+  private static final byte[] NONE = {};
+
+  /**
+   * Reads all keys under a prefix that the scope covers.
+   *
+   * @throws IOException when a page can't be had; what was read so far is of no use then, since
+   *     other pages would be of other revisions
+   */
+  static Resync of(SignedInGateway door, int timeoutMs, String prefix, WatchScope scope)
+      throws IOException {
+    try (HttpConnection connection = new HttpConnection(door.gateway(), timeoutMs)) {
+      return of(connection, door, prefix, scope);
+    }
+  }
+
+  private static Resync of(HttpConnection connection, SignedInGateway door, String prefix, WatchScope scope)
+      throws IOException {
+    String authorization = door.session().authorization();
+    Map<String, Long> revisions = new HashMap<>();
+    Map<String, Put> rows = new HashMap<>();
+    String first = "/v1/kv?limit=10000&prefix=" + Targets.percentEncode(prefix);
+    String token = "";
+    do {
+      String target = first + (token.isEmpty() ? "" : "&page_token=" + token);
+      Response answer = connection.send("GET", target, NONE, "Authorization", authorization);
+      if (answer.status() == 401) {
+        door.session().refused(authorization);
+      }
+      if (answer.status() != 200) {
+        throw new IOException(target + " answered " + answer);
+      }
+      JsonNode page = Json.parse(answer.text());
+      page.required("revisions")
+          .fields()
+          .forEachRemaining(group -> revisions.put(group.getKey(), group.getValue().asLong()));
+      for (JsonNode item : page.required("items")) {
+        String key = item.required("key").textValue();
+        if (scope.covers(key)) {
+          rows.put(key, WatchEvent.put(item));
+        }
+      }
+      token = page.path("next_page_token").asText("");
+    } while (!token.isEmpty());
+    return new Resync(revisions, rows);
+  }
+}
