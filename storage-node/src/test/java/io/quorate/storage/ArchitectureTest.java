@@ -1,5 +1,6 @@
 package io.quorate.storage;
 
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -68,6 +69,16 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAnyPackage(ROOT + "raft.*..", ROOT + "mvcc.mapdb..", ROOT + "node..");
 
+  /** A class that decides or serves something belongs in the package of its subject. */
+  @ArchTest
+  static final ArchRule theCompositionRootOnlyWires =
+      classes().that().resideInAPackage(ROOT + "node").and().areTopLevelClasses()
+          .should().haveNameMatching(".*\\.(StorageNode|StorageNodeMain|RecoveryPrompt|\\w+Wiring|package-info)");
+
+  @ArchTest
+  static final ArchRule internalServicesPublicApiAndClientsAreIndependent =
+      slices().matching(ROOT + "rpc.(*)").should().notDependOnEachOther();
+
   @ArchTest
   static final ArchRule theStateMachineKnowsNoNetworkAndNoClock =
       noClasses()
@@ -79,10 +90,10 @@ class ArchitectureTest {
               "io.vertx..", "io.netty..", "java.time..", "java.util.random..", ROOT + "rpc..");
 
   @ArchTest
-  static final ArchRule theCatalogIsPure =
+  static final ArchRule theCatalogAndPlacementArePure =
       noClasses()
           .that()
-          .resideInAnyPackage(ROOT + "catalog..", ROOT + "admin..")
+          .resideInAnyPackage(ROOT + "catalog..", ROOT + "admin..", ROOT + "controller.placement..")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.vertx..", "java.nio.file..", ROOT + "group..", ROOT + "rpc..");

@@ -53,7 +53,7 @@ public final class LeaderSpreader {
   private Set<String> joining = Set.of();
   private CompletionStage<?> underWay = CompletableFuture.completedStage(null);
 
-  LeaderSpreader(String nodeId) {
+  public LeaderSpreader(String nodeId) {
     this.nodeId = nodeId;
   }
 
@@ -63,7 +63,7 @@ public final class LeaderSpreader {
   }
 
   /** Takes the number of groups that each node leads, as the leader of {@code meta} knows it. */
-  public void setLeaderCounts(Map<String, Integer> counts) {
+  void setLeaderCounts(Map<String, Integer> counts) {
     leaderCounts = counts;
   }
 

@@ -62,7 +62,7 @@ public final class MembershipSteps {
   /** The epoch that the leader of {@code meta} last reported; too high until it has replied. */
   private volatile long confirmedEpoch = Long.MAX_VALUE;
 
-  private volatile Runnable news = () -> {};
+  private volatile Runnable reportNow = () -> {};
 
   /**
    * The catalog's epoch, as the leader of {@code meta} had it while this node led a group.
@@ -76,49 +76,49 @@ public final class MembershipSteps {
   }
 
   /**
-   * @param news triggers an immediate report to the leader of {@code meta}, to send progress or to
+   * @param reportNow triggers an immediate report to the leader of {@code meta}, to send progress or to
    *     fetch that of other nodes
    */
-  public void onNews(Runnable news) {
-    this.news = news;
+  public void onProgress(Runnable reportNow) {
+    this.reportNow = reportNow;
   }
 
   /** Records that this node has deleted all replicas that this catalog view has removed. */
-  void follows(CatalogView view) {
+  void reconciled(CatalogView view) {
     if (view.getEpoch() > catalogEpoch) {
       catalogEpoch = view.getEpoch();
       if (view.getGroupsList().stream().anyMatch(GroupRecord::hasChange)) {
-        news.run();
+        reportNow.run();
       }
     }
   }
 
   /** The catalog epoch up to which removed replicas are deleted. Thread-safe. */
-  public long catalogEpoch() {
+  long catalogEpoch() {
     return catalogEpoch;
   }
 
   /**
    * Stores each node's {@link #catalogEpoch}, as sent by the leader of {@code meta}. Thread-safe.
    */
-  public void nodesAreAt(Map<String, Long> epochs) {
+  void setNodeEpochs(Map<String, Long> epochs) {
     nodeEpochs = epochs;
   }
 
   /** Records the catalog's epoch in a response of the leader of {@code meta}. Thread-safe. */
-  public void confirmed(long epoch) {
+  void confirmed(long epoch) {
     confirmedEpoch = epoch;
   }
 
   /** Records the response to a report that was sent while leading in this term. Thread-safe. */
-  public void confirmed(String groupId, long term, long epoch) {
+  void confirmed(String groupId, long term, long epoch) {
     confirmations.merge(
         groupId,
         new Confirmation(term, epoch, 1),
         (last, next) -> new Confirmation(term, epoch, last.count() + 1));
   }
 
-  public void tick(RaftReplica replica, GroupRecord record) {
+  void tick(RaftReplica replica, GroupRecord record) {
     WantedMembers wanted = record.getChange().getWanted();
     if (wanted.getSurvivor().equals(nodeId) && replica.leaderId() == null) {
       // After a restart, a cut-off replica of meta can serve a recovery that has long ended.
@@ -143,7 +143,7 @@ public final class MembershipSteps {
         || confirmation.term() != status.term()
         || confirmation.epoch() > catalogEpoch) {
       if (record.hasChange()) {
-        news.run();
+        reportNow.run();
       }
     } else if (record.hasChange()) {
       driftingSince.remove(record.getGroupId());
@@ -194,7 +194,7 @@ public final class MembershipSteps {
   }
 
   /** A replica's Raft configuration. */
-  public static WantedMembers members(RaftReplica.Status status) {
+  static WantedMembers members(RaftReplica.Status status) {
     WantedMembers.Builder members = WantedMembers.newBuilder();
     for (RaftReplica.Member member : status.members()) {
       if (member.learner()) {
@@ -212,7 +212,7 @@ public final class MembershipSteps {
   private void await(Set<String> late, GroupRecord record) {
     int waited = waits.merge(record.getGroupId(), 1, Integer::sum);
     if (waited < QUICK_WAITS) {
-      news.run();
+      reportNow.run();
     } else if (waited == QUICK_WAITS) {
       LOG.info(
           "membership change waits until nodes know of it group={} job={} nodes={}",
@@ -271,7 +271,7 @@ public final class MembershipSteps {
           .orElse(DONE);
     }
     completed.put(replica.groupId(), change);
-    news.run();
+    reportNow.run();
     return DONE;
   }
 
@@ -279,7 +279,7 @@ public final class MembershipSteps {
    * The epoch of the last change that this node completed as leader; 0 if there is none, or the
    * group has had other members since. Thread-safe.
    */
-  public long changedEpoch(String groupId, WantedMembers actual) {
+  long changedEpoch(String groupId, WantedMembers actual) {
     GroupChange change = completed.get(groupId);
     return change != null && Memberships.areSame(change.getWanted(), actual)
         ? change.getEpoch()

@@ -64,7 +64,7 @@ public final class MetaLeader {
     this.replicas = replicas;
   }
 
-  public void tick(LocalCatalog localCatalog) {
+  void tick(LocalCatalog localCatalog) {
     replicas.serving(CatalogKeys.GROUP).ifPresent(recovery::tick);
     replicas
         .serving(CatalogKeys.GROUP)

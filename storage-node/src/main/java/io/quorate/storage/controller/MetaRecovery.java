@@ -45,7 +45,7 @@ public final class MetaRecovery {
     this.waitNanos = TimeUnit.MILLISECONDS.toNanos(WAITED_ELECTIONS * electionTimeoutMs);
   }
 
-  public void tick(Group meta) {
+  void tick(Group meta) {
     if (!directory.isMetaToRecover()) {
       return;
     }

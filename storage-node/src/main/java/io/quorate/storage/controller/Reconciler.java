@@ -6,9 +6,9 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.time.RepeatedTask;
-import io.quorate.storage.backup.Archiver;
 import io.quorate.storage.catalog.CatalogFeed;
-import io.quorate.storage.controller.backup.BackupSteps;
+import io.quorate.storage.controller.backup.NodeBackups;
+import io.quorate.storage.group.Group;
 import io.quorate.storage.identity.DataDirectory;
 import io.quorate.storage.identity.NodeIdentity;
 import io.quorate.storage.identity.PeerIdentities;
@@ -44,12 +44,11 @@ public final class Reconciler {
   private final MetaLeader metaLeader;
   private final RevisionFloors floors;
   private final MembershipSteps members;
-  private final BackupSteps backups;
-  private final Archiver archiver;
+  private final NodeBackups backups;
   private final SnapshotSchedule snapshots;
   private final LeaderSpreader spreader;
   private final ShardAssigner assigner;
-  private final DataRemover remover = new DataRemover();
+  private final TenantDataPurger purger = new TenantDataPurger();
   // Kicks during shutdown are dropped.
   private final ScheduledExecutorService thread =
       new ScheduledThreadPoolExecutor(
@@ -66,8 +65,7 @@ public final class Reconciler {
       MetaLeader metaLeader,
       RevisionFloors floors,
       MembershipSteps members,
-      BackupSteps backups,
-      Archiver archiver,
+      LeaderSpreader spreader, NodeBackups backups,
       SnapshotSchedule snapshots) {
     this.directory = directory;
     this.peers = peers;
@@ -78,14 +76,10 @@ public final class Reconciler {
     this.floors = floors;
     this.members = members;
     this.backups = backups;
-    this.archiver = archiver;
+    
     this.snapshots = snapshots;
-    this.spreader = new LeaderSpreader(directory.identity().nodeId());
+    this.spreader = spreader;
     this.assigner = new ShardAssigner(spreader);
-  }
-
-  public LeaderSpreader spreader() {
-    return spreader;
   }
 
   public void start() {
@@ -137,29 +131,29 @@ public final class Reconciler {
       }
       replicas
           .serving(group.getGroupId())
-          .ifPresentOrElse(
-              serving -> {
-                if (FormatLevel.RECOVERY.isActiveIn(view)) {
-                  serving.markTime();
-                }
-                if (floors.tick(serving, group)) {
-                  members.tick(serving.replica(), group);
-                }
-                assigner.tick(serving, view);
-                remover.tick(serving, view);
-                backups.tick(serving, view);
-                archiver.tick(serving, view);
-                snapshots.tick(serving.replica(), System.currentTimeMillis());
-              },
-              () -> archiver.remove(group.getGroupId()));
+          .ifPresentOrElse(serving -> reconcile(serving, group, view), () -> backups.archiver().remove(group.getGroupId()));
     }
     if (accepted) {
-      members.follows(view);
+      members.reconciled(view);
     }
     spreader.tick(replicas, view);
   }
 
-  /**
+  /** Takes the next steps for a replica that serves. Most of them act only on a leader. */
+  private void reconcile(Group group, GroupRecord record, CatalogView view) {
+    if (FormatLevel.RECOVERY.isActiveIn(view)) {
+      group.markTime();
+    }
+    if (floors.tick(group, record)) {
+      members.tick(group.replica(), record);
+    }
+    assigner.tick(group, view);
+    purger.tick(group, view);
+    backups.tick(group, view);
+    snapshots.tick(group.replica(), System.currentTimeMillis());
+  }
+
+/**
    * A replica is deleted only if the catalog's epoch is newer than the replica's, and is never
    * reopened with data from before it left its group. A recovered catalog knows a group's members
    * only up to an earlier epoch, until it has changed them again.
@@ -172,8 +166,8 @@ public final class Reconciler {
     replicas
         .find(group.getGroupId())
         .filter(
-            present ->
-                isMember ? joinedEpoch > present.joinedEpoch() : knownEpoch > present.joinedEpoch())
+            local ->
+                isMember ? joinedEpoch > local.joinedEpoch() : knownEpoch > local.joinedEpoch())
         .ifPresent(
             left -> {
               LOG.info("deleting a replica that left its group group={}", group.getGroupId());

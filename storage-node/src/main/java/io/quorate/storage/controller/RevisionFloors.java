@@ -52,7 +52,7 @@ public final class RevisionFloors {
    * @return whether the group's members may change: not while its leader is held, since the next
    *     leader would not be
    */
-  public boolean tick(Group group, GroupRecord record) {
+  boolean tick(Group group, GroupRecord record) {
     boolean isMeta = group.groupId().equals(CatalogKeys.GROUP);
     if (!isMeta) {
       // Clients see no revisions of meta, and a hold would interrupt the job that set the floor.

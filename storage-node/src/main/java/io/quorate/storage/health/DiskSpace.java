@@ -18,18 +18,18 @@ import org.slf4j.LoggerFactory;
  * again when free space exceeds the reserve by a quarter.
  *
  * <p>The reserve must hold what is written between two checks, so reading a stale state triggers a
- * check in the background. Thread-safe; only {@link #look} blocks.
+ * check in the background. Thread-safe; only {@link #refresh} blocks.
  */
 public final class DiskSpace implements BooleanSupplier {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
-  private static final long LEAST_RESERVE = 16L << 20;
-  private static final long LARGEST_RESERVE = 512L << 20;
+  private static final long MIN_RESERVE = 16L << 20;
+  private static final long MAX_RESERVE = 512L << 20;
 
   private static final long MAX_AGE_NANOS = 20_000_000;
 
   private final Path directory;
-  private final Executor looker;
-  private final AtomicLong lookedNanos = new AtomicLong(System.nanoTime());
+  private final Executor executor;
+  private final AtomicLong refreshedNanos = new AtomicLong(System.nanoTime());
   private volatile long freeBytes = Long.MAX_VALUE;
   private volatile long totalBytes;
   private volatile boolean full;
@@ -37,12 +37,12 @@ public final class DiskSpace implements BooleanSupplier {
   /** Cached: finding it reads the whole mount table, while a query is one system call. */
   private @Nullable FileStore store;
 
-  public DiskSpace(Path directory, Executor looker) {
+  public DiskSpace(Path directory, Executor executor) {
     this.directory = directory;
-    this.looker = looker;
+    this.executor = executor;
   }
 
-  public synchronized void look() {
+  public synchronized void refresh() {
     try {
       FileStore disk = store;
       if (disk == null) {
@@ -66,7 +66,7 @@ public final class DiskSpace implements BooleanSupplier {
 
   /** A twentieth of the disk, within bounds. */
   private long reserveBytes() {
-    return Math.max(LEAST_RESERVE, Math.min(LARGEST_RESERVE, totalBytes / 20));
+    return Math.max(MIN_RESERVE, Math.min(MAX_RESERVE, totalBytes / 20));
   }
 
   /** The free space above which writes are accepted again. */
@@ -91,10 +91,10 @@ public final class DiskSpace implements BooleanSupplier {
   @Override
   public boolean getAsBoolean() {
     long now = System.nanoTime();
-    long last = lookedNanos.get();
-    if (now - last > MAX_AGE_NANOS && lookedNanos.compareAndSet(last, now)) {
+    long last = refreshedNanos.get();
+    if (now - last > MAX_AGE_NANOS && refreshedNanos.compareAndSet(last, now)) {
       try {
-        looker.execute(this::look);
+        executor.execute(this::refresh);
       } catch (RejectedExecutionException e) {
         LOG.debug("shutting down", e);
       }

@@ -1,6 +1,7 @@
 package io.quorate.storage.health;
 
 import io.quorate.internal.v1.Finding;
+import io.quorate.internal.v1.NodeStatus;
 import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.identity.NodeIdentity;
@@ -11,13 +12,32 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Health findings of the node as a whole; replicas have their own. Thread-safe. */
-public record NodeFindings(
-    Supplier<NodeIdentity> identity,
-    CatalogFeed feed,
-    DiskSpace disk,
-    Optional<LiveCredentials> tls) {
+public final class NodeFindings {
 
-  public List<Finding> current() {
+  private final Supplier<NodeIdentity> identity;
+  private final CatalogFeed feed;
+  private final DiskSpace disk;
+  private final Optional<LiveCredentials> tls;
+
+  public NodeFindings(Supplier<NodeIdentity> identity, CatalogFeed feed, DiskSpace disk, Optional<LiveCredentials> tls) {
+    this.identity = identity;
+    this.feed = feed;
+    this.disk = disk;
+    this.tls = tls;
+  }
+
+
+  /** Adds the findings, and the facts that they are based on, to the node's status. */
+  public void addTo(NodeStatus.Builder status) {
+    status
+        .setClusterId(identity.get().clusterId())
+        .setDiskFreeBytes(disk.freeBytes())
+        .setDiskTotalBytes(disk.totalBytes())
+        .setCertificateExpiresAtMs(tls.map(own -> own.state().expiresAt().toEpochMilli()).orElse(0L))
+        .addAllFindings(current());
+  }
+
+  List<Finding> current() {
     List<Finding> findings = new ArrayList<>();
     if (disk.getAsBoolean()) {
       findings.add(

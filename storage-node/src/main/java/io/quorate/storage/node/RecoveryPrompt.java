@@ -2,6 +2,7 @@ package io.quorate.storage.node;
 
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.storage.config.NodeConfig;
+import io.quorate.storage.group.Group;
 import io.quorate.storage.identity.DataDirectory;
 import io.quorate.storage.identity.IdentityException;
 import io.quorate.storage.raft.jraft.LogEnd;
@@ -19,11 +20,13 @@ import java.nio.file.Path;
  * {@code --recover-meta}: asks an operator to confirm that this node's replica of {@code meta}
  * becomes the only member, and records that for the next start. The node must be stopped.
  */
-record RecoveryPrompt(InputStream in, PrintStream out) {
+final class RecoveryPrompt {
   private static final String PHRASE = "recover meta";
 
-  /** Prompts the operator; returns whether {@code meta} is recovered at the next start. */
-  boolean ask(NodeConfig config) throws IOException {
+  private RecoveryPrompt() {}
+
+/** Prompts the operator; returns whether {@code meta} is recovered at the next start. */
+  static boolean confirm(NodeConfig config, InputStream in, PrintStream out) throws IOException {
     try (DataDirectory directory =
         DataDirectory.open(config.node().dataDir(), config.node().id(), config.cluster().name())) {
       if (!directory.identity().replicas().containsKey(CatalogKeys.GROUP)) {

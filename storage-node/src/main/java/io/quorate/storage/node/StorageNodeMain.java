@@ -48,7 +48,7 @@ public final class StorageNodeMain {
       NodeConfig config = NodeConfigFile.read(Path.of(args[1]), System.getenv());
       unpackNativeLibrariesInto(config.node().dataDir().resolve("native"));
       if (recovers) {
-        exit(new RecoveryPrompt(System.in, System.out).ask(config) ? 0 : FAILED);
+        exit(RecoveryPrompt.confirm(config, System.in, System.out) ? 0 : FAILED);
       }
       if (extracts) {
         extract(config, args[3], Path.of(args[4]), args.length == 6 ? args[5] : "");

@@ -21,18 +21,28 @@ import java.util.function.Supplier;
  * Snapshots of one group: written for Raft, which keeps the newest only, and linked into the
  * archive, which operators see. A file is fully verified before it is used, so a damaged one
  * changes nothing.
- *
+ */
+public final class GroupSnapshots implements SnapshotFiles {
+  private static final String FILE = "state.qsnap";
+
+  private final String groupId;
+  private final Supplier<String> clusterId;
+  private final SnapshotArchive archive;
+  private final BackgroundThrottle throttle;
+  private final BooleanSupplier cancelled;
+
+  /**
  * @param clusterId known from the first catalog on; empty before
  * @param cancelled true when the node shuts down: writing or loading a snapshot ends early
  */
-public record GroupSnapshots(
-    String groupId,
-    Supplier<String> clusterId,
-    SnapshotArchive archive,
-    BackgroundThrottle throttle,
-    BooleanSupplier cancelled)
-    implements SnapshotFiles {
-  private static final String FILE = "state.qsnap";
+  public GroupSnapshots(String groupId, Supplier<String> clusterId, SnapshotArchive archive, BackgroundThrottle throttle, BooleanSupplier cancelled) {
+    this.groupId = groupId;
+    this.clusterId = clusterId;
+    this.archive = archive;
+    this.throttle = throttle;
+    this.cancelled = cancelled;
+  }
+
 
   @Override
   public void write(PinnedView view, Path directory) {

@@ -19,11 +19,13 @@ import org.slf4j.LoggerFactory;
  * a leader that vanishes costs them an election timeout. Has a deadline, since a group without a
  * second healthy replica has no successor.
  */
-public record LeadershipHandover(Replicas replicas) {
+public final class LeadershipHandover {
   private static final Logger LOG = LoggerFactory.getLogger(LeadershipHandover.class);
   private static final long TIMEOUT_MS = 2_000;
 
-  public void run() {
+  private LeadershipHandover() {}
+
+public static void transferAll(Replicas replicas) {
     List<CompletableFuture<String>> transfers =
         replicas
             .led()

@@ -63,12 +63,12 @@ public final class Replica {
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }
 
-  public synchronized void open(ReplicaFactory factory) {
+  synchronized void open(ReplicaFactory factory) {
     if (!(state instanceof Starting)) {
       return;
     }
     try {
-      state = new Serving(factory.open(groupId, voters, joinedEpoch));
+      state = factory.open(groupId, voters, joinedEpoch);
       rebuilds.opened(monotonicMs());
       LOG.info("group {}: replica opened", groupId);
     } catch (CancellationException e) {
@@ -122,23 +122,23 @@ public final class Replica {
     if (state instanceof Serving serving) {
       Throwable failure = serving.group().machine().failure();
       if (failure != null) {
-        closeQuietly(serving.opened());
+        closeQuietly(serving);
         failed(failure, true);
       }
     }
   }
 
-  public synchronized void close() {
+  synchronized void close() {
     ReplicaState before = state;
     state = new Closed();
     if (before instanceof Serving serving) {
-      closeQuietly(serving.opened());
+      closeQuietly(serving);
     }
   }
 
-  private void closeQuietly(OpenReplica opened) {
+  private void closeQuietly(Serving serving) {
     try {
-      opened.close();
+      serving.closer().run();
     } catch (RuntimeException | InternalError e) {
       LOG.error("group {}: replica not closed cleanly", groupId, e);
     }

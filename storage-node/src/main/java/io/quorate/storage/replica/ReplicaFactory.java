@@ -12,7 +12,7 @@ public interface ReplicaFactory {
    * @param joinedEpoch the catalog's epoch when the replica was added; 0: an initial member
    * @throws ReplicaFailure when what is on disk can't be used
    */
-  OpenReplica open(String groupId, List<String> voters, long joinedEpoch);
+  ReplicaState.Serving open(String groupId, List<String> voters, long joinedEpoch);
 
   /** Deletes a closed replica's log, state and snapshots. */
   void delete(String groupId);

@@ -18,13 +18,14 @@ import io.quorate.storage.group.Group;
 public sealed interface ReplicaState {
   record Starting() implements ReplicaState {}
 
-  record Serving(OpenReplica opened) implements ReplicaState {
-    public Group group() {
-      return opened.group();
-    }
-  }
-
   /**
+   * Open, and serving unless its state machine has just failed.
+   *
+   * @param closer stops the group and its background tasks
+   */
+  record Serving(Group group, Runnable closer) implements ReplicaState {}
+
+/**
    * Stopped after a failure.
    *
    * @param rebuildable whether it can be rebuilt from its snapshot and log

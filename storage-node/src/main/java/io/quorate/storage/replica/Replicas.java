@@ -60,14 +60,17 @@ public final class Replicas implements Groups, AutoCloseable {
     return replicas.values();
   }
 
-  /** The groups that this node leads. */
-  public Stream<Group> led() {
-    return all().stream()
-        .flatMap(replica -> replica.serving().stream())
-        .filter(group -> group.replica().isLeader());
+  /** The groups of the replicas that serve. */
+  public Stream<Group> serving() {
+    return all().stream().flatMap(replica -> replica.serving().stream());
   }
 
-  public Optional<Replica> find(String groupId) {
+  /** The groups that this node leads. */
+  public Stream<Group> led() {
+    return serving().filter(group -> group.replica().isLeader());
+  }
+
+public Optional<Replica> find(String groupId) {
     return Optional.ofNullable(replicas.get(groupId));
   }
 
@@ -119,6 +122,20 @@ public final class Replicas implements Groups, AutoCloseable {
     }
     CompletableFuture.allOf(closing.toArray(CompletableFuture<?>[]::new)).join();
     pool.shutdown();
+  }
+
+  /** The highest replication lag, in entries, in the groups that this node leads. */
+  public double maxLagEntries() {
+    return led()
+        .map(group -> group.replica().status())
+        .flatMapToLong(
+            status ->
+                status.members().stream()
+                    // A new leader does not know every member's match index yet.
+                    .filter(member -> member.matchIndex() > 0)
+                    .mapToLong(member -> status.logLastIndex() - member.matchIndex()))
+        .max()
+        .orElse(0);
   }
 
   /** Counts the replicas that stopped serving after a fault. */

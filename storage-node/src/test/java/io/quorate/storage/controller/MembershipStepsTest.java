@@ -103,14 +103,14 @@ class MembershipStepsTest {
                 });
     GroupRecord.Builder recovering = unchanging.toBuilder();
     recovering.getChangeBuilder().getWantedBuilder().addVoters("n1").setSurvivor("n1");
-    steps.follows(CatalogView.newBuilder().setEpoch(EPOCH).build());
+    steps.reconciled(CatalogView.newBuilder().setEpoch(EPOCH).build());
 
     steps.tick(leaderless, recovering.build());
     steps.confirmed(EPOCH + 1);
     steps.tick(leaderless, recovering.build());
     assertThat(resets).hasValue(0);
 
-    steps.follows(CatalogView.newBuilder().setEpoch(EPOCH + 1).build());
+    steps.reconciled(CatalogView.newBuilder().setEpoch(EPOCH + 1).build());
     steps.tick(leaderless, recovering.build());
     assertThat(resets).hasValue(1);
   }
@@ -122,8 +122,8 @@ class MembershipStepsTest {
   /** The change may have been cancelled and undone under the leader before. */
   @Test
   void aNewLeaderMakesNoChangeUntilItsCatalogIsConfirmed() {
-    steps.nodesAreAt(Map.of("n3", EPOCH));
-    steps.follows(CatalogView.newBuilder().setEpoch(EPOCH).build());
+    steps.setNodeEpochs(Map.of("n3", EPOCH));
+    steps.reconciled(CatalogView.newBuilder().setEpoch(EPOCH).build());
     term++;
 
     steps.tick(leader, group);
@@ -131,7 +131,7 @@ class MembershipStepsTest {
     steps.tick(leader, group);
     assertThat(changes).isEmpty();
 
-    steps.follows(CatalogView.newBuilder().setEpoch(EPOCH + 1).build());
+    steps.reconciled(CatalogView.newBuilder().setEpoch(EPOCH + 1).build());
     steps.tick(leader, group);
     assertThat(changes).hasSize(1);
   }
@@ -174,7 +174,7 @@ class MembershipStepsTest {
 
   @Test
   void aChangeIsReportedAsDoneOnlyWhileTheGroupHasItsMembers() {
-    steps.nodesAreAt(Map.of("n3", EPOCH));
+    steps.setNodeEpochs(Map.of("n3", EPOCH));
     hasMoreSteps = false;
     steps.tick(leader, group);
 
@@ -201,20 +201,20 @@ class MembershipStepsTest {
   @Test
   void aNewMemberIsAddedOnceItsOldReplicaIsGone() {
     steps.tick(leader, group);
-    steps.nodesAreAt(Map.of("n1", EPOCH));
+    steps.setNodeEpochs(Map.of("n1", EPOCH));
     steps.tick(leader, group);
-    steps.nodesAreAt(Map.of("n1", EPOCH, "n3", EPOCH - 1));
+    steps.setNodeEpochs(Map.of("n1", EPOCH, "n3", EPOCH - 1));
     steps.tick(leader, group);
     assertThat(changes).isEmpty();
 
-    steps.nodesAreAt(Map.of("n1", EPOCH, "n3", EPOCH));
+    steps.setNodeEpochs(Map.of("n1", EPOCH, "n3", EPOCH));
     steps.tick(leader, group);
     assertThat(changes).hasSize(1);
   }
 
   @Test
   void membersThatStayAreNotWaitedFor() {
-    steps.nodesAreAt(Map.of("n1", EPOCH));
+    steps.setNodeEpochs(Map.of("n1", EPOCH));
     GroupRecord.Builder removal = group.toBuilder();
     removal.getChangeBuilder().getBeforeBuilder().addVoters("n3");
     steps.tick(leader, removal.build());
@@ -223,7 +223,7 @@ class MembershipStepsTest {
 
   @Test
   void anOlderLeaderOfMetaTellsNothing() {
-    steps.nodesAreAt(Map.of());
+    steps.setNodeEpochs(Map.of());
     steps.tick(leader, group);
     assertThat(changes).hasSize(1);
   }
@@ -231,13 +231,13 @@ class MembershipStepsTest {
   @Test
   void aNodeTellsWhatOthersWaitFor() {
     List<Long> told = new ArrayList<>();
-    steps.onNews(() -> told.add(steps.catalogEpoch()));
+    steps.onProgress(() -> told.add(steps.catalogEpoch()));
     CatalogView idle = CatalogView.newBuilder().setEpoch(EPOCH).build();
-    steps.follows(idle);
+    steps.reconciled(idle);
     assertThat(told).isEmpty();
     CatalogView changing = idle.toBuilder().setEpoch(EPOCH + 1).addGroups(group).build();
-    steps.follows(changing);
-    steps.follows(changing);
+    steps.reconciled(changing);
+    steps.reconciled(changing);
     assertThat(told).containsExactly(EPOCH + 1);
   }
 }

@@ -21,7 +21,7 @@ class NodeFindingsTest {
   @EnabledOnOs(OS.LINUX)
   void aFullDiskNamesTheFreeSpaceAtWhichWritesResume() {
     DiskSpace disk = new DiskSpace(Path.of("/proc"), Runnable::run);
-    disk.look();
+    disk.refresh();
     NodeFindings findings =
         new NodeFindings(() -> identity, new CatalogFeed(), disk, Optional.empty());
     assertThat(findings.current()).hasSize(1);

@@ -3,6 +3,7 @@ package io.quorate.storage.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.storage.rpc.client.PeerClient;
 import io.quorate.internal.v1.CompactRequest;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.CutRecord;
@@ -36,10 +37,7 @@ class ClusterCutTest {
       cluster.startAll();
       cluster.awaitReady();
       PeerCalls calls =
-          new PeerCalls(
-              vertx,
-              RaftTransportOptions.httpClientOptions(),
-              TestCluster.SECRET,
+          new PeerCalls(vertx, new PeerClient(vertx, RaftTransportOptions.httpClientOptions(), TestCluster.SECRET),
               nodeId -> List.of(HostPort.parse(cluster.addressOf(nodeId)).socketAddress()));
       String gone = cluster.leaderOf("g1");
       String other = gone.equals("n1") ? "n2" : "n1";

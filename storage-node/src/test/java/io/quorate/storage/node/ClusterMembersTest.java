@@ -301,8 +301,7 @@ class ClusterMembersTest {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     PrintStream text = new PrintStream(out, true, StandardCharsets.UTF_8);
     boolean confirmed =
-        new RecoveryPrompt(new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)), text)
-            .ask(cluster.config(nodeId));
+        RecoveryPrompt.confirm(cluster.config(nodeId), new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)), text);
     assertThat(confirmed).isEqualTo(typed.equals("recover meta"));
     return out.toString(StandardCharsets.UTF_8);
   }

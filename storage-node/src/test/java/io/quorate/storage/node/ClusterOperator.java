@@ -63,7 +63,7 @@ record ClusterOperator(TestCluster cluster) {
   void requestRecoveryOfMeta(String nodeId) throws IOException {
     var typed = new ByteArrayInputStream("recover meta".getBytes(UTF_8));
     var out = new PrintStream(OutputStream.nullOutputStream(), true, UTF_8);
-    assertThat(new RecoveryPrompt(typed, out).ask(cluster.config(nodeId))).isTrue();
+    assertThat(RecoveryPrompt.confirm(cluster.config(nodeId), typed, out)).isTrue();
   }
 
   /** Recovers {@code meta} on a stopped node, and starts it. */

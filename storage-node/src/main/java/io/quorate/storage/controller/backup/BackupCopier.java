@@ -23,20 +23,36 @@ import java.util.stream.LongStream;
 
 /**
  * Does one group's step of a backup or restore, on the group's leader. Blocks.
- *
+ */
+final class BackupCopier {
+
+  private final String nodeId;
+  private final BackupStore store;
+  private final BackgroundThrottle throttle;
+  private final BackgroundThrottle restores;
+  private final BackupCompletion.Witness witness;
+  private final RestoreStart restoreStart;
+
+  /**
  * @param throttle limits backups
  * @param restores limits restores
  */
-public record BackupCopier(
-    String nodeId,
-    BackupStore store,
-    BackgroundThrottle throttle,
-    BackgroundThrottle restores,
-    BackupCompletion.Witness witness,
-    RestoreStart restoreStart) {
+  BackupCopier(String nodeId, BackupStore store, BackgroundThrottle throttle, BackgroundThrottle restores, BackupCompletion.Witness witness, RestoreStart restoreStart) {
+    this.nodeId = nodeId;
+    this.store = store;
+    this.throttle = throttle;
+    this.restores = restores;
+    this.witness = witness;
+    this.restoreStart = restoreStart;
+  }
 
-  /** Whether the step should wait a little longer: a restore's time may be about to be archived. */
-  boolean isEarly(Group group, JobRecord job, CatalogView view) {
+
+  String nodeId() {
+return nodeId;
+}
+
+/** Whether the step should wait a little longer: a restore's time may be about to be archived. */
+  boolean awaitsArchive(Group group, JobRecord job, CatalogView view) {
     return BackupWorks.current(job).getRestore()
         && isMeta(group)
         && restoreStart.awaitsArchive(job, view);

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  * Health findings about backups and the archive. Each node reports its own store and the groups
  * that it leads; the leader of {@code meta} reports what the catalog says. Pure.
  */
-public final class BackupFindings {
+final class BackupFindings {
   private static final long OVERDUE_MS = TimeUnit.HOURS.toMillis(1);
 
   /** How much longer than its interval the archive may lag. */
@@ -31,7 +31,7 @@ public final class BackupFindings {
 
   private BackupFindings() {}
 
-  public static Finding store(QuorateException failure) {
+  static Finding store(QuorateException failure) {
     return Findings.warning(
         failure.code().code(),
         "This node can't use the backup store: " + failure.detail() + ".",
@@ -40,7 +40,7 @@ public final class BackupFindings {
             : "Check the store and this node's access to it. Until then, backups of the groups that it leads fail.");
   }
 
-  public static Optional<Finding> lag(Archiver.ArchiveLag lag, long intervalMs) {
+  static Optional<Finding> lag(Archiver.ArchiveLag lag, long intervalMs) {
     if (lag.lagMs() <= intervalMs + LAG_MS) {
       return Optional.empty();
     }
@@ -55,7 +55,7 @@ public final class BackupFindings {
             "Check the backup store. After half an hour the archive has a gap."));
   }
 
-  public static Optional<Finding> rival(long rivalAtMs, long intervalMs, long nowMs) {
+  static Optional<Finding> rival(long rivalAtMs, long intervalMs, long nowMs) {
     if (nowMs - rivalAtMs > intervalMs + RIVAL_MS) {
       return Optional.empty();
     }
@@ -71,7 +71,7 @@ public final class BackupFindings {
    *
    * @param isArchiving whether changes are archived, so that a gap matters
    */
-  public static List<Finding> ofCatalog(CatalogView view, boolean isArchiving, long nowMs) {
+  static List<Finding> ofCatalog(CatalogView view, boolean isArchiving, long nowMs) {
     List<Finding> findings = new ArrayList<>();
     long gapAtMs = view.getCluster().getBackupStore().getArchiveGapAtMs();
     boolean isClusterSaved =

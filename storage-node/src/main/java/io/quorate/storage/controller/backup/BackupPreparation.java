@@ -21,11 +21,24 @@ import java.util.function.Function;
  * {@code meta}: the consistent cut of a backup, or the marker of a backup store. A backup's cut is
  * taken before its job is accepted, so an in-place restore can tell all later writes from the keys
  * that it has saved. Thread-safe and non-blocking.
- *
+ */
+final class BackupPreparation implements CatalogService.Preparation {
+
+  private final CatalogFeed feed;
+  private final Cuts cuts;
+  private final BackupStore store;
+  private final Executor storeThread;
+
+  /**
  * @param storeThread runs the calls to the store, which block
  */
-public record BackupPreparation(CatalogFeed feed, Cuts cuts, BackupStore store, Executor storeThread)
-    implements CatalogService.Preparation {
+  BackupPreparation(CatalogFeed feed, Cuts cuts, BackupStore store, Executor storeThread) {
+    this.feed = feed;
+    this.cuts = cuts;
+    this.store = store;
+    this.storeThread = storeThread;
+  }
+
 
   @Override
   public CompletionStage<CatalogChange> prepare(

@@ -35,15 +35,15 @@ import org.slf4j.LoggerFactory;
  * thread of its own. Results stay in memory until the job has recorded them; after an election the
  * new leader restarts the step. {@link #tick} is for the reconciler thread.
  */
-public final class BackupSteps {
+final class BackupSteps {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSteps.class);
 
-  private static final String SAVED = "backups";
+  private static final String HISTORY_OWNER = "backups";
 
   /** Transient failures are retried until there has been no progress for this long. */
-  private static final long LONGEST_FAILURE_NANOS = TimeUnit.MINUTES.toNanos(15);
+  private static final long MAX_STALL_NANOS = TimeUnit.MINUTES.toNanos(15);
 
-  /** How long a restore waits for the archive to reach its time, and how often it looks. */
+  /** How long a restore waits for the archive to reach its time, and how often it checks. */
   private static final long ARCHIVE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   private static final long ARCHIVE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
@@ -51,7 +51,7 @@ public final class BackupSteps {
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** How long history is retained for a backup whose store is slow or hangs. */
-  private static final long LONGEST_BACKUP_NANOS = TimeUnit.DAYS.toNanos(1);
+  private static final long MAX_BACKUP_NANOS = TimeUnit.DAYS.toNanos(1);
 
   private final BackupCopier copier;
   private final BooleanSupplier stopping;
@@ -61,7 +61,7 @@ public final class BackupSteps {
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(new DefaultThreadFactory("backups", true));
 
-  private volatile Runnable news = () -> {};
+  private volatile Runnable reportNow = () -> {};
 
   /** The view of the last tick: a step may start long after it was queued. */
   private volatile CatalogView catalog = CatalogView.getDefaultInstance();
@@ -86,8 +86,8 @@ public final class BackupSteps {
     volatile boolean cancelled;
     volatile @Nullable BackupStep result;
     // Copy thread only: the most keys that a failed attempt copied, and when it failed.
-    private long farthest = -1;
-    private long farthestNanos;
+    private long mostCopied = -1;
+    private long progressedNanos;
 
     Step(long nowNanos) {
       startedNanos = nowNanos;
@@ -97,22 +97,20 @@ public final class BackupSteps {
     /** Schedules another attempt, unless there has been no progress for too long. */
     boolean retry(long nowNanos) {
       long reached = copied.sumThenReset();
-      if (reached > farthest) {
-        farthest = reached;
-        farthestNanos = nowNanos;
+      if (reached > mostCopied) {
+        mostCopied = reached;
+        progressedNanos = nowNanos;
       }
       dueNanos = nowNanos + RETRY_NANOS;
-      isDue = nowNanos - farthestNanos < LONGEST_FAILURE_NANOS;
+      isDue = nowNanos - progressedNanos < MAX_STALL_NANOS;
       return isDue;
     }
   }
 
   /**
-   * Creates the steps of one node.
-   *
    * @param diskNearlyFull while true, no history is kept for backups
    */
-  public BackupSteps(
+  BackupSteps(
       BackupCopier copier,
       BooleanSupplier stopping,
       BooleanSupplier diskNearlyFull,
@@ -124,13 +122,13 @@ public final class BackupSteps {
   }
 
   /**
-   * @param news called when there is a result to report to the leader of {@code meta}
+   * @param reportNow called when there is a result to report to the leader of {@code meta}
    */
-  public void onNews(Runnable news) {
-    this.news = news;
+  void onProgress(Runnable reportNow) {
+    this.reportNow = reportNow;
   }
 
-  public void tick(Group group, CatalogView view) {
+  void tick(Group group, CatalogView view) {
     String groupId = group.groupId();
     catalog = view;
     List<JobRecord> jobs =
@@ -156,7 +154,7 @@ public final class BackupSteps {
         boundHistory(group, key, step, nowNanos);
       }
     }
-    keepSaved(group, view);
+    retainHistory(group, view);
   }
 
   /** Cancels a step and releases its history at once, since its thread may hang in the store. */
@@ -172,7 +170,7 @@ public final class BackupSteps {
       reason =
           "the disk of the group's leader is nearly full, and a backup keeps history there: free some"
               + " space and back up again";
-    } else if (nowNanos - step.startedNanos > LONGEST_BACKUP_NANOS) {
+    } else if (nowNanos - step.startedNanos > MAX_BACKUP_NANOS) {
       reason =
           "the backup timed out after a day: check the backup store, or raise"
               + " backup.bytes_per_second, and back up again";
@@ -188,7 +186,7 @@ public final class BackupSteps {
    * Retains the history at a backup's cut until the group is copied, and during an in-place
    * restore, which detects later deletions by it. Followers do so too, since they may be elected.
    */
-  private void keepSaved(Group group, CatalogView view) {
+  private void retainHistory(Group group, CatalogView view) {
     String groupId = group.groupId();
     view.getJobsList().stream()
         .filter(job -> job.hasOverwrite() || job.getBackup().getGroupsList().contains(groupId))
@@ -200,7 +198,7 @@ public final class BackupSteps {
         .flatMapToLong(job -> BackupCopier.savedRevision(job, groupId).stream())
         .min()
         .ifPresentOrElse(
-            revision -> group.keepHistoryFrom(SAVED, revision), () -> group.releaseHistory(SAVED));
+            revision -> group.keepHistoryFrom(HISTORY_OWNER, revision), () -> group.releaseHistory(HISTORY_OWNER));
   }
 
   /**
@@ -224,7 +222,7 @@ public final class BackupSteps {
         () -> step.cancelled || stopping.getAsBoolean() || !group.replica().isLeader();
     try {
       if (nanoTime.getAsLong() - step.startedNanos < ARCHIVE_WAIT_NANOS
-          && copier.isEarly(group, job, catalog)) {
+          && copier.awaitsArchive(group, job, catalog)) {
         step.dueNanos = nanoTime.getAsLong() + ARCHIVE_POLL_NANOS;
         step.isDue = true;
         return;
@@ -242,7 +240,7 @@ public final class BackupSteps {
       if (failure.code().retryable()) {
         // Leadership moved.
         steps.remove(key, step);
-      } else if (!mayPass(failure.code(), job) || !step.retry(nanoTime.getAsLong())) {
+      } else if (!isTransient(failure.code(), job) || !step.retry(nanoTime.getAsLong())) {
         LOG.warn("backup step failed job={} group={}", key.jobId(), key.groupId(), failure);
         end(step, result.setError(failure.code().code()).setDetail(detail(failure)));
         return;
@@ -257,7 +255,7 @@ public final class BackupSteps {
 
   private void end(Step step, BackupStep.Builder result) {
     step.result = result.build();
-    news.run();
+    reportNow.run();
   }
 
   /** A store is configured for each node, so its failures name the node. */
@@ -270,7 +268,7 @@ public final class BackupSteps {
    * Whether a failure may be transient. A manual backup fails at once if the cluster has not
    * reached its store yet, since the address or the key is probably wrong.
    */
-  private boolean mayPass(ErrorCode code, JobRecord job) {
+  private boolean isTransient(ErrorCode code, JobRecord job) {
     BackupWork work = BackupWorks.current(job);
     boolean isFirstUse =
         !work.getRestore()
@@ -293,20 +291,20 @@ public final class BackupSteps {
   }
 
   /** Results of a group's finished steps, for the leader of {@code meta}. Thread-safe. */
-  public List<BackupStep> ended(String groupId) {
-    List<BackupStep> ended = new ArrayList<>();
+  List<BackupStep> results(String groupId) {
+List<BackupStep> results = new ArrayList<>();
     steps.forEach(
         (key, step) -> {
           BackupStep result = step.result;
           if (key.groupId().equals(groupId) && result != null) {
-            ended.add(result);
+            results.add(result);
           }
         });
-    return ended;
+    return results;
   }
 
   /** Progress of the unfinished steps. Thread-safe. */
-  public List<CopyProgress> progress() {
+  List<CopyProgress> progress() {
     List<CopyProgress> progress = new ArrayList<>();
     steps.forEach(
         (key, step) -> {
@@ -323,7 +321,7 @@ public final class BackupSteps {
   }
 
   /** Accepts no more steps; running ones cancel themselves when the node stops. */
-  public void stop() {
+  void stop() {
     thread.shutdown();
   }
 }

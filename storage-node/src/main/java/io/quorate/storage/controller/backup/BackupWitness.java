@@ -15,11 +15,20 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 
 /** Has another node look for the files of a backup, one node after the other. Blocks. */
-public record BackupWitness(String nodeId, PeerCalls peers) implements BackupCompletion.Witness {
+final class BackupWitness implements BackupCompletion.Witness {
   private static final long TIMEOUT_MS = 10_000;
 
   /** Bounds the wait when many nodes are down; the next attempt draws others. */
   private static final int MAX_NODES = 5;
+
+  private final String nodeId;
+  private final PeerCalls peers;
+
+  BackupWitness(String nodeId, PeerCalls peers) {
+    this.nodeId = nodeId;
+    this.peers = peers;
+  }
+
 
   @Override
   public void requireFound(BackupFilesRequest files, CatalogView catalog) {

@@ -35,19 +35,30 @@ import java.util.function.BooleanSupplier;
 /**
  * The first step of a restore, at the leader of {@code meta}: verifies the whole backup before any
  * of it is applied, and for a cluster restore adds its tenants and users to the catalog. Blocks.
- *
- * @param recordCutSoon makes the next periodic cut be recorded
  */
-public record RestoreStart(
-    BackupStore store,
-    CatalogService catalog,
-    BackgroundThrottle throttle,
-    Archiver archiver,
-    Runnable recordCutSoon) {
+final class RestoreStart {
   private static final int BATCH_ROWS = 200;
 
   /** A time this far in the future is waited for, since the user's clock may be ahead. */
   private static final long MAX_AHEAD_MS = 2_000;
+
+  private final BackupStore store;
+  private final CatalogService catalog;
+  private final BackgroundThrottle throttle;
+  private final Archiver archiver;
+  private final Runnable recordCutSoon;
+
+  /**
+ * @param recordCutSoon makes the next periodic cut be recorded
+ */
+  RestoreStart(BackupStore store, CatalogService catalog, BackgroundThrottle throttle, Archiver archiver, Runnable recordCutSoon) {
+    this.store = store;
+    this.catalog = catalog;
+    this.throttle = throttle;
+    this.archiver = archiver;
+    this.recordCutSoon = recordCutSoon;
+  }
+
 
   /**
    * Whether this cluster's archive has yet to reach a restore's time, or for the latest state the

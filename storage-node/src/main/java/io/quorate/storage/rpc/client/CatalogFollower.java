@@ -2,17 +2,12 @@ package io.quorate.storage.rpc.client;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.WatchCatalogRequest;
-import io.quorate.proto.rpc.GrpcRequests;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.catalog.CatalogFeed;
-import io.quorate.storage.identity.ClusterKey;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.net.SocketAddress;
-import io.vertx.grpc.client.GrpcClient;
-import io.vertx.grpc.client.GrpcClientOptions;
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
 import java.util.List;
@@ -32,41 +27,36 @@ public final class CatalogFollower {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogFollower.class);
   private static final long RETRY_MS = 500;
   private static final long PING_MS = 2_000;
-  private static final int MISSED_PINGS = 3;
-  private static final int PINGS_WITHOUT_NEWS = 5;
-  private static final long MAX_VIEW_BYTES = 16 << 20;
+  private static final int MAX_MISSED_PINGS = 3;
+  private static final int MAX_IDLE_PINGS = 5;
+  
 
   private final Vertx vertx;
   private final Context context;
-  private final GrpcClient client;
-  private final String secret;
+  private final PeerClient client;
   private final CatalogFeed feed;
   private final BooleanSupplier isNeeded;
   private final Supplier<List<SocketAddress>> nodes;
-  private int turn;
+  private int attempts;
   private @Nullable GrpcClientRequest<WatchCatalogRequest, CatalogView> stream;
-  private int unanswered;
-  private int withoutNews;
+  private int missedPings;
+  private int idlePings;
   private boolean closed;
 
   /**
-   * @param http for connections to other nodes
    * @param isNeeded false while the catalog is read from a replica of this node
    * @param nodes where to watch, without this node
    */
   public CatalogFollower(
       Vertx vertx,
-      HttpClientOptions http,
-      String secret,
+      PeerClient client,
       CatalogFeed feed,
       BooleanSupplier isNeeded,
       Supplier<List<SocketAddress>> nodes) {
     this.vertx = vertx;
     this.context = vertx.getOrCreateContext();
-    this.client =
-        GrpcClient.client(vertx, new GrpcClientOptions().setMaxMessageSize(MAX_VIEW_BYTES), http);
-    this.secret = secret;
-    this.feed = feed;
+    this.client = client;
+this.feed = feed;
     this.isNeeded = isNeeded;
     this.nodes = nodes;
   }
@@ -103,8 +93,8 @@ public final class CatalogFollower {
       next(RETRY_MS);
       return;
     }
-    SocketAddress address = addresses.get(Math.floorMod(turn++, addresses.size()));
-    GrpcRequests.inTime(client.request(address, Methods.CATALOG_WATCH.client()))
+    SocketAddress address = addresses.get(Math.floorMod(attempts++, addresses.size()));
+    client.open(address, Methods.CATALOG_WATCH)
         .onSuccess(request -> watch(address, request))
         .onFailure(error -> lost(address, error.getMessage()));
   }
@@ -112,9 +102,9 @@ public final class CatalogFollower {
   private void watch(
       SocketAddress address, GrpcClientRequest<WatchCatalogRequest, CatalogView> request) {
     stream = request;
-    unanswered = 0;
-    withoutNews = 0;
-    request.headers().set(ClusterKey.HEADER, secret);
+    missedPings = 0;
+    idlePings = 0;
+    
     Consumer<String> ended =
         why -> {
           if (stream == request) {
@@ -131,7 +121,7 @@ public final class CatalogFollower {
   private void receive(GrpcClientResponse<?, CatalogView> response, Consumer<String> ended) {
     response.handler(
         view -> {
-          withoutNews = 0;
+          idlePings = 0;
           feed.publish(view);
         });
     response.errorHandler(error -> ended.accept(error.toString()));
@@ -149,13 +139,13 @@ public final class CatalogFollower {
     if (open == null) {
       return;
     }
-    boolean isQuiet = ++withoutNews > PINGS_WITHOUT_NEWS;
-    if (!isNeeded.getAsBoolean() || ++unanswered > MISSED_PINGS || isQuiet) {
+    boolean isIdle = ++idlePings > MAX_IDLE_PINGS;
+    if (!isNeeded.getAsBoolean() || ++missedPings > MAX_MISSED_PINGS || isIdle) {
       end();
       next(RETRY_MS);
       return;
     }
-    open.connection().ping(Buffer.buffer(new byte[8])).onSuccess(pong -> unanswered = 0);
+    open.connection().ping(Buffer.buffer(new byte[8])).onSuccess(pong -> missedPings = 0);
   }
 
   private void end() {

@@ -3,21 +3,13 @@ package io.quorate.storage.rpc.client;
 import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.UsageReport;
 import io.quorate.internal.v1.UsageTotals;
-import io.quorate.proto.rpc.GrpcRequests;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.apply.Usage;
-import io.quorate.storage.identity.ClusterKey;
 import io.quorate.storage.quota.UsageLedger;
-import io.vertx.core.Future;
-import io.vertx.core.Vertx;
-import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.net.SocketAddress;
-import io.vertx.grpc.client.GrpcClient;
-import io.vertx.grpc.client.GrpcClientOptions;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,22 +21,21 @@ import org.slf4j.LoggerFactory;
 public final class UsageReporter {
   private static final Logger LOG = LoggerFactory.getLogger(UsageReporter.class);
   private static final long TIMEOUT_MS = 1_000;
-  private static final long MAX_BYTES = 16 << 20;
+  
 
   private final String nodeId;
-  private final GrpcClient client;
-  private final String secret;
+  private final PeerClient client;
   private final UsageLedger ledger;
   private final Node node;
 
   // Guarded by this.
   private boolean underWay;
-  private int turn;
+  private int failures;
 
   /** The node that reports. */
   public interface Node {
     /** Candidate addresses for the leader of {@code meta}, the likeliest first. */
-    List<SocketAddress> listeners();
+    List<SocketAddress> metaLeaderAddresses();
 
     /** Tenants' usage in the groups that this node leads. */
     Map<String, SortedMap<Integer, Usage>> usage();
@@ -53,21 +44,17 @@ public final class UsageReporter {
     NodeState state();
 
     /** Receives the response to the report that had this state. */
-    void answered(NodeState reported, UsageTotals totals);
+    void onResponse(NodeState reported, UsageTotals totals);
   }
 
   public UsageReporter(
       String nodeId,
-      Vertx vertx,
-      HttpClientOptions http,
-      String secret,
+      PeerClient client,
       UsageLedger ledger,
       Node node) {
     this.nodeId = nodeId;
-    this.client =
-        GrpcClient.client(vertx, new GrpcClientOptions().setMaxMessageSize(MAX_BYTES), http);
-    this.secret = secret;
-    this.ledger = ledger;
+    this.client = client;
+this.ledger = ledger;
     this.node = node;
   }
 
@@ -81,9 +68,9 @@ public final class UsageReporter {
     }
     boolean sent = false;
     try {
-      List<SocketAddress> listeners = node.listeners();
-      if (!listeners.isEmpty()) {
-        report(listeners);
+      List<SocketAddress> candidates = node.metaLeaderAddresses();
+      if (!candidates.isEmpty()) {
+        report(candidates);
         sent = true;
       }
     } finally {
@@ -93,42 +80,28 @@ public final class UsageReporter {
     }
   }
 
-  private void report(List<SocketAddress> listeners) {
+  private void report(List<SocketAddress> candidates) {
     Map<String, SortedMap<Integer, Usage>> usages = node.usage();
     NodeState state = node.state();
     SocketAddress to;
     UsageReport report;
     synchronized (this) {
-      to = listeners.get(turn % listeners.size());
+      to = candidates.get(failures % candidates.size());
       report = ledger.report(nodeId, to.toString(), usages).toBuilder().setState(state).build();
     }
-    send(to, report)
-        .onComplete(totals -> answered(state, usages, totals), error -> failed(to, error));
+    client.call(to, Methods.USAGE_REPORT, report, TIMEOUT_MS)
+        .onComplete(totals -> onResponse(state, usages, totals), error -> failed(to, error));
   }
 
   private synchronized void ended() {
     underWay = false;
   }
 
-  private Future<UsageTotals> send(SocketAddress to, UsageReport report) {
-    return GrpcRequests.inTime(client.request(to, Methods.USAGE_REPORT.client()))
-        .compose(
-            request -> {
-              request.headers().set(ClusterKey.HEADER, secret);
-              request.timeout(TIMEOUT_MS, TimeUnit.MILLISECONDS);
-              return request
-                  .send(report)
-                  .compose(response -> response.last())
-                  .timeout(2 * TIMEOUT_MS, TimeUnit.MILLISECONDS)
-                  .onFailure(error -> request.cancel());
-            });
-  }
-
-  private void answered(
-      NodeState state, Map<String, SortedMap<Integer, Usage>> told, UsageTotals totals) {
-    node.answered(state, totals);
+  private void onResponse(
+      NodeState state, Map<String, SortedMap<Integer, Usage>> reported, UsageTotals totals) {
+    node.onResponse(state, totals);
     synchronized (this) {
-      ledger.answered(told, totals);
+      ledger.answered(reported, totals);
       underWay = false;
     }
   }
@@ -136,7 +109,7 @@ public final class UsageReporter {
   private synchronized void failed(SocketAddress to, Throwable error) {
     LOG.debug("usage report failed, trying the next candidate to={}", to, error);
     underWay = false;
-    turn++;
+    failures++;
     ledger.unanswered();
   }
 }

@@ -127,8 +127,8 @@ class BackupStepsTest {
   }
 
   private BackupStep ended() {
-    assertThat(steps.ended("g1")).hasSize(1);
-    return steps.ended("g1").get(0);
+    assertThat(steps.results("g1")).hasSize(1);
+    return steps.results("g1").get(0);
   }
 
   @Test
@@ -143,7 +143,7 @@ class BackupStepsTest {
   void aBackupEndsWhenTheDiskIsNearlyFull() throws InterruptedException {
     tickUntilItHangs();
     tick();
-    assertThat(steps.ended("g1")).isEmpty();
+    assertThat(steps.results("g1")).isEmpty();
     isDiskNearlyFull = true;
     tick();
     assertThat(ended().getDetail()).contains("disk of the group's leader is nearly full");

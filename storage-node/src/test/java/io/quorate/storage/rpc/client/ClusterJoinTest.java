@@ -53,9 +53,7 @@ final class ClusterJoinTest {
     SocketAddress address = SocketAddress.inetSocketAddress(server.actualPort(), "127.0.0.1");
     ClusterJoin join =
         new ClusterJoin(
-            vertx,
-            RaftTransportOptions.httpClientOptions(),
-            "secret",
+            new PeerClient(vertx, RaftTransportOptions.httpClientOptions(), "secret"),
             NodeRecord.getDefaultInstance(),
             "token",
             () -> false,

@@ -1,7 +1,6 @@
-package io.quorate.storage.node;
+package io.quorate.storage.controller;
 
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.NodeState.LedGroup;
 import io.quorate.internal.v1.UsageTotals;
@@ -9,12 +8,11 @@ import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.storage.apply.Usage;
 import io.quorate.storage.catalog.CatalogFeed;
-import io.quorate.storage.controller.DataRemover;
-import io.quorate.storage.controller.LeaderSpreader;
-import io.quorate.storage.controller.MembershipSteps;
+import io.quorate.storage.controller.backup.NodeBackups;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.raft.RaftReplica;
 import io.quorate.storage.replica.Replicas;
+import io.quorate.storage.rpc.client.NodeAddresses;
 import io.quorate.storage.rpc.client.UsageReporter;
 import io.vertx.core.net.SocketAddress;
 import java.util.List;
@@ -27,19 +25,32 @@ import java.util.function.Supplier;
  * What a node reports to the leader of {@code meta}: its state, and tenants' usage in the groups
  * that it leads. Also finds that leader's address. Thread-safe.
  */
-record NodeReporter(
-    long startedAtMs,
-    Supplier<NodeRecord> self,
-    Replicas replicas,
-    Network network,
-    CatalogFeed feed,
-    MembershipSteps members,
-    NodeBackups backups,
-    LeaderSpreader spreader)
-    implements UsageReporter.Node {
+public final class NodeReporter implements UsageReporter.Node {
 
   /** The lag up to which a follower counts as caught up, and can take over without a pause. */
   private static final long SMALL_LAG_ENTRIES = 1_000;
+
+  private final Supplier<NodeState.Builder> process;
+  private final Replicas replicas;
+  private final NodeAddresses addresses;
+  private final CatalogFeed feed;
+  private final MembershipSteps members;
+  private final NodeBackups backups;
+  private final LeaderSpreader spreader;
+
+  /**
+ * @param process returns the part of the state that describes this process
+ */
+  public NodeReporter(Supplier<NodeState.Builder> process, Replicas replicas, NodeAddresses addresses, CatalogFeed feed, MembershipSteps members, NodeBackups backups, LeaderSpreader spreader) {
+    this.process = process;
+    this.replicas = replicas;
+    this.addresses = addresses;
+    this.feed = feed;
+    this.members = members;
+    this.backups = backups;
+    this.spreader = spreader;
+  }
+
 
   @Override
   public Map<String, SortedMap<Integer, Usage>> usage() {
@@ -54,23 +65,18 @@ record NodeReporter(
   @Override
   public NodeState state() {
     CatalogView view = feed.current().orElse(CatalogView.getDefaultInstance());
-    return NodeState.newBuilder()
-        .setNode(self.get())
-        .setNodeStartedAtMs(startedAtMs)
-        .setBackupLocation(backups.store.location())
-        .setProcessId(network.processId())
-        .setCatalogEpoch(members.catalogEpoch())
+    return process.get().setBackupLocation(backups.store().location()).setCatalogEpoch(members.catalogEpoch())
         .addAllGroups(replicas.led().map(group -> state(group, view)).toList())
         .build();
   }
 
   @Override
-  public void answered(NodeState reported, UsageTotals totals) {
+  public void onResponse(NodeState reported, UsageTotals totals) {
     reported
         .getGroupsList()
         .forEach(led -> members.confirmed(led.getGroupId(), led.getTerm(), totals.getEpoch()));
     members.confirmed(totals.getEpoch());
-    members.nodesAreAt(totals.getCatalogEpochsMap());
+    members.setNodeEpochs(totals.getCatalogEpochsMap());
     spreader.setLeaderCounts(totals.getLeaderCountsMap());
   }
 
@@ -84,28 +90,12 @@ record NodeReporter(
             .setMembers(actual)
             .setChangedEpoch(members.changedEpoch(group.groupId(), actual))
             .setRevision(group.machine().position().revision())
-            .addAllBackupSteps(backups.steps.ended(group.groupId()))
-            .setArchiveGapAtMs(backups.archiver.gapAtMs(group.groupId()))
             .addAllBehind(behind(status));
+backups.addTo(state);
     if (view.getRemovedTenantsCount() > 0 && !group.groupId().equals(CatalogKeys.GROUP)) {
-      state.addAllRemovedTenants(DataRemover.removed(group, view));
+      state.addAllRemovedTenants(TenantDataPurger.removed(group, view));
     }
     return state.build();
-  }
-
-  /** The highest replication lag, in entries, in the groups that this node leads. */
-  double mostBehind() {
-    return replicas
-        .led()
-        .map(group -> group.replica().status())
-        .flatMapToLong(
-            status ->
-                status.members().stream()
-                    // A new leader does not know every member's match index yet.
-                    .filter(member -> member.matchIndex() > 0)
-                    .mapToLong(member -> status.logLastIndex() - member.matchIndex()))
-        .max()
-        .orElse(0);
   }
 
   private static List<String> behind(RaftReplica.Status status) {
@@ -124,11 +114,11 @@ record NodeReporter(
    * learns of no leader until its report gives the leader its new address.
    */
   @Override
-  public List<SocketAddress> listeners() {
+  public List<SocketAddress> metaLeaderAddresses() {
     return replicas
         .serving(CatalogKeys.GROUP)
         .map(meta -> meta.replica().leaderId())
-        .map(network::addresses)
-        .orElseGet(network::otherNodes);
+        .map(addresses::of)
+        .orElseGet(addresses::otherNodes);
   }
 }

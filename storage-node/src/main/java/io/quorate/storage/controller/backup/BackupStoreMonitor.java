@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * is for one thread and does not block; the store is called on a thread of its own, since a lost
  * network file system can hang. The other methods are thread-safe.
  */
-public final class BackupStoreWatch implements Executor {
+final class BackupStoreMonitor implements Executor {
   private static final long CHECK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long HANGS_AFTER_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int MAX_QUEUED = 8;
@@ -61,7 +61,7 @@ public final class BackupStoreWatch implements Executor {
   private volatile @Nullable QuorateException checkFailure;
   private volatile @Nullable QuorateException adoptionFailure;
 
-  public BackupStoreWatch(
+  BackupStoreMonitor(
       BackupStore store,
       CatalogFeed feed,
       Groups groups,
@@ -80,7 +80,7 @@ public final class BackupStoreWatch implements Executor {
     thread.execute(call);
   }
 
-  public void tick() {
+  void tick() {
     CatalogView view = feed.current().orElse(null);
     if (view == null || store.location().isEmpty()) {
       return;
@@ -152,7 +152,7 @@ public final class BackupStoreWatch implements Executor {
   }
 
   /** Why this node can't use the store; empty if its last check succeeded. */
-  public Optional<QuorateException> failure() {
+  Optional<QuorateException> failure() {
     if (isChecking && System.nanoTime() - checkedNanos > HANGS_AFTER_NANOS) {
       return Optional.of(
           ErrorCode.BACKUP_STORE_FAILED.error(store.location() + " does not respond"));
@@ -160,7 +160,7 @@ public final class BackupStoreWatch implements Executor {
     return Optional.ofNullable(checkFailure).or(() -> Optional.ofNullable(adoptionFailure));
   }
 
-  public void stop() {
+  void stop() {
     thread.shutdown();
   }
 }

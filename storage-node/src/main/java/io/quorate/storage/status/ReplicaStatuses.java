@@ -13,15 +13,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the status of replicas for operators. Pure, except for reading their status. */
-public final class NodeReport {
-  private NodeReport() {}
+final class ReplicaStatuses {
+  private ReplicaStatuses() {}
 
   /**
    * Returns a replica's status.
    *
    * @param rejected why peers reject this node, if they do; the replica is then reported as failed
    */
-  public static ReplicaStatus replica(Replica replica, Optional<Finding> rejected) {
+  static ReplicaStatus.Builder of(Replica replica, Optional<Finding> rejected) {
     ReplicaStatus.Builder status = ReplicaStatus.newBuilder().setGroupId(replica.groupId());
     ReplicaState state = replica.state();
     if (state instanceof ReplicaState.Serving serving) {
@@ -32,7 +32,7 @@ public final class NodeReport {
       status.setRole(state instanceof ReplicaState.Starting ? "starting" : "stopping");
     }
     rejected.ifPresent(reason -> status.setRole("failed").addFindings(reason));
-    return status.build();
+    return status;
   }
 
   private static void serving(Group group, ReplicaStatus.Builder into) {

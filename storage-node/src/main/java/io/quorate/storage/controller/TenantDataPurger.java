@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * group's state, so a new leader continues. Steps are as small as those of expiry, and one is in
  * flight at a time, so other tenants' writes interleave. On the reconciler thread.
  */
-public final class DataRemover {
-  private static final Logger LOG = LoggerFactory.getLogger(DataRemover.class);
+final class TenantDataPurger {
+  private static final Logger LOG = LoggerFactory.getLogger(TenantDataPurger.class);
   private static final int STEP = 200;
 
   /** After this many steps, the next tick selects the tenant again. */
@@ -55,7 +55,7 @@ public final class DataRemover {
   }
 
   /** Returns the ids of the removed tenants that have no data left in the group. */
-  public static List<Integer> removed(Group group, CatalogView view) {
+  static List<Integer> removed(Group group, CatalogView view) {
     return view.getRemovedTenantsList().stream()
         .map(RemovedTenant::getTenantId)
         .filter(tenantId -> isRemoved(group, tenantId))

@@ -1,0 +1,126 @@
+package io.quorate.storage.controller.backup;
+
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.Finding;
+import io.quorate.internal.v1.NodeState.LedGroup;
+import io.quorate.internal.v1.NodeStatus;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.storage.backup.Archiver;
+import io.quorate.storage.backup.BackupStore;
+import io.quorate.storage.catalog.CatalogFeed;
+import io.quorate.storage.config.NodeConfig;
+import io.quorate.storage.cut.Cuts;
+import io.quorate.storage.group.Group;
+import io.quorate.storage.group.Groups;
+import io.quorate.storage.health.DiskSpace;
+import io.quorate.storage.health.NodeStates;
+import io.quorate.storage.rpc.client.PeerCalls;
+import io.quorate.storage.rpc.internal.CatalogService;
+import io.quorate.storage.throttle.BackgroundThrottle;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * A node's part in backups, as the rest of the node uses it: the steps of jobs, the archiver of
+ * changes, and the monitor of the backup store. The tick methods are for one thread each.
+ */
+public final class NodeBackups {
+  private final BackupStore store;
+  private final BackupSteps steps;
+  private final Archiver archiver;
+  private final BackupStoreMonitor monitor;
+private final CatalogFeed feed;
+  private final Groups groups;
+
+  /**
+   * Opens the configured store.
+   *
+   * @param recordCutSoon triggers the next periodic cut
+   * @param throttle limits backups and the archive
+   * @param restores limits restores, which have no rate setting of their own
+   */
+  public NodeBackups(NodeConfig config, CatalogFeed feed, Groups groups, NodeStates states, CatalogService catalog, Cuts cuts, Runnable recordCutSoon, PeerCalls peers,
+      BackgroundThrottle throttle,
+      BackgroundThrottle restores,
+      DiskSpace disk,
+      BooleanSupplier stopping) {
+    String nodeId = config.node().id();
+    this.feed = feed;
+    this.groups = groups;
+    this.store = new BackupStore(config.backup());
+    this.archiver = new Archiver(store, config.backup().archiveMs(), throttle, stopping);
+    this.monitor = new BackupStoreMonitor(store, feed, groups, states, catalog);
+    BackupCopier copier =
+        new BackupCopier(
+            nodeId,
+            store,
+            throttle,
+            restores,
+            new BackupWitness(nodeId, peers),
+            new RestoreStart(store, catalog, restores, archiver, recordCutSoon));
+    this.steps = new BackupSteps(copier, stopping, disk::isNearlyFull, System::nanoTime);
+    var unused =
+        feed.subscribe(view -> store.expect(view.getCluster().getBackupStore().getStoreId()));
+    catalog.prepareBy(new BackupPreparation(feed, cuts, store, monitor));
+  }
+
+  public BackupStore store() {
+    return store;
+  }
+
+  public Archiver archiver() {
+    return archiver;
+  }
+
+  /** Sets the action that reports the result of a step to the leader of {@code meta} at once. */
+  public void onProgress(Runnable reportNow) {
+    steps.onProgress(reportNow);
+  }
+
+  /** Runs the steps of jobs for a local replica, and archives its changes. */
+  public void tick(Group group, CatalogView view) {
+    steps.tick(group, view);
+    archiver.tick(group, view);
+  }
+
+  public void tickStoreMonitor() {
+    monitor.tick();
+  }
+
+  /** Adds the results of a group's steps to the report for the leader of {@code meta}. */
+  public void addTo(LedGroup.Builder report) {
+    report
+        .addAllBackupSteps(steps.results(report.getGroupId()))
+        .setArchiveGapAtMs(archiver.gapAtMs(report.getGroupId()));
+  }
+
+  /** Adds findings and the progress of running steps to the node's status. */
+  public void addTo(NodeStatus.Builder status) {
+    status.addAllFindings(findings()).addAllCopies(steps.progress());
+  }
+
+  private List<Finding> findings() {
+    long nowMs = System.currentTimeMillis();
+    long intervalMs = archiver.intervalMs();
+    List<Finding> findings = new ArrayList<>();
+    monitor.failure().map(BackupFindings::store).ifPresent(findings::add);
+    archiver
+        .largestLag()
+        .flatMap(lag -> BackupFindings.lag(lag, intervalMs))
+        .ifPresent(findings::add);
+    BackupFindings.rival(archiver.rivalAtMs(), intervalMs, nowMs).ifPresent(findings::add);
+    if (groups.serving(CatalogKeys.GROUP).filter(meta -> meta.replica().isLeader()).isPresent()) {
+      feed.current()
+          .ifPresent(
+              view -> findings.addAll(BackupFindings.ofCatalog(view, intervalMs > 0, nowMs)));
+    }
+    return findings;
+  }
+
+  public void stop() {
+    steps.stop();
+    archiver.stop();
+    monitor.stop();
+  }
+}

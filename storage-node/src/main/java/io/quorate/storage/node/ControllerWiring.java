@@ -1,0 +1,167 @@
+package io.quorate.storage.node;
+
+import io.quorate.internal.v1.NodeState;
+import io.quorate.proto.audit.RangeDeletionJournal;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.time.RepeatedTask;
+import io.quorate.storage.admin.Administration;
+import io.quorate.storage.catalog.CatalogFeed;
+import io.quorate.storage.config.BackupConfig;
+import io.quorate.storage.config.NodeConfig;
+import io.quorate.storage.controller.LeaderSpreader;
+import io.quorate.storage.controller.MembershipSteps;
+import io.quorate.storage.controller.MetaLeader;
+import io.quorate.storage.controller.MetaRecovery;
+import io.quorate.storage.controller.NodeReporter;
+import io.quorate.storage.controller.Reconciler;
+import io.quorate.storage.controller.RevisionFloors;
+import io.quorate.storage.controller.backup.NodeBackups;
+import io.quorate.storage.cut.CutCoordinator;
+import io.quorate.storage.cut.CutParticipant;
+import io.quorate.storage.cut.CutRecorder;
+import io.quorate.storage.cut.CutRounds;
+import io.quorate.storage.cut.CutService;
+import io.quorate.storage.group.Group;
+import io.quorate.storage.health.NodeStates;
+import io.quorate.storage.identity.NodeIdentity;
+import io.quorate.storage.raft.RaftReplica;
+import io.quorate.storage.replica.Replicas;
+import io.quorate.storage.replica.SnapshotSchedule;
+import io.quorate.storage.rpc.client.AuditSender;
+import io.quorate.storage.rpc.client.CatalogFollower;
+import io.quorate.storage.rpc.client.ClusterJoin;
+import io.quorate.storage.rpc.client.PeerCalls;
+import io.quorate.storage.rpc.client.UsageReporter;
+import io.quorate.storage.rpc.internal.CatalogService;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Wires the control plane: the catalog, cuts and backups, the reconciler, and the node's reports. */
+final class ControllerWiring {
+  final NodeStates states = new NodeStates();
+  final CatalogService catalog;
+  final CutService cuts;
+  final NodeBackups backups;
+  final RangeDeletionJournal deletions;
+
+  private final ProcessWiring process;
+  private final NetworkWiring network;
+  private final Replicas replicas;
+  private final RevisionFloors floors;
+  private final Reconciler reconciler;
+  private final CatalogFollower follower;
+
+  ControllerWiring(ProcessWiring process, NetworkWiring network, ReplicaWiring local) {
+    NodeConfig config = process.config;
+    CatalogFeed feed = process.feed;
+    this.process = process;
+    this.network = network;
+    this.replicas = local.replicas;
+    this.floors = new RevisionFloors(process.directory, local.archives);
+    this.catalog =
+        new CatalogService(
+            feed,
+            replicas,
+            new Administration(
+                config.raft().historyMs(),
+                config.cluster().masterKeys(),
+                config.backup().ownerRestores()));
+    this.follower = new CatalogFollower(process.vertx, network.newClient(), feed, this::needsRemoteCatalog, network.addresses::catalogNodes);
+
+    PeerCalls peerCalls = new PeerCalls(process.vertx, network.newClient(), network.addresses::of);
+    CutParticipant participant = new CutParticipant(replicas);
+    CutCoordinator coordinator = new CutCoordinator(feed, CutRounds.of(process.nodeId, participant, peerCalls), System::currentTimeMillis);
+    this.cuts = new CutService(coordinator, participant);
+    this.backups = backups(local, coordinator, peerCalls);
+
+    MembershipSteps members = new MembershipSteps(process.nodeId);
+    LeaderSpreader spreader = new LeaderSpreader(process.nodeId);
+    MetaRecovery recovery = new MetaRecovery(process.directory, floors, catalog, config.raft().electionTimeoutMs());
+    this.reconciler = new Reconciler(process.directory, network.peers, replicas, feed,
+            new MetaLeader(config, recovery, states, network.peers, replicas, catalog),
+            floors, members, spreader, backups, new SnapshotSchedule(config.raft()));
+
+    NodeReporter reporter = new NodeReporter(this::processState, replicas, network.addresses, feed, members, backups, spreader);
+    UsageReporter reports = new UsageReporter(process.nodeId, network.newClient(), local.usage, reporter);
+    Runnable report = new RepeatedTask("reporting a change", reports::tick);
+    members.onProgress(() -> process.scheduler.execute(report));
+    backups.onProgress(() -> process.scheduler.execute(report));
+    process.everySecond("reporting to the leader of meta", 1, reports::tick);
+
+    this.deletions = new RangeDeletionJournal(new AuditSender(network.newClient(), reporter::metaLeaderAddresses)::send);
+    process.everySecond("auditing range deletions", 1, deletions::flush);
+    config.join().ifPresent(this::join);
+  }
+
+  private NodeBackups backups(ReplicaWiring local, CutCoordinator coordinator, PeerCalls peerCalls) {
+    BackupConfig config = process.config.backup();
+    CutRecorder recorder = new CutRecorder(coordinator, process.feed, replicas, () -> config.archiveMs() > 0 && !local.isDiskFull());
+    var unused = process.scheduler.scheduleWithFixedDelay(new RepeatedTask("recording a cut", recorder::tick), 0, CutRecorder.INTERVAL_MS, TimeUnit.MILLISECONDS);
+    NodeBackups backups = new NodeBackups(process.config, process.feed, replicas, states, catalog, coordinator, recorder::recordSoon, peerCalls,
+            config.bytesPerSecond() == 0 ? local.throttle : local.newThrottle(config.bytesPerSecond()),
+            local.throttle, local.disk, process.stopping::get);
+    process.everySecond("checking the backup store", 0, backups::tickStoreMonitor);
+    return backups;
+  }
+
+  private NodeState.Builder processState() {
+    return NodeState.newBuilder().setNode(process.nodeRecord()).setNodeStartedAtMs(process.startedAtMs).setProcessId(process.processId);
+  }
+
+  /**
+   * Whether the local replica of {@code meta}, if there is one, may be stale. A removed replica has
+   * no leader and gets no updates, and a removed learner may not even notice that.
+   */
+  private boolean needsRemoteCatalog() {
+    return process.feed.current().isEmpty()
+        || replicas.serving(CatalogKeys.GROUP).map(Group::replica).filter(meta -> !meta.isLearner()).map(RaftReplica::leaderId).isEmpty();
+  }
+
+  private void join(NodeConfig.Join join) {
+    ClusterJoin joining = new ClusterJoin(network.newClient(), process.nodeRecord(), join.token().reveal(), this::hasJoined, network.addresses::otherNodes);
+    process.everySecond("joining the cluster", 0, joining::tick);
+  }
+
+  /** Whether a catalog has listed this node, and no recovery of the catalog has undone that. */
+  private boolean hasJoined() {
+    NodeIdentity self = process.directory.identity();
+    return self.peers().containsKey(self.nodeId())
+        && process.feed.current().filter(self::isForgottenBy).isEmpty();
+  }
+
+  /** Connects a replica that was just opened to the control plane. */
+  void opened(Group group) {
+    floors.opened(group);
+    if (group.groupId().equals(CatalogKeys.GROUP)) {
+      group.onPublished(position -> reconciler.kick());
+    }
+  }
+
+  /** Opens the known replicas at once; they are reconciled with the catalog when they run. */
+  void start() {
+    NodeIdentity known = process.directory.identity();
+    List<String> metaMembers = process.config.metaMembers();
+    // After bootstrap, only the data directory or the catalog says whether this node hosts meta.
+    if (metaMembers.contains(process.nodeId) && known.clusterId().isEmpty()) {
+      replicas.open(CatalogKeys.GROUP, metaMembers, 0);
+    }
+    known.replicas().entrySet().stream()
+        // Open meta first: restarting gateways wait for the catalog, not for large groups.
+        .sorted(Comparator.comparing(replica -> !replica.getKey().equals(CatalogKeys.GROUP)))
+        .forEach(
+            replica ->
+                replicas.open(
+                    replica.getKey(),
+                    replica.getValue(),
+                    known.joined().getOrDefault(replica.getKey(), 0L)));
+    reconciler.start();
+    follower.start();
+  }
+
+  void stop() {
+    follower.stop();
+    reconciler.stop();
+    backups.stop();
+  }
+}

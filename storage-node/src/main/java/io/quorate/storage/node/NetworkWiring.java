@@ -1,0 +1,84 @@
+package io.quorate.storage.node;
+
+import io.quorate.storage.rpc.client.PeerClient;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.NodeRecord;
+import io.quorate.internal.v1.RaftHello;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.rpc.ServiceRecords;
+import io.quorate.storage.identity.ClusterKey;
+import io.quorate.storage.identity.NodeIdentity;
+import io.quorate.storage.identity.PeerIdentities;
+import io.quorate.storage.raft.transport.RaftTransport;
+import io.quorate.storage.raft.transport.RaftTransportOptions;
+import io.quorate.storage.rpc.client.NodeAddresses;
+import io.vertx.core.http.HttpClientOptions;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Wires the connections to other nodes: the Raft transport and the clients of their services. */
+final class NetworkWiring {
+  final NodeAddresses addresses;
+  final PeerIdentities peers;
+  private final ProcessWiring process;
+
+  NetworkWiring(ProcessWiring process) {
+    this.process = process;
+    this.addresses = new NodeAddresses(process.config, process.feed, process.directory::identity, new ServiceRecords(process.vertx));
+    this.peers = new PeerIdentities(process.directory.identity(), process.config.peers().keySet());
+  }
+
+  PeerClient newClient() {
+    return new PeerClient(process.vertx, clientOptions(), process.config.cluster().secret().reveal());
+  }
+
+  /**
+   * Closes the streams of removed nodes. A node with a replica of {@code meta} keeps a stream to
+   * each other node, so that as leader it can tell a node that has moved from a copy of one.
+   */
+  void followCatalog(RaftTransport transport) {
+    CatalogView view = process.feed.current().orElse(null);
+    if (view == null) {
+      return;
+    }
+    Set<String> others =
+        view.getNodesList().stream()
+            .map(NodeRecord::getNodeId)
+            .collect(Collectors.toCollection(HashSet::new));
+    if (!others.remove(process.nodeId)) {
+      others.clear();
+    }
+    transport.retain(others);
+    if (process.directory.identity().replicas().containsKey(CatalogKeys.GROUP)) {
+      others.forEach(transport::connect);
+    }
+  }
+
+  RaftTransportOptions transportOptions() {
+    return new RaftTransportOptions(
+process.vertx,
+        () -> hello(process.directory.identity()),
+        new ClusterKey(process.config.cluster().secret().reveal()),
+        peers::refusal,
+        addresses::of,
+        clientOptions());
+  }
+
+  private RaftHello hello(NodeIdentity identity) {
+    return RaftHello.newBuilder()
+        .setClusterName(identity.clusterName())
+        .setClusterId(identity.clusterId())
+        .setNodeId(identity.nodeId())
+        .setNodeIncarnation(identity.incarnation())
+        .setProcessId(process.processId)
+        .setAddress(process.config.node().advertise().toString())
+        .build();
+  }
+
+  private HttpClientOptions clientOptions() {
+    HttpClientOptions options = RaftTransportOptions.httpClientOptions();
+    process.tls.ifPresent(credentials -> credentials.client(options));
+    return options;
+  }
+}

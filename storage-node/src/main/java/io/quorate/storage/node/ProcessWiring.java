@@ -1,0 +1,88 @@
+package io.quorate.storage.node;
+
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.internal.v1.NodeRecord;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.config.ConfigException;
+import io.quorate.proto.time.RepeatedTask;
+import io.quorate.proto.tls.LiveCredentials;
+import io.quorate.proto.tls.TlsFileException;
+import io.quorate.proto.tls.TlsFiles;
+import io.quorate.storage.catalog.CatalogFeed;
+import io.quorate.storage.config.NodeConfig;
+import io.quorate.storage.identity.DataDirectory;
+import io.quorate.storage.identity.NodeIdentity;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** What all parts of a node share: configuration, data directory, event loops and timers. */
+final class ProcessWiring {
+  final long startedAtMs = System.currentTimeMillis();
+
+  /** Distinguishes this process from another one that has a copy of its data directory. */
+  final String processId = UUID.randomUUID().toString();
+
+  final NodeConfig config;
+  final String nodeId;
+  final DataDirectory directory;
+  final Vertx vertx;
+  final Optional<LiveCredentials> tls;
+  final CatalogFeed feed = new CatalogFeed();
+  final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  final ScheduledExecutorService scheduler =
+      Executors.newScheduledThreadPool(2, new DefaultThreadFactory("housekeeping", true));
+
+  /** Once set, it cancels long operations, such as writing or loading snapshots. */
+  final AtomicBoolean stopping = new AtomicBoolean();
+
+  ProcessWiring(NodeConfig config, DataDirectory directory) {
+    this.config = config;
+    this.nodeId = config.node().id();
+    this.directory = directory;
+    this.vertx =
+        Vertx.vertx(
+            new VertxOptions()
+                .setPreferNativeTransport(true)
+                // On a busy machine, startup blocks a loop for seconds: don't log stack traces.
+                .setWarningExceptionTime(1)
+                .setWarningExceptionTimeUnit(TimeUnit.MINUTES)
+                .setEventLoopPoolSize(config.node().eventLoops()));
+    this.tls = config.tls().map(files -> credentials(vertx, files));
+  }
+
+  private static LiveCredentials credentials(Vertx vertx, TlsFiles files) {
+    try {
+      return LiveCredentials.open(vertx, files);
+    } catch (TlsFileException e) {
+      throw ConfigException.unavailable("tls: " + e.getMessage(), e);
+    }
+  }
+
+  void everySecond(String what, long firstAfterSeconds, Runnable task) {
+    var unused =
+        scheduler.scheduleWithFixedDelay(
+            new RepeatedTask(what, task), firstAfterSeconds, 1, TimeUnit.SECONDS);
+  }
+
+  /** Builds this node's record from its configuration. */
+  NodeRecord nodeRecord() {
+    NodeIdentity identity = directory.identity();
+    return NodeRecord.newBuilder()
+        .setFormatLevel(FormatLevel.SUPPORTED.number())
+        .setNodeId(identity.nodeId())
+        .setIncarnation(identity.incarnation())
+        .setAddress(config.node().advertise().toString())
+        .setMetricsAddress(config.node().metricsListen().toString())
+        .setZone(config.node().zone())
+        .build();
+  }
+
+}

@@ -1,0 +1,219 @@
+package io.quorate.storage.node;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.storage.apply.GroupStateMachine;
+import io.quorate.storage.config.NodeConfig;
+import io.quorate.storage.group.Expirer;
+import io.quorate.storage.group.Group;
+import io.quorate.storage.group.GroupClock;
+import io.quorate.storage.group.GroupLimits;
+import io.quorate.storage.group.Housekeeping;
+import io.quorate.storage.health.DiskSpace;
+import io.quorate.storage.health.Findings;
+import io.quorate.storage.identity.DataDirectory;
+import io.quorate.storage.metrics.GroupMetrics;
+import io.quorate.storage.mvcc.MvccStores;
+import io.quorate.storage.mvcc.mapdb.MapDbStores;
+import io.quorate.storage.quota.TenantRules;
+import io.quorate.storage.quota.UsageLedger;
+import io.quorate.storage.raft.RaftReplica;
+import io.quorate.storage.raft.RaftReplica.Member;
+import io.quorate.storage.raft.jraft.JRaftEngine;
+import io.quorate.storage.raft.jraft.ReplicaOptions;
+import io.quorate.storage.raft.log.LogDamage;
+import io.quorate.storage.raft.log.LogDamageException;
+import io.quorate.storage.raft.log.SharedLog;
+import io.quorate.storage.reads.FairReads;
+import io.quorate.storage.replica.GroupSnapshots;
+import io.quorate.storage.replica.Replica;
+import io.quorate.storage.replica.ReplicaFactory;
+import io.quorate.storage.replica.ReplicaFailure;
+import io.quorate.storage.replica.ReplicaState;
+import io.quorate.storage.replica.Replicas;
+import io.quorate.storage.replica.SnapshotArchives;
+import io.quorate.storage.throttle.BackgroundThrottle;
+import io.quorate.storage.throttle.CpuLoad;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/** Wires this node's replicas. Each is a state machine, a Raft replica, and a group on top. */
+final class ReplicaWiring implements ReplicaFactory {
+  private static final int READ_THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
+  private static final int MAX_QUEUED_READS = 1_024;
+  private static final long SNAPSHOT_BYTES_PER_SECOND = 64L << 20;
+
+  final UsageLedger usage = new UsageLedger();
+  final SharedLog log;
+  final BackgroundThrottle throttle;
+  final JRaftEngine raft;
+  final DiskSpace disk;
+  final SnapshotArchives archives;
+  final Replicas replicas;
+
+  private final ProcessWiring process;
+  private final DataDirectory directory;
+  private final Consumer<Group> onOpened;
+  private final MvccStores stores;
+  private final TenantRules tenantRules = new TenantRules(usage);
+  private final ExecutorService readThreads =
+      new ThreadPoolExecutor(
+          READ_THREADS,
+          READ_THREADS,
+          0,
+          TimeUnit.SECONDS,
+          new ArrayBlockingQueue<>(MAX_QUEUED_READS),
+          new DefaultThreadFactory("reads", true));
+  private final Executor reads = new FairReads(readThreads, MAX_QUEUED_READS);
+
+  /** Writes one snapshot at a time, so that a node with many groups keeps capacity for requests. */
+  private final ExecutorService snapshotThread =
+      Executors.newSingleThreadExecutor(new DefaultThreadFactory("snapshots", true));
+
+  /**
+   * @param onOpened called with each group before it gets requests
+   */
+  ReplicaWiring(ProcessWiring process, NetworkWiring network, SharedLog log, Consumer<Group> onOpened) {
+    this.process = process;
+    this.directory = process.directory;
+    this.log = log;
+    this.onOpened = onOpened;
+    this.throttle = newThrottle(SNAPSHOT_BYTES_PER_SECOND);
+    this.stores = new MapDbStores(throttle::pass);
+    this.raft = new JRaftEngine(network.transportOptions(), log, replicaOptions(process.config), bytes -> throttle.pass(bytes, process.stopping::get));
+    this.disk = new DiskSpace(directory.path(), process.scheduler);
+    this.archives = new SnapshotArchives(directory.path(), process.nodeId);
+    this.replicas = new Replicas(process.nodeId, this);
+    var unused = process.feed.subscribe(tenantRules::learn);
+    disk.refresh();
+    process.everySecond("checking free disk space", 1, disk::refresh);
+    process.everySecond("connecting to nodes", 1, () -> network.followCatalog(raft.transport()));
+  }
+
+  /** Creates a throttle that slows its work down while this node is busy with requests. */
+  BackgroundThrottle newThrottle(long bytesPerSecond) {
+    LongSupplier requests =
+        () ->
+            process.registry.find("quorate_data_frames").counters().stream()
+                .mapToLong(counter -> (long) counter.count())
+                .sum();
+    return BackgroundThrottle.of(bytesPerSecond, new CpuLoad(requests), log::writtenBytes);
+  }
+
+  private static ReplicaOptions replicaOptions(NodeConfig config) {
+    return ReplicaOptions.defaults()
+        .withElectionTimeoutMs(config.raft().electionTimeoutMs())
+        .withSnapshotAfterLogBytes(config.raft().snapshotLogBytes());
+  }
+
+  private static Housekeeping.Settings housekeeping(NodeConfig config) {
+    Housekeeping.Settings defaults = Housekeeping.Settings.DEFAULT;
+    return new Housekeeping.Settings(
+        defaults.intervalMs(),
+        config.raft().historyMs(),
+        defaults.windowRevisions(),
+        config.raft().historyBytes(),
+        defaults.checkpointEveryMs());
+  }
+
+  @Override
+  public ReplicaState.Serving open(String groupId, List<String> voters, long joinedEpoch) {
+    Path home = archives.home(groupId);
+    createLog(groupId, voters, joinedEpoch);
+    AtomicBoolean closing = new AtomicBoolean();
+    GroupSnapshots snapshots =
+        new GroupSnapshots(
+            groupId,
+            () -> directory.identity().clusterId(),
+            archives.of(groupId),
+            throttle,
+            () -> closing.get() || process.stopping.get());
+    GroupStateMachine machine =
+        GroupStateMachine.open(groupId, home.resolve("state"), stores, snapshots, snapshotThread);
+    List<Member> members =
+        voters.stream().map(nodeId -> new Member(nodeId, false, 0, 0, false)).toList();
+    RaftReplica replica = openRaft(groupId, members, machine, home);
+    Group group = new Group(replica, machine, GroupLimits.DEFAULT, reads, clock(), disk);
+    group.admitBy(tenantRules);
+onOpened.accept(group);
+    Housekeeping housekeeping =
+        new Housekeeping(
+            group,
+            housekeeping(process.config), tenantRules::historyWindowMs,
+            () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    housekeeping.start(process.scheduler);
+    Expirer expirer = new Expirer(group, Expirer.Timer.of(process.scheduler));
+    expirer.start();
+    GroupMetrics metrics = new GroupMetrics(process.registry, group);
+    return new ReplicaState.Serving(group, () -> {
+      closing.set(true); // Cancels a snapshot that is being written.
+      housekeeping.close();
+      expirer.close();
+      metrics.close();
+      group.close();
+    });
+  }
+
+private GroupClock clock() {
+    return new GroupClock(
+        raft.options().electionTimeoutMs(), System::currentTimeMillis, System::nanoTime);
+  }
+
+  /**
+   * Creates the log of a new replica. A known replica without a log has lost it, and then fails to
+   * open.
+   */
+  private void createLog(String groupId, List<String> voters, long joinedEpoch) {
+    if (!raft.log().exists(groupId) && !directory.identity().replicas().containsKey(groupId)) {
+      raft.log().create(groupId);
+    }
+    directory.recordReplica(groupId, voters, joinedEpoch);
+  }
+
+  @Override
+  public boolean isDiskFull() {
+    return disk.getAsBoolean();
+  }
+
+  /** The node identity is changed last, so a deletion that a crash interrupts is repeated. */
+  @Override
+  public void delete(String groupId) {
+    raft.log().destroy(groupId);
+    archives.delete(groupId);
+    directory.forgetReplica(groupId);
+  }
+
+  private RaftReplica openRaft(
+      String groupId, List<Member> members, GroupStateMachine machine, Path home) {
+    try {
+      return raft.open(groupId, members, machine, home);
+    } catch (LogDamageException e) {
+      machine.close();
+      LogDamage damage = e.damage();
+      String code = damage.kind().name().toLowerCase(Locale.ROOT);
+      String message = "Group " + groupId + ": " + damage.found() + ".";
+      String remedy = Replica.repair(directory.identity().nodeId(), groupId);
+      throw new ReplicaFailure(Findings.error(code, message, remedy), e);
+    } catch (RuntimeException e) {
+      Throwable reason = machine.failure();
+      machine.close();
+      throw reason instanceof RuntimeException failure ? failure : e;
+    }
+  }
+
+  /** Stops Raft and the threads, after the replicas are closed. */
+  void close() {
+    raft.close();
+    readThreads.shutdown();
+    snapshotThread.shutdown();
+  }
+}

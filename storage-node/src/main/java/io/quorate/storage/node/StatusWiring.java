@@ -1,0 +1,42 @@
+package io.quorate.storage.node;
+
+import io.quorate.proto.metrics.MetricsHistory;
+import io.quorate.proto.time.RepeatedTask;
+import io.quorate.storage.config.NodeConfig;
+import io.quorate.storage.controller.backup.NodeBackups;
+import io.quorate.storage.group.Group;
+import io.quorate.storage.health.NodeFindings;
+import io.quorate.storage.health.ReadProbes;
+import io.quorate.storage.metrics.MetricsServer;
+import io.quorate.storage.metrics.NodeHistory;
+import io.quorate.storage.metrics.NodeMetrics;
+import io.quorate.storage.replica.Replicas;
+import io.quorate.storage.status.NodeReadiness;
+import io.quorate.storage.status.StatusService;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/** Wires what a node shows to probes and operators: readiness, metrics and status. */
+final class StatusWiring {
+  final NodeReadiness readiness;
+  final NodeMetrics metrics;
+  final MetricsServer metricsServer;
+  final StatusService service;
+
+  StatusWiring(ProcessWiring process, ReplicaWiring local, NodeBackups backups) {
+    NodeConfig config = process.config;
+    Replicas replicas = local.replicas;
+    this.readiness = new NodeReadiness(process.directory::identity, process.feed, replicas, process.tls, process.stopping::get);
+    this.metricsServer = new MetricsServer(process.vertx, config.node().metricsListen(), process.registry, readiness::current, config.metricsTls() ? process.tls : Optional.empty());
+    this.metrics = new NodeMetrics(process.registry, local.disk::freeBytes, local.disk::totalBytes, replicas::countFailed);
+    process.tls.ifPresent(metrics::bindCertificate);
+    metrics.bindBackups(process.feed::current, backups.archiver()::lagSeconds);
+
+    MetricsHistory history = NodeHistory.of(process.registry, local.log::onSync, () -> replicas.led().count(), replicas::maxLagEntries);
+    var unused = process.scheduler.scheduleAtFixedRate(new RepeatedTask("sampling metrics", history::sample), 0, MetricsHistory.STEP_MS, TimeUnit.MILLISECONDS);
+    ReadProbes probes = new ReadProbes(System::nanoTime);
+    process.everySecond("probing reads", 1, () -> probes.probe(replicas.serving().map(Group::replica).toList()));
+    NodeFindings findings = new NodeFindings(process.directory::identity, process.feed, local.disk, process.tls);
+    this.service = new StatusService(config, process.startedAtMs, replicas, findings, probes, backups, history, local.raft.transport()::duplicates);
+  }
+}

@@ -1,0 +1,83 @@
+package io.quorate.storage.status;
+
+import io.quorate.internal.v1.DuplicateProcess;
+import io.quorate.internal.v1.NodeStatus;
+import io.quorate.internal.v1.ReplicaStatus;
+import io.quorate.internal.v1.StatusRequest;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.metrics.MetricsHistory;
+import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.config.NodeConfig;
+import io.quorate.storage.config.SharedSettings;
+import io.quorate.storage.controller.backup.NodeBackups;
+import io.quorate.storage.health.NodeFindings;
+import io.quorate.storage.health.ReadProbes;
+import io.quorate.storage.identity.SoftwareVersion;
+import io.quorate.storage.replica.Replica;
+import io.quorate.storage.replica.Replicas;
+import io.quorate.storage.rpc.InboundCall;
+import io.quorate.storage.rpc.Service;
+import io.vertx.grpc.server.GrpcServer;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** The methods of {@code quorate.internal.v1.Node} that return a node's status and metrics. */
+public final class StatusService implements Service {
+
+  private final NodeConfig config;
+  private final long startedAtMs;
+  private final Replicas replicas;
+  private final NodeFindings findings;
+  private final ReadProbes probes;
+  private final NodeBackups backups;
+  private final MetricsHistory history;
+  private final Supplier<List<DuplicateProcess>> duplicates;
+
+  public StatusService(NodeConfig config, long startedAtMs, Replicas replicas, NodeFindings findings, ReadProbes probes, NodeBackups backups, MetricsHistory history, Supplier<List<DuplicateProcess>> duplicates) {
+    this.config = config;
+    this.startedAtMs = startedAtMs;
+    this.replicas = replicas;
+    this.findings = findings;
+    this.probes = probes;
+    this.backups = backups;
+    this.history = history;
+    this.duplicates = duplicates;
+  }
+
+  @Override
+  public void bind(GrpcServer server) {
+    InboundCall.serveBlocking(server, Methods.NODE_STATUS, this::status);
+    InboundCall.serveBlocking(
+        server,
+        Methods.NODE_METRICS,
+        request -> history.read(request.getFromMs(), request.getStepMs()));
+  }
+
+  private NodeStatus status(StatusRequest request) {
+    NodeStatus.Builder status =
+        NodeStatus.newBuilder()
+            .setFormatLevel(FormatLevel.SUPPORTED.number())
+            .setNodeId(config.node().id())
+            .setAddress(config.node().advertise().toString())
+            .setMetricsAddress(config.node().metricsListen().toString())
+            .setVersion(SoftwareVersion.current())
+            .setUptimeMs(ManagementFactory.getRuntimeMXBean().getUptime())
+            .setStartedAtMs(startedAtMs)
+            .setTimeMs(System.currentTimeMillis())
+            .putAllSharedSettings(SharedSettings.of(config))
+            .addAllDuplicates(duplicates.get());
+for (Replica replica : replicas.all()) {
+      ReplicaStatus.Builder report =
+          ReplicaStatuses.of(replica, findings.replacedDirectory());
+      probes.finding(replica.groupId()).ifPresent(report::addFindings);
+      status.addReplicas(report);
+    }
+    if (request.getConfiguration()) {
+      status.putAllConfiguration(config.settings());
+    }
+    findings.addTo(status);
+backups.addTo(status);
+return status.build();
+}
+}
