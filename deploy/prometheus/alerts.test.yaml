@@ -201,7 +201,7 @@ tests:
           - exp_labels: {severity: warning, instance: n1}
             exp_annotations:
               summary: 'The certificate of n1 expires in 23h 45m 0s'
-              runbook: docs/OPERATIONS.md#certificates
+              runbook: docs/ACCESS.md#renew-certificates
   - interval: 1m
     input_series:
       - {series: 'quorate_tls_files_refused{instance="n1"}', values: '1x20'}
@@ -212,7 +212,7 @@ tests:
           - exp_labels: {severity: warning, instance: n1}
             exp_annotations:
               summary: 'n1 can''t use its new certificate, and goes on with the old one'
-              runbook: docs/OPERATIONS.md#certificates
+              runbook: docs/ACCESS.md#renew-certificates
   - interval: 1m
     input_series:
       - {series: 'quorate_backup_overdue_seconds{instance="n1"}', values: '4000x20'}
@@ -223,7 +223,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: 'A scheduled backup should have begun 1h 6m 40s ago'
-              runbook: docs/OPERATIONS.md#back-up-and-restore
+              runbook: docs/BACKUP.md#findings
   - interval: 1m
     input_series:
       - {series: 'quorate_backup_failed_schedules{instance="n1"}', values: '2x20'}
@@ -234,7 +234,7 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: 'The last scheduled backup of 2 tenants failed'
-              runbook: docs/OPERATIONS.md#back-up-and-restore
+              runbook: docs/BACKUP.md#findings
   - interval: 1m
     input_series:
       - {series: 'quorate_backup_archive_lag_seconds{instance="n1"}', values: '1000x20'}
@@ -245,4 +245,4 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations:
               summary: 'Changes of the last 16m 40s can''t be restored'
-              runbook: docs/OPERATIONS.md#back-up-and-restore
+              runbook: docs/BACKUP.md#findings

@@ -101,32 +101,32 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}'
-          runbook: docs/OPERATIONS.md#certificates
+          runbook: docs/ACCESS.md#renew-certificates
       - alert: QuorateCertificateRejected
         expr: 'quorate_tls_files_refused == 1'
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} can''t use its new certificate, and goes on with the old one'
-          runbook: docs/OPERATIONS.md#certificates
+          runbook: docs/ACCESS.md#renew-certificates
       - alert: QuorateBackupOverdue
         expr: 'max by (cluster, namespace) (quorate_backup_overdue_seconds) > 3600'
         for: 0m
         labels: {severity: warning}
         annotations:
           summary: 'A scheduled backup should have begun {{ $value | humanizeDuration }} ago'
-          runbook: docs/OPERATIONS.md#back-up-and-restore
+          runbook: docs/BACKUP.md#findings
       - alert: QuorateBackupFailed
         expr: 'max by (cluster, namespace) (quorate_backup_failed_schedules) > 0'
         for: 0m
         labels: {severity: warning}
         annotations:
           summary: 'The last scheduled backup of {{ $value }} tenants failed'
-          runbook: docs/OPERATIONS.md#back-up-and-restore
+          runbook: docs/BACKUP.md#findings
       - alert: QuorateArchiveBehind
         expr: 'max by (cluster, namespace) (quorate_backup_archive_lag_seconds) > 900'
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: 'Changes of the last {{ $value | humanizeDuration }} can''t be restored'
-          runbook: docs/OPERATIONS.md#back-up-and-restore
+          runbook: docs/BACKUP.md#findings

@@ -7,9 +7,12 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.PemKeyCertOptions;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.math.BigInteger;
-import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -56,11 +59,14 @@ public final class TestIssuer implements AutoCloseable {
     claimedUrl = url();
   }
 
+  /** A copy of a resource, which may be in a jar. It is deleted when the JVM exits. */
   public static Path file(String name) {
-    try {
-      return Path.of(TestIssuer.class.getResource(name).toURI());
-    } catch (URISyntaxException impossible) {
-      throw new IllegalStateException(impossible);
+    try (InputStream resource = TestIssuer.class.getResourceAsStream(name)) {
+      Path copy = Files.write(Files.createTempFile("issuer", name), resource.readAllBytes());
+      copy.toFile().deleteOnExit();
+      return copy;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.QuorateClient;
+import io.quorate.client.TokenStore;
 import io.quorate.client.admin.BackupRequests;
 import io.quorate.client.admin.BackupScheduleInfo;
 import io.quorate.client.admin.TenantRequests;
@@ -24,9 +25,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What docs/OPERATIONS.md says of the loss of all nodes. */
+/** The section "Rebuild a lost cluster" of docs/BACKUP.md, with S3 and an archive. */
 @LongTest(seconds = 80)
 final class ClusterRebuildIT {
+  private static final String PAGE = "docs/BACKUP.md";
+
   /** The only copy is in a bucket; the next cluster has other nodes and groups. */
   @Test
   void aClusterIsRebuiltFromItsBucket(@TempDir Path home) throws Exception {
@@ -41,16 +44,15 @@ final class ClusterRebuildIT {
       store.put("QUORATE_BACKUP_KEY_FILE", key.toString());
       store.put("QUORATE_BACKUP_ARCHIVE_INTERVAL_MS", "500");
       try (DevCluster lost =
-          DevCluster.start("lost", new DevCluster.Options(3, 2, store, false).forBusyMachine())) {
-        Runbook runbook = new Runbook(lost);
+          DevCluster.start("lost", new DevCluster.Options(3, 2, store, false).forBusyMachine());
+          Runbook runbook = new Runbook(lost, PAGE)) {
         password = lost.password();
         oldSession = lost.signIn("system").authorization();
-        runbook.quorate(
-            "tenant create acme --max-keys 1000 --owner ada --password-file "
-                + lost.data().resolve("admin.password"));
-        runbook.quorate("backup schedule acme --cron '0 3 * * *'");
-        runbook.quorate("backup create --cluster");
-        QuorateClient client = runbook.client("acme", "ada", password);
+        runbook.command(
+            "quorate tenant create acme --max-keys 1000 --owner ada --password-file data/admin.password");
+        runbook.command("quorate backup schedule acme --cron '0 3 * * *'");
+        runbook.command("quorate backup create --cluster");
+        QuorateClient client = client(lost, "acme", "ada", password);
         for (int i = 0; i < 100; i++) {
           var unused = client.kv().put("after the backup/" + i, new byte[] {1});
         }
@@ -67,13 +69,14 @@ final class ClusterRebuildIT {
       }
 
       try (DevCluster next =
-          DevCluster.start("next", new DevCluster.Options(1, 1, store, false).forBusyMachine())) {
-        Runbook runbook = new Runbook(next);
-        assertThat(runbook.runSections(Runbook.ALL_LOST::equals)).isEqualTo(2);
-        QuorateClient owner = runbook.client("acme", "ada", password);
+          DevCluster.start("next", new DevCluster.Options(1, 1, store, false).forBusyMachine());
+          Runbook runbook = new Runbook(next, PAGE)) {
+        runbook.replace("CLUSTER_BACKUP", () -> BackupGuideIT.newestBackup(runbook, "system"));
+        runbook.run("Restore the cluster");
+        QuorateClient owner = client(next, "acme", "ada", password);
         assertThat(owner.kv().get("after the backup/99")).isPresent();
         assertThat(owner.kv().get("after the backup/0")).isPresent();
-        QuorateClient staff = runbook.client("system", "admin", password);
+        QuorateClient staff = client(next, "system", "admin", password);
         assertThat(staff.admin().call(new BackupRequests.ListBackupSchedules()))
             .extracting(BackupScheduleInfo::tenant)
             .containsExactly("acme");
@@ -86,11 +89,19 @@ final class ClusterRebuildIT {
                       .status())
               .isEqualTo(401);
         }
-        assertThatThrownBy(() -> runbook.client("system", "admin", next.password()))
+        assertThatThrownBy(() -> client(next, "system", "admin", next.password()))
             .as("the new cluster's own password")
             .isInstanceOf(QuorateException.class);
       }
     }
+  }
+
+  private static QuorateClient client(
+      DevCluster cluster, String tenant, String user, String password) {
+    QuorateClient client =
+        QuorateClient.builder(cluster.url()).tokens(TokenStore.inMemory()).build();
+    var unused = client.auth().login(tenant, user, password);
+    return client;
   }
 
   /** The time up to which cuts are archived, by the names of their files. */

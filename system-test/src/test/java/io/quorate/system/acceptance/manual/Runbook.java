@@ -2,173 +2,225 @@ package io.quorate.system.acceptance.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.client.QuorateClient;
-import io.quorate.client.TokenStore;
-import io.quorate.client.admin.BackupRequests;
+import io.quorate.cli.ExitCode;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
-import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.concurrent.Callable;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Runs the commands of docs/OPERATIONS.md on a cluster to which happens what its headings say. */
-record Runbook(DevCluster cluster) {
-  private static final int CONFIRMATION_NEEDED = 7;
-
-  /** Of {@code cluster health}, whose exit code is the cluster's state. */
-  private static final List<Integer> HEALTH = List.of(0, 5, 8);
-
+/**
+ * Runs the commands of a page of the manual as its reader would: in a directory that has the
+ * launcher as {@code ./quorate} and the cluster as {@code data}, signed in as {@code admin} of the
+ * tenants {@code default} and {@code system}.
+ *
+ * <p>The commands are the lines of the page's {@code sh} blocks, and indented lines that begin with
+ * {@code quorate}. A command that fails fails the test, and a confirmation is given with {@code
+ * --yes}. Each command has its own shell, but a command {@code NAME=value} sets a variable for the
+ * later ones. Not thread-safe.
+ */
+public final class Runbook implements AutoCloseable {
+  private static final Pattern HEADING = Pattern.compile("(#+) (.*)");
+  private static final Pattern INDENTED_COMMAND = Pattern.compile(" {4,}(\\./)?quorate .*");
+  private static final Pattern ASSIGNMENT =
+      Pattern.compile("(?s)(?:export )?(\\w+)=(\\S*|\"?\\$\\(.*\\)\"?|\"[^\"]*\"|'[^']*')");
   private static final Pattern ARGUMENT = Pattern.compile("'[^']*'|\\S+");
 
-  static final String ALL_LOST = "All nodes are lost";
+  /** Commands that need no shell, file or launcher run in this JVM, which saves a second each. */
+  private static final Pattern IN_PROCESS =
+      Pattern.compile(
+          "(\\./)?quorate (?!dev|node|gateway|certs|lock|elect)(?!.*(\\w\\.[a-z]|data/))[^|<>$&;\"\\\\#]*");
 
-  /** Runs some sections, by their headings, and returns how many commands they have. */
-  int runSections(Predicate<String> wanted) throws IOException, InterruptedException {
-    int commands = 0;
-    boolean isWanted = false;
-    for (String line :
-        Files.readAllLines(cluster.distribution().root().resolve("docs/OPERATIONS.md"))) {
-      if (line.startsWith("## ")) {
-        isWanted = wanted.test(line.substring(3));
-        if (isWanted) {
-          happens(line.substring(3));
+  /** What a test does in the place of a command. */
+  public interface Step {
+    void run(String command) throws Exception;
+  }
+
+  private final DevCluster cluster;
+  private final List<String> lines;
+  private final Path directory;
+  private final Map<String, String> environment;
+  private final Map<String, Callable<String>> placeholders = new LinkedHashMap<>();
+  private final Map<Pattern, Step> steps = new LinkedHashMap<>();
+  private final StringBuilder output = new StringBuilder();
+
+  /** The page is a path in the checkout, such as {@code docs/OPERATIONS.md}. */
+  public Runbook(DevCluster cluster, String page) throws Exception {
+    this.cluster = cluster;
+    Path root = cluster.distribution().root();
+    lines = Files.readAllLines(root.resolve(page));
+    directory = Files.createTempDirectory(cluster.data(), "reader");
+    Files.createSymbolicLink(directory.resolve("quorate"), root.resolve("quorate"));
+    Files.createSymbolicLink(directory.resolve("data"), cluster.data());
+    environment = cluster.environment();
+    environment.put("PATH", root + ":" + System.getenv("PATH"));
+    environment.put("XDG_CONFIG_HOME", directory.resolve("config").toString());
+    replace("http://127.0.0.1:8080", () -> cluster.url().toString());
+    byte[] password = cluster.password().getBytes(StandardCharsets.UTF_8);
+    for (String tenant : List.of("system", "default")) {
+      List<String> login =
+          List.of("login", cluster.url().toString(), "--tenant", tenant, "--password-stdin");
+      Cli.runInProcess(environment, password, login).orFail();
+    }
+  }
+
+  /** The reader's working directory. */
+  public Path directory() {
+    return directory;
+  }
+
+  /** Replaces a placeholder in each command, by a value that is computed at that time. */
+  public void replace(String placeholder, Callable<String> value) {
+    placeholders.put(placeholder, value);
+  }
+
+  /** Runs a step in the place of the page's commands in which the pattern is found. */
+  public void instead(String pattern, Step step) {
+    steps.put(Pattern.compile(pattern), step);
+  }
+
+  /** Runs sections with their subsections, in the given order; returns what the commands print. */
+  public String run(String... headings) throws Exception {
+    output.setLength(0);
+    for (String heading : headings) {
+      List<String> commands = commands(heading);
+      assertThat(commands).as("the commands below \"%s\"", heading).isNotEmpty();
+      for (String command : commands) {
+        stepFor(command).run(command);
+      }
+    }
+    return output.toString();
+  }
+
+  /** The page's second-level headings that have commands below them. */
+  public List<String> sections() {
+    return lines.stream()
+        .filter(line -> line.startsWith("## "))
+        .map(line -> line.substring(3))
+        .filter(heading -> !commands(heading).isEmpty())
+        .toList();
+  }
+
+  /** Runs one command, which must succeed; returns its standard output. */
+  public String command(String command) throws Exception {
+    return attempt(command).orFail().out();
+  }
+
+  /** Runs one command, which may fail. */
+  public Command.Ended attempt(String command) throws Exception {
+    String filled = command;
+    for (Map.Entry<String, Callable<String>> placeholder : placeholders.entrySet()) {
+      if (filled.contains(placeholder.getKey())) {
+        filled = filled.replace(placeholder.getKey(), placeholder.getValue().call());
+      }
+    }
+    Matcher assignment = ASSIGNMENT.matcher(filled);
+    if (assignment.matches()) {
+      Command.Ended assigned = execute(filled + "\nprintf %s \"$" + assignment.group(1) + '"');
+      environment.put(assignment.group(1), assigned.out());
+      return assigned;
+    }
+    Command.Ended ended = execute(filled);
+    if (ended.exitCode() == ExitCode.CONFIRMATION_NEEDED) {
+      ended = execute(filled.replaceFirst("( +#.*)?$", " --yes"));
+    }
+    output.append(ended.out()).append(ended.err());
+    return ended;
+  }
+
+  /** Repeats a command until it succeeds and prints the text, as a reader does who waits for it. */
+  public void await(String command, String text) throws InterruptedException {
+    Await.until(
+        command + " prints " + text,
+        Await.PATIENCE,
+        () -> {
+          Command.Ended ended = attempt(command);
+          boolean isDone = ended.exitCode() == ExitCode.OK && ended.out().contains(text);
+          return isDone ? Optional.empty() : Optional.of(ended.out() + ended.err());
+        });
+  }
+
+  private Step stepFor(String command) {
+    return steps.entrySet().stream()
+        .filter(step -> step.getKey().matcher(command).find())
+        .map(Map.Entry::getValue)
+        .findFirst()
+        .orElse(this::command);
+  }
+
+  private Command.Ended execute(String command) throws IOException, InterruptedException {
+    if (IN_PROCESS.matcher(command).matches()) {
+      Stream<MatchResult> words = ARGUMENT.matcher(command).results().skip(1);
+      List<String> arguments = words.map(word -> word.group().replace("'", "")).toList();
+      return Cli.runInProcess(environment, new byte[0], arguments);
+    }
+    String script = "cd '" + directory + "'\n" + command;
+    return Command.run(List.of("bash", "-ec", script), environment, Await.PATIENCE);
+  }
+
+  /** The commands between a heading and the next one of the same or a higher level. */
+  private List<String> commands(String heading) {
+    List<String> commands = new ArrayList<>();
+    int level = 0;
+    String fence = "";
+    String pending = "";
+    for (String line : lines) {
+      String text = line.strip();
+      Matcher found = HEADING.matcher(line);
+      if (text.startsWith("```")) {
+        fence = fence.isEmpty() ? text : "";
+      } else if (fence.isEmpty() && found.matches()) {
+        if (found.group(1).length() <= level) {
+          break;
         }
-      } else if (isWanted && line.startsWith("    quorate ")) {
-        run(line.strip());
-        commands++;
+        level = level == 0 && found.group(2).equals(heading) ? found.group(1).length() : level;
+      } else if (level > 0 && (!pending.isEmpty() || isCommand(line, fence))) {
+        pending += text;
+        if (continues(pending)) {
+          pending += "\n";
+        } else {
+          commands.add(pending);
+          pending = "";
+        }
       }
     }
     return commands;
   }
 
-  QuorateClient client() {
-    return client("default", "admin", cluster.password());
+  private static boolean isCommand(String line, String fence) {
+    return fence.equals("```sh")
+        ? !line.isBlank() && !line.strip().startsWith("#")
+        : fence.isEmpty() && INDENTED_COMMAND.matcher(line).matches();
   }
 
-  QuorateClient client(String tenant, String user, String password) {
-    QuorateClient client =
-        QuorateClient.builder(cluster.url()).tokens(TokenStore.inMemory()).build();
-    var unused = client.auth().login(tenant, user, password);
-    return client;
+  private static boolean continues(String command) {
+    return command.endsWith("\\")
+        || command.endsWith("|")
+        || (command.startsWith("for ") && !command.endsWith("done"))
+        || (command.contains("<<") && !command.endsWith("\nEOF"));
   }
 
-  void quorate(String command) throws IOException {
-    quorate(arguments(command), command);
-  }
-
-  private static List<String> arguments(String command) {
-    return ARGUMENT
-        .matcher(command)
-        .results()
-        .map(found -> found.group().replace("'", ""))
-        .toList();
-  }
-
-  private void happens(String heading) throws InterruptedException {
-    if (heading.equals("A node is lost")) {
-      cluster.node("n3").kill();
-    } else if (heading.equals("A majority is lost")) {
-      for (String node : cluster.nodeIds()) {
-        cluster.node(node).kill();
-      }
+  /** Stops the cluster, which may have processes that the page's commands started. */
+  @Override
+  public void close() throws IOException {
+    try {
+      cluster.stop().orFail();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while stopping " + cluster.data(), e);
     }
-  }
-
-  private void run(String line) throws IOException, InterruptedException {
-    if (line.startsWith("quorate login")) {
-      return;
-    }
-    if (line.endsWith("--recover-meta")) {
-      recoverMeta();
-    } else if (line.startsWith("quorate node --config")) {
-      cluster.grow(5);
-    } else if (line.contains("--restart")) {
-      quorate(List.of("cluster", "roll", "--restart", restartCommand()), line);
-      cluster.startAgain();
-    } else {
-      String command =
-          line.replaceFirst(" > .*", "")
-              .substring("quorate ".length())
-              .replace("BACKUP", line.contains("BACKUP") ? newestBackup() : "");
-      quorate(arguments(command), line);
-    }
-  }
-
-  private String newestBackup() {
-    try (QuorateClient staff =
-        QuorateClient.builder(cluster.url()).tokens(TokenStore.inMemory()).build()) {
-      var unused = staff.auth().login("system", "admin", cluster.password());
-      return staff.admin().call(new BackupRequests.ListBackups()).get(0).backupId();
-    }
-  }
-
-  private void quorate(List<String> arguments, String line) throws IOException {
-    String tenant = arguments.get(0).equals("kv") ? "default" : "system";
-    Map<String, String> environment = new Cli(cluster, cluster.signIn(tenant)).environment();
-    Command.Ended ended = Cli.runInProcess(environment, new byte[0], arguments);
-    if (ended.exitCode() == CONFIRMATION_NEEDED) {
-      List<String> confirmed = new ArrayList<>(arguments);
-      confirmed.add("--yes");
-      ended = Cli.runInProcess(environment, new byte[0], confirmed);
-    }
-    if (!line.endsWith("health") || !HEALTH.contains(ended.exitCode())) {
-      var unused = ended.orFail();
-    }
-  }
-
-  /** What restarts a node of this cluster, as a shell command. */
-  private String restartCommand() {
-    String settings =
-        cluster.environment().entrySet().stream()
-            .map(entry -> "export %s='%s'; ".formatted(entry.getKey(), entry.getValue()))
-            .collect(Collectors.joining());
-    String quorate = cluster.distribution().command().get(0);
-    return "%s%s dev stop $QUORATE_NODE --data %s && %s dev --detach --data %s"
-        .formatted(settings, quorate, cluster.data(), quorate, cluster.data());
-  }
-
-  private void recoverMeta() throws IOException, InterruptedException {
-    Path config = cluster.data().resolve("n1/config.yaml");
-    Path out = cluster.data().resolve("recovery.log");
-    ProcessBuilder recovery =
-        new ProcessBuilder(
-                cluster
-                    .distribution()
-                    .command("node", "--config", config.toString(), "--recover-meta"))
-            .redirectErrorStream(true)
-            .redirectOutput(out.toFile())
-            .redirectInput(typed("recover meta"));
-    recovery.environment().putAll(cluster.distribution().environment());
-    Process process = recovery.start();
-    assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
-    assertThat(process.exitValue()).as(Files.readString(out)).isZero();
-    cluster.node("n1").restart();
-    awaitLeaderOfMeta(Set.of("n1"));
-  }
-
-  private void awaitLeaderOfMeta(Set<String> candidates) throws InterruptedException {
-    Await.until(
-        "meta has a leader",
-        Await.PATIENCE,
-        () -> {
-          String leader = cluster.admin().group("meta").leader();
-          return candidates.contains(leader) ? Optional.empty() : Optional.of("none: " + leader);
-        });
-  }
-
-  private File typed(String line) throws IOException {
-    return Files.writeString(cluster.data().resolve("typed"), line + "\n").toFile();
   }
 }

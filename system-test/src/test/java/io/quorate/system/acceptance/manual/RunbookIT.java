@@ -2,30 +2,54 @@ package io.quorate.system.acceptance.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.client.QuorateClient;
+import io.quorate.cli.ExitCode;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.LongTest;
-import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The whole page docs/OPERATIONS.md, but for the loss of all nodes, on one cluster. */
-@LongTest(seconds = 100)
+/**
+ * Runs docs/OPERATIONS.md on one cluster. For a lost node and a lost majority it runs the
+ * exercises, which have the commands of the steps and also cause the failures.
+ */
+@LongTest(seconds = 150)
 final class RunbookIT {
-  private static final int FEWEST_COMMANDS = 20;
+  private static final String HEALTH = "quorate cluster health";
+  private static final String FIVE_VOTERS = "From three voters to five, and back";
 
   @Test
   void thePageDoesWhatItSays() throws Exception {
-    DevCluster.Options options = new DevCluster.Options(3, 1, Map.of(), false);
-    try (DevCluster started = DevCluster.start("runbook", options.forBusyMachine())) {
-      Runbook runbook = new Runbook(started);
-      QuorateClient client = runbook.client();
-      var unused = client.kv().put("written", "before".getBytes(StandardCharsets.UTF_8));
-      assertThat(runbook.runSections(heading -> !heading.equals(Runbook.ALL_LOST)))
-          .isGreaterThanOrEqualTo(FEWEST_COMMANDS);
-      assertThat(
-              new String(client.kv().get("written").orElseThrow().value(), StandardCharsets.UTF_8))
-          .isEqualTo("before");
+    DevCluster.Options options = new DevCluster.Options(3, 2, Map.of(), false);
+    try (DevCluster cluster = DevCluster.start("runbook", options.forBusyMachine());
+        Runbook runbook = new Runbook(cluster, "docs/OPERATIONS.md")) {
+      runbook.instead("^export PATH|^cd |ssh root@", notOnThisMachine -> {});
+      runbook.instead(
+          "--user admin$", login -> runbook.command(login + " --password-file data/admin.password"));
+      runbook.instead("--recover-meta", node -> runbook.command("echo recover meta | " + node));
+      runbook.instead(
+          HEALTH,
+          health ->
+              assertThat(runbook.attempt(health).exitCode())
+                  .isIn(ExitCode.OK, ExitCode.DEGRADED, ExitCode.UNAVAILABLE));
+
+      List<String> sections = new ArrayList<>(runbook.sections());
+      sections.removeAll(List.of("A node is lost", "A majority is lost", FIVE_VOTERS));
+      runbook.run("Practise on one machine");
+      assertThat(runbook.run("Practise a recovery")).contains("no_quorum", "hello");
+      runbook.await(HEALTH, "healthy");
+
+      runbook.run(sections.toArray(String[]::new));
+      assertThat(runbook.run("Practise a replacement")).contains("degraded", "hello");
+      runbook.await(HEALTH, "healthy");
+      assertThat(runbook.command("quorate cluster nodes")).contains("n4 ").doesNotContain("n3 ");
+
+      // The replacement has made n4 a voter, so n6 takes its place as a new node.
+      runbook.command("quorate dev --detach --nodes 6");
+      runbook.replace("n4", () -> "n6");
+      runbook.run(FIVE_VOTERS);
+      assertThat(runbook.command("quorate kv get greeting")).startsWith("hello");
     }
   }
 }

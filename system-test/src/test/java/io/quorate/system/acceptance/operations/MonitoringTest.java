@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 final class MonitoringTest {
   private static final Path ROOT = Distribution.find().root();
   private static final Pattern METRIC = Pattern.compile("quorate_\\w+");
-  private static final Pattern RUNBOOK = Pattern.compile("runbook: docs/OPERATIONS.md#(\\S+)");
+  private static final Pattern RUNBOOK = Pattern.compile("runbook: (\\S+)#(\\S+)");
 
   @Test
   void metricsExist() throws IOException {
@@ -33,19 +33,17 @@ final class MonitoringTest {
 
   @Test
   void sectionsOfTheRunbookExist() throws IOException {
-    Set<String> sections =
-        Files.readAllLines(ROOT.resolve("docs/OPERATIONS.md")).stream()
-            .filter(line -> line.startsWith("## "))
-            .map(line -> line.substring(3).toLowerCase(Locale.ROOT))
-            .map(line -> line.replaceAll("[^a-z0-9 -]", "").replace(' ', '-'))
-            .collect(Collectors.toSet());
-    Set<String> named =
-        RUNBOOK
-            .matcher(Files.readString(ROOT.resolve("deploy/prometheus/alerts.yaml")))
-            .results()
-            .map(found -> found.group(1))
-            .collect(Collectors.toSet());
-    assertThat(named).isNotEmpty().isSubsetOf(sections);
+    String alerts = Files.readString(ROOT.resolve("deploy/prometheus/alerts.yaml"));
+    List<MatchResult> links = RUNBOOK.matcher(alerts).results().toList();
+    assertThat(links).isNotEmpty();
+    for (MatchResult link : links) {
+      assertThat(Files.readAllLines(ROOT.resolve(link.group(1))))
+          .filteredOn(line -> line.startsWith("## "))
+          .map(line -> line.substring(3).toLowerCase(Locale.ROOT))
+          .map(line -> line.replaceAll("[^a-z0-9 -]", "").replace(' ', '-'))
+          .as(link.group())
+          .contains(link.group(2));
+    }
   }
 
   private static Set<String> found(Pattern pattern, String file) throws IOException {

@@ -61,7 +61,7 @@ final class KeyRotation {
     assertThat(keys()).hasSize(before + 1);
   }
 
-  /** As SECURITY.md tells it; here all processes share one file. */
+  /** As docs/ACCESS.md describes it; here all processes share one file. */
   private void replaceMasterKey() throws Exception {
     Path file = cluster.data().resolve("master.key");
     String old = Files.readString(file).strip();

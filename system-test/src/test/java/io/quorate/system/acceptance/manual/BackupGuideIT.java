@@ -1,0 +1,53 @@
+package io.quorate.system.acceptance.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.LongTest;
+import java.time.Instant;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Runs docs/BACKUP.md on one node. {@link ClusterRebuildIT} runs its restore of a cluster. */
+@LongTest(seconds = 100)
+final class BackupGuideIT {
+  @Test
+  void thePageDoesWhatItSays() throws Exception {
+    Map<String, String> archive = Map.of("QUORATE_BACKUP_ARCHIVE_INTERVAL_MS", "1000");
+    DevCluster.Options options = new DevCluster.Options(1, 2, archive, false);
+    try (DevCluster cluster = DevCluster.start("backup-guide", options.forBusyMachine());
+        Runbook runbook = new Runbook(cluster, "docs/BACKUP.md")) {
+      runbook.replace(" BACKUP", () -> " " + newestBackup(runbook, "default"));
+      runbook.replace("CLUSTER_BACKUP", () -> newestBackup(runbook, "system"));
+      runbook.replace("2026-12-31T14:05:00Z", () -> Instant.now().toString());
+      runbook.replace(
+          "dev --detach", () -> "dev --detach --nodes 1 --port " + cluster.url().getPort());
+      runbook.instead("backup list$", list -> runbook.await(list, "default"));
+      runbook.instead(
+          "job list", list -> runbook.await(list + " | grep backup.restore.*/trial-", " ok "));
+      runbook.command("quorate kv put greeting hello");
+
+      assertThat(runbook.run("Practise on one machine")).contains("is intact");
+      runbook.run("Set up a store", "Back up", "Schedule backups", "Test a backup");
+
+      runbook.command("quorate kv put users/later value");
+      runbook.run("Restore a tenant");
+      assertThat(runbook.command("quorate kv scan")).contains("greeting").doesNotContain("later");
+
+      runbook.run("Restore to a time", "Read a store without a cluster", "Delete a backup");
+      assertThat(runbook.directory().resolve("keys.ndjson")).content().contains("greeting");
+      assertThat(runbook.run("Practise a rebuild")).contains("hello");
+    }
+  }
+
+  /** The id that a reader takes from the list of backups; the tenant {@code system} is the cluster. */
+  static String newestBackup(Runbook runbook, String tenant) throws Exception {
+    return runbook
+        .command("quorate backup list")
+        .lines()
+        .filter(line -> line.startsWith(tenant + "-"))
+        .findFirst()
+        .orElseThrow()
+        .replaceFirst(" .*", "");
+  }
+}
