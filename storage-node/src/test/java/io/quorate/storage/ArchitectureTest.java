@@ -72,8 +72,14 @@ class ArchitectureTest {
   /** A class that decides or serves something belongs in the package of its subject. */
   @ArchTest
   static final ArchRule theCompositionRootOnlyWires =
-      classes().that().resideInAPackage(ROOT + "node").and().areTopLevelClasses()
-          .should().haveNameMatching(".*\\.(StorageNode|StorageNodeMain|RecoveryPrompt|\\w+Wiring|package-info)");
+      classes()
+          .that()
+          .resideInAPackage(ROOT + "node")
+          .and()
+          .areTopLevelClasses()
+          .should()
+          .haveNameMatching(
+              ".*\\.(StorageNode|StorageNodeMain|RecoveryPrompt|\\w+Wiring|package-info)");
 
   @ArchTest
   static final ArchRule internalServicesPublicApiAndClientsAreIndependent =

@@ -43,7 +43,7 @@ public final class CatalogFeed {
    */
   public synchronized void publish(CatalogView view) {
     CatalogView known = current;
-    if (!view.hasCluster() || (known != null && !isNews(view, known))) {
+    if (!view.hasCluster() || (known != null && !isUpdate(view, known))) {
       return;
     }
     current = view;
@@ -52,7 +52,7 @@ public final class CatalogFeed {
     }
   }
 
-  private static boolean isNews(CatalogView view, CatalogView known) {
+  private static boolean isUpdate(CatalogView view, CatalogView known) {
     return CatalogOrder.isNewer(view, known)
         && !view.toBuilder().setRevision(known.getRevision()).build().equals(known);
   }

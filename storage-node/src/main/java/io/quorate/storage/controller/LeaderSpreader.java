@@ -1,16 +1,12 @@
 package io.quorate.storage.controller;
 
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.internal.v1.GroupChange;
-import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.NodeRecord;
-import io.quorate.internal.v1.WantedMembers;
+import io.quorate.storage.controller.placement.LeaderBalance;
 import io.quorate.storage.controller.placement.Placement;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.raft.RaftReplica;
-import io.quorate.storage.replica.Replica;
 import io.quorate.storage.replica.Replicas;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -35,12 +31,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class LeaderSpreader {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderSpreader.class);
-  private static final long GIVE_UP_AFTER_MS = 15_000;
+  private static final long FIRST_TRANSFER_TIMEOUT_MS = 15_000;
 
   /** Minimum tenure before rebalancing: longer than the maintenance for which a node is drained. */
-  private static final long SETTLED_NANOS = TimeUnit.MINUTES.toNanos(5);
+  private static final long MIN_TENURE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-  private static final long TURN_MS = 5_000;
+  private static final long SLOT_MS = 5_000;
 
   private final String nodeId;
   // Group to the System.nanoTime at which to give up.
@@ -48,8 +44,8 @@ public final class LeaderSpreader {
   // Group to the System.nanoTime since when this node leads it.
   private final Map<String, Long> ledSince = new HashMap<>();
   private volatile Map<String, Integer> leaderCounts = Map.of();
-  private long lastTurn;
-  private Set<String> resting = Set.of();
+  private long lastSlot;
+  private Set<String> draining = Set.of();
   private Set<String> joining = Set.of();
   private CompletionStage<?> underWay = CompletableFuture.completedStage(null);
 
@@ -59,7 +55,8 @@ public final class LeaderSpreader {
 
   /** Called when this node is the group's first leader, and the group owns its shards. */
   void firstLeaderReady(String groupId) {
-    pending.put(groupId, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(GIVE_UP_AFTER_MS));
+    pending.put(
+        groupId, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(FIRST_TRANSFER_TIMEOUT_MS));
   }
 
   /** Takes the number of groups that each node leads, as the leader of {@code meta} knows it. */
@@ -68,73 +65,36 @@ public final class LeaderSpreader {
   }
 
   void tick(Replicas replicas, CatalogView view) {
-    resting = resting(view);
-    joining = joining(view);
-    boolean rests = resting.contains(nodeId);
-    if (!rests) {
+    draining = LeaderBalance.draining(view);
+    joining = LeaderBalance.joining(view);
+    boolean isDraining = draining.contains(nodeId);
+    if (!isDraining) {
       spreadNew(replicas, view);
     }
-    if (underWay.toCompletableFuture().isDone() && (rests || isNextTurn(view))) {
-      balance(replicas, view, rests);
+    if (underWay.toCompletableFuture().isDone() && (isDraining || isOwnNewSlot(view))) {
+      balance(replicas, view, isDraining);
     }
   }
 
-  /** Nodes in maintenance, and the one that a rolling restart waits for, lead no groups. */
-  private static Set<String> resting(CatalogView view) {
-    Set<String> nodeIds = new HashSet<>();
-    view.getNodesList().stream()
-        .filter(NodeRecord::getMaintenance)
-        .forEach(node -> nodeIds.add(node.getNodeId()));
-    view.getJobsList().stream()
-        .filter(job -> job.getRestartsCount() > 0 && job.getNodeStartedAtMs() != 0)
-        .forEach(job -> nodeIds.add(job.getRestarts(0)));
-    return nodeIds;
-  }
-
-  /** Nodes that jobs are adding replicas to: they are busy, and not warmed up yet. */
-  static Set<String> joining(CatalogView view) {
-    Map<String, List<String>> present = new HashMap<>();
-    List<WantedMembers> wanted = new ArrayList<>();
-    for (GroupRecord group : view.getGroupsList()) {
-      GroupChange change = group.getChange();
-      present.put(
-          group.getGroupId(),
-          group.hasChange() ? change.getBefore().getVotersList() : group.getReplicasList());
-      if (group.hasChange()) {
-        wanted.add(change.getWanted());
-      }
-    }
-    view.getJobsList().forEach(job -> wanted.addAll(job.getStepsList()));
-    Set<String> nodeIds = new HashSet<>();
-    for (WantedMembers members : wanted) {
-      Set<String> added = new HashSet<>(members.getVotersList());
-      present.getOrDefault(members.getGroupId(), members.getVotersList()).forEach(added::remove);
-      nodeIds.addAll(added);
-    }
-    return nodeIds;
-  }
-
-  private boolean isNextTurn(CatalogView view) {
-    long turn = System.currentTimeMillis() / TURN_MS;
+  private boolean isOwnNewSlot(CatalogView view) {
+    long slot = System.currentTimeMillis() / SLOT_MS;
     List<String> nodeIds = view.getNodesList().stream().map(NodeRecord::getNodeId).toList();
-    if (turn == lastTurn || !LeaderBalance.isTurn(nodeId, nodeIds, turn)) {
+    if (slot == lastSlot || !LeaderBalance.ownsSlot(nodeId, nodeIds, slot)) {
       return false;
     }
-    lastTurn = turn;
+    lastSlot = slot;
     return true;
   }
 
   /**
    * Begins the next transfer.
    *
-   * @param rests whether this node is being drained of leaders
+   * @param isDraining whether this node is being drained of leaders
    */
-  private void balance(Replicas replicas, CatalogView view, boolean rests) {
-    List<LeaderBalance.Led> groups = new ArrayList<>();
-    for (Replica replica : replicas.all()) {
-      replica.serving().ifPresent(group -> groups.add(led(group.replica(), view, rests)));
-    }
-    LeaderBalance.next(nodeId, groups, leaderCounts, rests)
+  private void balance(Replicas replicas, CatalogView view, boolean isDraining) {
+    List<LeaderBalance.LocalGroup> groups =
+        replicas.serving().map(group -> describe(group.replica(), view, isDraining)).toList();
+    LeaderBalance.next(nodeId, groups, leaderCounts, isDraining)
         .ifPresent(
             next ->
                 replicas
@@ -142,18 +102,19 @@ public final class LeaderSpreader {
                     .ifPresent(group -> transfer(group.replica(), next.target())));
   }
 
-  private LeaderBalance.Led led(RaftReplica replica, CatalogView view, boolean rests) {
+  private LeaderBalance.LocalGroup describe(
+      RaftReplica replica, CatalogView view, boolean isDraining) {
     String groupId = replica.groupId();
     boolean leads = replica.isLeader();
     long now = System.nanoTime();
     if (!leads) {
       ledSince.remove(groupId);
     }
-    boolean settled = leads && now - ledSince.computeIfAbsent(groupId, g -> now) > SETTLED_NANOS;
-    return new LeaderBalance.Led(
+    boolean settled = leads && now - ledSince.computeIfAbsent(groupId, g -> now) > MIN_TENURE_NANOS;
+    return new LeaderBalance.LocalGroup(
         groupId,
         replica.leaderHint(),
-        settled || (leads && rests) ? caughtUp(replica) : Set.of(),
+        settled || (leads && isDraining) ? caughtUp(replica) : Set.of(),
         Placement.preferredLeader(view, groupId));
   }
 
@@ -205,10 +166,10 @@ public final class LeaderSpreader {
             .filter(member -> !member.learner() && member.alive())
             .filter(status::isUpToDate)
             .map(RaftReplica.Member::nodeId)
-            .filter(candidate -> !candidate.equals(nodeId) && !resting.contains(candidate))
+            .filter(candidate -> !candidate.equals(nodeId) && !draining.contains(candidate))
             .collect(Collectors.toSet());
-    Set<String> settled = new HashSet<>(ready);
-    settled.removeAll(joining);
-    return settled.isEmpty() && resting.contains(nodeId) ? ready : settled;
+    Set<String> warm = new HashSet<>(ready);
+    warm.removeAll(joining);
+    return warm.isEmpty() && draining.contains(nodeId) ? ready : warm;
   }
 }

@@ -55,7 +55,7 @@ final class LocalCatalog {
     CatalogContent known = latest;
     long revision = meta.machine().position().revision();
     if (known == null || (revision != checkedRevision && hasChanged(meta))) {
-      known = readAnew(meta);
+      known = load(meta);
       latest = known;
     }
     checkedRevision = revision;
@@ -67,7 +67,7 @@ final class LocalCatalog {
     return meta.readOwnLocally(keys -> keys.mayHaveChangedBesides(cut, checkedRevision));
   }
 
-  private static CatalogContent readAnew(Group meta) {
+  private static CatalogContent load(Group meta) {
     byte[] start = CatalogKeys.bytes(CatalogKeys.VIEW_START);
     byte[] end = CatalogKeys.bytes(CatalogKeys.VIEW_END);
     return meta.readOwnLocally(

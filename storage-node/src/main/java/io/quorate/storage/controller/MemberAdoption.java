@@ -13,9 +13,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Brings a recovered catalog to the members that groups got in the lost epochs, at the leader of
- * {@code meta}. It does so with an ordinary membership job, which ends only when the group's leader
- * confirms the members, so a stale report deletes no replica of a member. Pure.
+ * Updates a recovered catalog to the members that groups really have, at the leader of {@code
+ * meta}. A catalog that was recovered from a stale replica lacks the changes of the lost epochs.
+ * The update is an ordinary membership job, which ends only when the group's leader confirms the
+ * members, so a stale report deletes no replica of a member. Pure.
  */
 final class MemberAdoption {
   private MemberAdoption() {}

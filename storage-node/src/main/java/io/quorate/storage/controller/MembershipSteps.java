@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
  * Applies the catalog's membership changes to the groups that this node leads, one Raft change at a
  * time. A leader that is being removed adds the new members, then transfers its leadership, and its
  * successor removes it. No progress is stored, so any leader can continue. A group whose members
- * differ from the catalog's without a change is brought back to them, unless the catalog went back
- * itself: see {@link MemberAdoption}.
+ * differ from the catalog's without a change is brought back to them, unless the catalog itself was
+ * recovered from a stale replica: see {@link MemberAdoption}.
  *
  * <p>A leader acts only on a catalog that the leader of {@code meta} has confirmed during this
  * leader's term. An older one may have a change that was cancelled, or lack one that was made,
@@ -36,7 +36,7 @@ public final class MembershipSteps {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipSteps.class);
 
   /** Ticks of the reconciler in which a waiting leader polls the leader of {@code meta}. */
-  private static final int QUICK_WAITS = 25;
+  private static final int POLLING_TICKS = 25;
 
   /**
    * Reports, one a second, before a drift is corrected: a deposed leader of meta may confirm one.
@@ -46,8 +46,8 @@ public final class MembershipSteps {
   private static final CompletionStage<String> DONE = CompletableFuture.completedStage("");
 
   private final String nodeId;
-  private final Map<String, CompletionStage<?>> inProgress = new HashMap<>();
-  private final Map<String, Integer> waits = new HashMap<>();
+  private final Map<String, CompletionStage<?>> inFlight = new HashMap<>();
+  private final Map<String, Integer> waitedTicks = new HashMap<>();
   private final Map<String, GroupChange> completed = new ConcurrentHashMap<>();
   private final Map<String, Confirmation> confirmations = new ConcurrentHashMap<>();
 
@@ -76,8 +76,8 @@ public final class MembershipSteps {
   }
 
   /**
-   * @param reportNow triggers an immediate report to the leader of {@code meta}, to send progress or to
-   *     fetch that of other nodes
+   * Sets the action that reports to the leader of {@code meta} at once, to send progress or to
+   * fetch that of other nodes.
    */
   public void onProgress(Runnable reportNow) {
     this.reportNow = reportNow;
@@ -128,9 +128,9 @@ public final class MembershipSteps {
       return;
     }
     if (!record.hasChange()) {
-      waits.remove(record.getGroupId());
+      waitedTicks.remove(record.getGroupId());
     }
-    CompletionStage<?> last = inProgress.get(record.getGroupId());
+    CompletionStage<?> last = inFlight.get(record.getGroupId());
     if (replica.isLeader() && (last == null || last.toCompletableFuture().isDone())) {
       lead(replica, record);
     }
@@ -153,7 +153,7 @@ public final class MembershipSteps {
         status.members().forEach(member -> late.remove(member.nodeId()));
       }
       if (late.isEmpty()) {
-        inProgress.put(record.getGroupId(), next(replica, record.getChange()));
+        inFlight.put(record.getGroupId(), next(replica, record.getChange()));
       } else {
         await(late, record);
       }
@@ -180,11 +180,11 @@ public final class MembershipSteps {
           actual.getLearnersList());
     } else if (now.count() - since.count() >= DRIFT_CONFIRMATIONS && keepsQuorum(status, wanted)) {
       GroupChange back = GroupChange.newBuilder().setBefore(wanted).setWanted(wanted).build();
-      inProgress.put(groupId, next(replica, back));
+      inFlight.put(groupId, next(replica, back));
     }
   }
 
-  /** Only present members can be down: a new one gets its vote when it has caught up. */
+  /** Only current members can be down: a new one gets its vote when it has caught up. */
   private static boolean keepsQuorum(RaftReplica.Status status, WantedMembers wanted) {
     long down =
         status.members().stream()
@@ -210,10 +210,10 @@ public final class MembershipSteps {
    * Polls the leader of {@code meta} on each tick at first, then logs that the change is waiting.
    */
   private void await(Set<String> late, GroupRecord record) {
-    int waited = waits.merge(record.getGroupId(), 1, Integer::sum);
-    if (waited < QUICK_WAITS) {
+    int waited = waitedTicks.merge(record.getGroupId(), 1, Integer::sum);
+    if (waited < POLLING_TICKS) {
       reportNow.run();
-    } else if (waited == QUICK_WAITS) {
+    } else if (waited == POLLING_TICKS) {
       LOG.info(
           "membership change waits until nodes know of it group={} job={} nodes={}",
           record.getGroupId(),
@@ -249,7 +249,7 @@ public final class MembershipSteps {
     learners.remove(nodeId);
     return replica
         .changeMembers(voters, learners)
-        .thenCompose(changed -> changed ? DONE : settled(replica, change, leaves))
+        .thenCompose(changed -> changed ? DONE : finish(replica, change, leaves))
         .whenComplete(
             (done, error) -> {
               if (error != null) {
@@ -262,7 +262,7 @@ public final class MembershipSteps {
             });
   }
 
-  private CompletionStage<String> settled(RaftReplica replica, GroupChange change, boolean leaves) {
+  private CompletionStage<String> finish(RaftReplica replica, GroupChange change, boolean leaves) {
     if (leaves) {
       // Prefer an existing voter: a new one is still copying other groups, and not warmed up.
       Set<String> before = Set.copyOf(change.getBefore().getVotersList());

@@ -39,9 +39,16 @@ public final class NodeReporter implements UsageReporter.Node {
   private final LeaderSpreader spreader;
 
   /**
- * @param process returns the part of the state that describes this process
- */
-  public NodeReporter(Supplier<NodeState.Builder> process, Replicas replicas, NodeAddresses addresses, CatalogFeed feed, MembershipSteps members, NodeBackups backups, LeaderSpreader spreader) {
+   * @param process returns the part of the state that describes this process
+   */
+  public NodeReporter(
+      Supplier<NodeState.Builder> process,
+      Replicas replicas,
+      NodeAddresses addresses,
+      CatalogFeed feed,
+      MembershipSteps members,
+      NodeBackups backups,
+      LeaderSpreader spreader) {
     this.process = process;
     this.replicas = replicas;
     this.addresses = addresses;
@@ -50,7 +57,6 @@ public final class NodeReporter implements UsageReporter.Node {
     this.backups = backups;
     this.spreader = spreader;
   }
-
 
   @Override
   public Map<String, SortedMap<Integer, Usage>> usage() {
@@ -65,7 +71,10 @@ public final class NodeReporter implements UsageReporter.Node {
   @Override
   public NodeState state() {
     CatalogView view = feed.current().orElse(CatalogView.getDefaultInstance());
-    return process.get().setBackupLocation(backups.store().location()).setCatalogEpoch(members.catalogEpoch())
+    return process
+        .get()
+        .setBackupLocation(backups.store().location())
+        .setCatalogEpoch(members.catalogEpoch())
         .addAllGroups(replicas.led().map(group -> state(group, view)).toList())
         .build();
   }
@@ -91,7 +100,7 @@ public final class NodeReporter implements UsageReporter.Node {
             .setChangedEpoch(members.changedEpoch(group.groupId(), actual))
             .setRevision(group.machine().position().revision())
             .addAllBehind(behind(status));
-backups.addTo(state);
+    backups.addTo(state);
     if (view.getRemovedTenantsCount() > 0 && !group.groupId().equals(CatalogKeys.GROUP)) {
       state.addAllRemovedTenants(TenantDataPurger.removed(group, view));
     }

@@ -34,7 +34,7 @@ public final class Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
   private static final long TICK_MS = 200;
   private boolean wasRemoved;
-  private boolean isDuplicate;
+  private boolean wasReplaced;
 
   private final DataDirectory directory;
   private final PeerIdentities peers;
@@ -65,7 +65,8 @@ public final class Reconciler {
       MetaLeader metaLeader,
       RevisionFloors floors,
       MembershipSteps members,
-      LeaderSpreader spreader, NodeBackups backups,
+      LeaderSpreader spreader,
+      NodeBackups backups,
       SnapshotSchedule snapshots) {
     this.directory = directory;
     this.peers = peers;
@@ -76,7 +77,7 @@ public final class Reconciler {
     this.floors = floors;
     this.members = members;
     this.backups = backups;
-    
+
     this.snapshots = snapshots;
     this.spreader = spreader;
     this.assigner = new ShardAssigner(spreader);
@@ -131,7 +132,9 @@ public final class Reconciler {
       }
       replicas
           .serving(group.getGroupId())
-          .ifPresentOrElse(serving -> reconcile(serving, group, view), () -> backups.archiver().remove(group.getGroupId()));
+          .ifPresentOrElse(
+              serving -> reconcile(serving, group, view),
+              () -> backups.archiver().remove(group.getGroupId()));
     }
     if (accepted) {
       members.reconciled(view);
@@ -153,7 +156,7 @@ public final class Reconciler {
     snapshots.tick(group.replica(), System.currentTimeMillis());
   }
 
-/**
+  /**
    * A replica is deleted only if the catalog's epoch is newer than the replica's, and is never
    * reopened with data from before it left its group. A recovered catalog knows a group's members
    * only up to an earlier epoch, until it has changed them again.
@@ -177,12 +180,13 @@ public final class Reconciler {
     // A survivor with a new, empty replica would report the recovery of nothing as a success.
     boolean isSurvivor = group.getChange().getWanted().getSurvivor().equals(nodeId);
     if (isMember && !isSurvivor && directory.identity().mayOpen(group.getGroupId(), epoch)) {
-      // Initial members that left in the lost epochs must not found the group again, empty.
-      boolean founds =
+      // An initial member that left in the lost epochs must not create an empty group again.
+      boolean isInitialMember =
           joinedEpoch == 0 && directory.identity().mayOpen(group.getGroupId(), knownEpoch);
       // A new replica is newer than the lost epochs, so a stale view from them can't delete it.
       long since = joinedEpoch == group.getKnownEpoch() && joinedEpoch > 0 ? epoch : joinedEpoch;
-      replicas.open(group.getGroupId(), founds ? group.getReplicasList() : List.of(), since);
+      replicas.open(
+          group.getGroupId(), isInitialMember ? group.getReplicasList() : List.of(), since);
     }
   }
 
@@ -219,14 +223,14 @@ public final class Reconciler {
         warnOfAbsence(view);
       }
     }
-    boolean isOther = directory.identity().isReplacedIn(view);
-    if (isOther && !isDuplicate) {
+    boolean isReplaced = directory.identity().isReplacedIn(view);
+    if (isReplaced && !wasReplaced) {
       LOG.error(
           "the cluster has a node {} with another data directory, and rejects this one: bring that"
               + " directory back, or choose another node.id",
           self);
     }
-    isDuplicate = isOther;
+    wasReplaced = isReplaced;
     String clusterId = view.getCluster().getClusterId();
     peers.learn(clusterId, addresses.keySet(), incarnations);
     directory.recordCatalog(clusterId, incarnations, addresses);

@@ -19,10 +19,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Raises the revisions of the groups that this node leads, and holds their requests back until
- * then. There are two causes. The catalog gives a group a floor, which any leader applies. Or this
- * node is the survivor of a lost quorum: it then writes a {@link RecoveryMarker} before it makes
- * itself the leader, so that the hold outlasts a crash. On the reconciler thread, except for {@link
- * #opened}.
+ * then. A revision is raised in two cases:
+ *
+ * <ul>
+ *   <li>The catalog gives the group a floor, which any leader applies.
+ *   <li>This node is the survivor of a lost quorum. It writes a {@link RecoveryMarker} before it
+ *       makes itself the leader, so that the requests are still held back after a crash.
+ * </ul>
+ *
+ * <p>On the reconciler thread, except for {@link #opened}.
  */
 public final class RevisionFloors {
   private static final Logger LOG = LoggerFactory.getLogger(RevisionFloors.class);

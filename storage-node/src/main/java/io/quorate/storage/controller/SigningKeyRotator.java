@@ -18,13 +18,13 @@ import org.slf4j.LoggerFactory;
  */
 final class SigningKeyRotator {
   private static final Logger LOG = LoggerFactory.getLogger(SigningKeyRotator.class);
-  private static final long EVERY_MS = 2_000;
-  private static final long AFTER_FAILURE_MS = TimeUnit.MINUTES.toMillis(5);
+  private static final long CHECK_INTERVAL_MS = 2_000;
+  private static final long RETRY_MS = TimeUnit.MINUTES.toMillis(5);
 
   private final CatalogService catalogService;
   private final MasterKeySource masterKeys;
   private final PendingStep step = new PendingStep();
-  private long nextLookMs;
+  private long nextCheckMs;
 
   SigningKeyRotator(CatalogService catalogService, MasterKeySource masterKeys) {
     this.catalogService = catalogService;
@@ -32,16 +32,16 @@ final class SigningKeyRotator {
   }
 
   void tick(Group meta, CatalogContent catalog, long nowMs) {
-    if (!step.isDone() || nowMs < nextLookMs) {
+    if (!step.isDone() || nowMs < nextCheckMs) {
       return;
     }
-    nextLookMs = nowMs + EVERY_MS;
+    nextCheckMs = nowMs + CHECK_INTERVAL_MS;
     try {
       SigningKeyPlan.plan(catalog, masterKeys.keys(), nowMs)
           .ifPresent(change -> step.begin(meta.propose(change), "updating signing keys"));
     } catch (SealedException e) {
       LOG.error("signing keys are left as they are: {}", e.getMessage());
-      nextLookMs = nowMs + AFTER_FAILURE_MS;
+      nextCheckMs = nowMs + RETRY_MS;
     }
     if (step.isDone() && SigningKeyPlan.isRotationDue(catalog, nowMs)) {
       CatalogChange.Builder change =

@@ -23,10 +23,10 @@ import org.slf4j.LoggerFactory;
  */
 final class TenantDataPurger {
   private static final Logger LOG = LoggerFactory.getLogger(TenantDataPurger.class);
-  private static final int STEP = 200;
+  private static final int KEYS_PER_STEP = 200;
 
   /** After this many steps, the next tick selects the tenant again. */
-  private static final int STEPS_IN_A_ROW = 100;
+  private static final int MAX_CONSECUTIVE_STEPS = 100;
 
   private final Map<String, CompletableFuture<Void>> underWay = new HashMap<>();
 
@@ -42,7 +42,7 @@ final class TenantDataPurger {
       if (!isRemoved(group, tenant.getTenantId())) {
         underWay.put(
             group.groupId(),
-            steps(group, tenant.getTenantId(), STEPS_IN_A_ROW)
+            steps(group, tenant.getTenantId(), MAX_CONSECUTIVE_STEPS)
                 .exceptionally(
                     error -> {
                       LOG.debug("tenant purge failed, retrying group={}", group.groupId(), error);
@@ -68,18 +68,18 @@ final class TenantDataPurger {
     }
   }
 
-  private static CompletionStage<Void> steps(Group group, int tenantId, int most) {
+  private static CompletionStage<Void> steps(Group group, int tenantId, int remaining) {
     return group
-        .propose(new RemoveTenant(tenantId, STEP))
+        .propose(new RemoveTenant(tenantId, KEYS_PER_STEP))
         .thenCompose(
             result -> {
               boolean isDone = result instanceof CommandResult.Removed removed && removed.done();
               if (isDone) {
                 LOG.info("tenant data purged group={} tenant={}", group.groupId(), tenantId);
               }
-              return isDone || most == 1
+              return isDone || remaining == 1
                   ? CompletableFuture.completedStage(null)
-                  : steps(group, tenantId, most - 1);
+                  : steps(group, tenantId, remaining - 1);
             });
   }
 }

@@ -19,13 +19,16 @@ public final class NodeFindings {
   private final DiskSpace disk;
   private final Optional<LiveCredentials> tls;
 
-  public NodeFindings(Supplier<NodeIdentity> identity, CatalogFeed feed, DiskSpace disk, Optional<LiveCredentials> tls) {
+  public NodeFindings(
+      Supplier<NodeIdentity> identity,
+      CatalogFeed feed,
+      DiskSpace disk,
+      Optional<LiveCredentials> tls) {
     this.identity = identity;
     this.feed = feed;
     this.disk = disk;
     this.tls = tls;
   }
-
 
   /** Adds the findings, and the facts that they are based on, to the node's status. */
   public void addTo(NodeStatus.Builder status) {
@@ -33,7 +36,8 @@ public final class NodeFindings {
         .setClusterId(identity.get().clusterId())
         .setDiskFreeBytes(disk.freeBytes())
         .setDiskTotalBytes(disk.totalBytes())
-        .setCertificateExpiresAtMs(tls.map(own -> own.state().expiresAt().toEpochMilli()).orElse(0L))
+        .setCertificateExpiresAtMs(
+            tls.map(own -> own.state().expiresAt().toEpochMilli()).orElse(0L))
         .addAllFindings(current());
   }
 

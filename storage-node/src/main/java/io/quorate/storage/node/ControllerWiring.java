@@ -37,7 +37,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Wires the control plane: the catalog, cuts and backups, the reconciler, and the node's reports. */
+/**
+ * Wires the control plane: the catalog, cuts and backups, the reconciler, and the node's reports.
+ */
 final class ControllerWiring {
   final NodeStates states = new NodeStates();
   final CatalogService catalog;
@@ -67,46 +69,96 @@ final class ControllerWiring {
                 config.raft().historyMs(),
                 config.cluster().masterKeys(),
                 config.backup().ownerRestores()));
-    this.follower = new CatalogFollower(process.vertx, network.newClient(), feed, this::needsRemoteCatalog, network.addresses::catalogNodes);
+    this.follower =
+        new CatalogFollower(
+            process.vertx,
+            network.newClient(),
+            feed,
+            this::needsRemoteCatalog,
+            network.addresses::catalogNodes);
 
     PeerCalls peerCalls = new PeerCalls(process.vertx, network.newClient(), network.addresses::of);
     CutParticipant participant = new CutParticipant(replicas);
-    CutCoordinator coordinator = new CutCoordinator(feed, CutRounds.of(process.nodeId, participant, peerCalls), System::currentTimeMillis);
+    CutCoordinator coordinator =
+        new CutCoordinator(
+            feed, CutRounds.of(process.nodeId, participant, peerCalls), System::currentTimeMillis);
     this.cuts = new CutService(coordinator, participant);
     this.backups = backups(local, coordinator, peerCalls);
 
     MembershipSteps members = new MembershipSteps(process.nodeId);
     LeaderSpreader spreader = new LeaderSpreader(process.nodeId);
-    MetaRecovery recovery = new MetaRecovery(process.directory, floors, catalog, config.raft().electionTimeoutMs());
-    this.reconciler = new Reconciler(process.directory, network.peers, replicas, feed,
+    MetaRecovery recovery =
+        new MetaRecovery(process.directory, floors, catalog, config.raft().electionTimeoutMs());
+    this.reconciler =
+        new Reconciler(
+            process.directory,
+            network.peers,
+            replicas,
+            feed,
             new MetaLeader(config, recovery, states, network.peers, replicas, catalog),
-            floors, members, spreader, backups, new SnapshotSchedule(config.raft()));
+            floors,
+            members,
+            spreader,
+            backups,
+            new SnapshotSchedule(config.raft()));
 
-    NodeReporter reporter = new NodeReporter(this::processState, replicas, network.addresses, feed, members, backups, spreader);
-    UsageReporter reports = new UsageReporter(process.nodeId, network.newClient(), local.usage, reporter);
+    NodeReporter reporter =
+        new NodeReporter(
+            this::processState, replicas, network.addresses, feed, members, backups, spreader);
+    UsageReporter reports =
+        new UsageReporter(process.nodeId, network.newClient(), local.usage, reporter);
     Runnable report = new RepeatedTask("reporting a change", reports::tick);
     members.onProgress(() -> process.scheduler.execute(report));
     backups.onProgress(() -> process.scheduler.execute(report));
     process.everySecond("reporting to the leader of meta", 1, reports::tick);
 
-    this.deletions = new RangeDeletionJournal(new AuditSender(network.newClient(), reporter::metaLeaderAddresses)::send);
+    this.deletions =
+        new RangeDeletionJournal(
+            new AuditSender(network.newClient(), reporter::metaLeaderAddresses)::send);
     process.everySecond("auditing range deletions", 1, deletions::flush);
     config.join().ifPresent(this::join);
   }
 
-  private NodeBackups backups(ReplicaWiring local, CutCoordinator coordinator, PeerCalls peerCalls) {
+  private NodeBackups backups(
+      ReplicaWiring local, CutCoordinator coordinator, PeerCalls peerCalls) {
     BackupConfig config = process.config.backup();
-    CutRecorder recorder = new CutRecorder(coordinator, process.feed, replicas, () -> config.archiveMs() > 0 && !local.isDiskFull());
-    var unused = process.scheduler.scheduleWithFixedDelay(new RepeatedTask("recording a cut", recorder::tick), 0, CutRecorder.INTERVAL_MS, TimeUnit.MILLISECONDS);
-    NodeBackups backups = new NodeBackups(process.config, process.feed, replicas, states, catalog, coordinator, recorder::recordSoon, peerCalls,
-            config.bytesPerSecond() == 0 ? local.throttle : local.newThrottle(config.bytesPerSecond()),
-            local.throttle, local.disk, process.stopping::get);
+    CutRecorder recorder =
+        new CutRecorder(
+            coordinator,
+            process.feed,
+            replicas,
+            () -> config.archiveMs() > 0 && !local.isDiskFull());
+    var unused =
+        process.scheduler.scheduleWithFixedDelay(
+            new RepeatedTask("recording a cut", recorder::tick),
+            0,
+            CutRecorder.INTERVAL_MS,
+            TimeUnit.MILLISECONDS);
+    NodeBackups backups =
+        new NodeBackups(
+            process.config,
+            process.feed,
+            replicas,
+            states,
+            catalog,
+            coordinator,
+            recorder::recordSoon,
+            peerCalls,
+            config.bytesPerSecond() == 0
+                ? local.throttle
+                : local.newThrottle(config.bytesPerSecond()),
+            local.throttle,
+            local.disk,
+            process.stopping::get);
     process.everySecond("checking the backup store", 0, backups::tickStoreMonitor);
     return backups;
   }
 
   private NodeState.Builder processState() {
-    return NodeState.newBuilder().setNode(process.nodeRecord()).setNodeStartedAtMs(process.startedAtMs).setProcessId(process.processId);
+    return NodeState.newBuilder()
+        .setNode(process.nodeRecord())
+        .setNodeStartedAtMs(process.startedAtMs)
+        .setProcessId(process.processId);
   }
 
   /**
@@ -115,11 +167,22 @@ final class ControllerWiring {
    */
   private boolean needsRemoteCatalog() {
     return process.feed.current().isEmpty()
-        || replicas.serving(CatalogKeys.GROUP).map(Group::replica).filter(meta -> !meta.isLearner()).map(RaftReplica::leaderId).isEmpty();
+        || replicas
+            .serving(CatalogKeys.GROUP)
+            .map(Group::replica)
+            .filter(meta -> !meta.isLearner())
+            .map(RaftReplica::leaderId)
+            .isEmpty();
   }
 
   private void join(NodeConfig.Join join) {
-    ClusterJoin joining = new ClusterJoin(network.newClient(), process.nodeRecord(), join.token().reveal(), this::hasJoined, network.addresses::otherNodes);
+    ClusterJoin joining =
+        new ClusterJoin(
+            network.newClient(),
+            process.nodeRecord(),
+            join.token().reveal(),
+            this::hasJoined,
+            network.addresses::otherNodes);
     process.everySecond("joining the cluster", 0, joining::tick);
   }
 

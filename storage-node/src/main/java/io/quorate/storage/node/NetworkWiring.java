@@ -1,6 +1,5 @@
 package io.quorate.storage.node;
 
-import io.quorate.storage.rpc.client.PeerClient;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.RaftHello;
@@ -12,6 +11,7 @@ import io.quorate.storage.identity.PeerIdentities;
 import io.quorate.storage.raft.transport.RaftTransport;
 import io.quorate.storage.raft.transport.RaftTransportOptions;
 import io.quorate.storage.rpc.client.NodeAddresses;
+import io.quorate.storage.rpc.client.PeerClient;
 import io.vertx.core.http.HttpClientOptions;
 import java.util.HashSet;
 import java.util.Set;
@@ -25,12 +25,18 @@ final class NetworkWiring {
 
   NetworkWiring(ProcessWiring process) {
     this.process = process;
-    this.addresses = new NodeAddresses(process.config, process.feed, process.directory::identity, new ServiceRecords(process.vertx));
+    this.addresses =
+        new NodeAddresses(
+            process.config,
+            process.feed,
+            process.directory::identity,
+            new ServiceRecords(process.vertx));
     this.peers = new PeerIdentities(process.directory.identity(), process.config.peers().keySet());
   }
 
   PeerClient newClient() {
-    return new PeerClient(process.vertx, clientOptions(), process.config.cluster().secret().reveal());
+    return new PeerClient(
+        process.vertx, clientOptions(), process.config.cluster().secret().reveal());
   }
 
   /**
@@ -57,7 +63,7 @@ final class NetworkWiring {
 
   RaftTransportOptions transportOptions() {
     return new RaftTransportOptions(
-process.vertx,
+        process.vertx,
         () -> hello(process.directory.identity()),
         new ClusterKey(process.config.cluster().secret().reveal()),
         peers::refusal,

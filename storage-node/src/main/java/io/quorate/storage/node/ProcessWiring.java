@@ -84,5 +84,4 @@ final class ProcessWiring {
         .setZone(config.node().zone())
         .build();
   }
-
 }

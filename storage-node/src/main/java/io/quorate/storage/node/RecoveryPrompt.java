@@ -2,7 +2,6 @@ package io.quorate.storage.node;
 
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.storage.config.NodeConfig;
-import io.quorate.storage.group.Group;
 import io.quorate.storage.identity.DataDirectory;
 import io.quorate.storage.identity.IdentityException;
 import io.quorate.storage.raft.jraft.LogEnd;
@@ -25,7 +24,7 @@ final class RecoveryPrompt {
 
   private RecoveryPrompt() {}
 
-/** Prompts the operator; returns whether {@code meta} is recovered at the next start. */
+  /** Prompts the operator; returns whether {@code meta} is recovered at the next start. */
   static boolean confirm(NodeConfig config, InputStream in, PrintStream out) throws IOException {
     try (DataDirectory directory =
         DataDirectory.open(config.node().dataDir(), config.node().id(), config.cluster().name())) {
@@ -34,7 +33,8 @@ final class RecoveryPrompt {
             "this node has no replica of meta: recover it on a node that has one");
       }
       try (SharedLog log = SharedLog.open(directory.path().resolve("log"))) {
-        Path home = new SnapshotArchives(directory.path(), config.node().id()).home(CatalogKeys.GROUP);
+        Path home =
+            new SnapshotArchives(directory.path(), config.node().id()).home(CatalogKeys.GROUP);
         LogEnd end = LogEnd.of(log, CatalogKeys.GROUP, home);
         out.print(
             """

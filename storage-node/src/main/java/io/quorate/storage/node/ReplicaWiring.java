@@ -82,14 +82,20 @@ final class ReplicaWiring implements ReplicaFactory {
   /**
    * @param onOpened called with each group before it gets requests
    */
-  ReplicaWiring(ProcessWiring process, NetworkWiring network, SharedLog log, Consumer<Group> onOpened) {
+  ReplicaWiring(
+      ProcessWiring process, NetworkWiring network, SharedLog log, Consumer<Group> onOpened) {
     this.process = process;
     this.directory = process.directory;
     this.log = log;
     this.onOpened = onOpened;
     this.throttle = newThrottle(SNAPSHOT_BYTES_PER_SECOND);
     this.stores = new MapDbStores(throttle::pass);
-    this.raft = new JRaftEngine(network.transportOptions(), log, replicaOptions(process.config), bytes -> throttle.pass(bytes, process.stopping::get));
+    this.raft =
+        new JRaftEngine(
+            network.transportOptions(),
+            log,
+            replicaOptions(process.config),
+            bytes -> throttle.pass(bytes, process.stopping::get));
     this.disk = new DiskSpace(directory.path(), process.scheduler);
     this.archives = new SnapshotArchives(directory.path(), process.nodeId);
     this.replicas = new Replicas(process.nodeId, this);
@@ -144,26 +150,29 @@ final class ReplicaWiring implements ReplicaFactory {
     RaftReplica replica = openRaft(groupId, members, machine, home);
     Group group = new Group(replica, machine, GroupLimits.DEFAULT, reads, clock(), disk);
     group.admitBy(tenantRules);
-onOpened.accept(group);
+    onOpened.accept(group);
     Housekeeping housekeeping =
         new Housekeeping(
             group,
-            housekeeping(process.config), tenantRules::historyWindowMs,
+            housekeeping(process.config),
+            tenantRules::historyWindowMs,
             () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     housekeeping.start(process.scheduler);
     Expirer expirer = new Expirer(group, Expirer.Timer.of(process.scheduler));
     expirer.start();
     GroupMetrics metrics = new GroupMetrics(process.registry, group);
-    return new ReplicaState.Serving(group, () -> {
-      closing.set(true); // Cancels a snapshot that is being written.
-      housekeeping.close();
-      expirer.close();
-      metrics.close();
-      group.close();
-    });
+    return new ReplicaState.Serving(
+        group,
+        () -> {
+          closing.set(true); // Cancels a snapshot that is being written.
+          housekeeping.close();
+          expirer.close();
+          metrics.close();
+          group.close();
+        });
   }
 
-private GroupClock clock() {
+  private GroupClock clock() {
     return new GroupClock(
         raft.options().electionTimeoutMs(), System::currentTimeMillis, System::nanoTime);
   }

@@ -26,17 +26,52 @@ final class StatusWiring {
   StatusWiring(ProcessWiring process, ReplicaWiring local, NodeBackups backups) {
     NodeConfig config = process.config;
     Replicas replicas = local.replicas;
-    this.readiness = new NodeReadiness(process.directory::identity, process.feed, replicas, process.tls, process.stopping::get);
-    this.metricsServer = new MetricsServer(process.vertx, config.node().metricsListen(), process.registry, readiness::current, config.metricsTls() ? process.tls : Optional.empty());
-    this.metrics = new NodeMetrics(process.registry, local.disk::freeBytes, local.disk::totalBytes, replicas::countFailed);
+    this.readiness =
+        new NodeReadiness(
+            process.directory::identity,
+            process.feed,
+            replicas,
+            process.tls,
+            process.stopping::get);
+    this.metricsServer =
+        new MetricsServer(
+            process.vertx,
+            config.node().metricsListen(),
+            process.registry,
+            readiness::current,
+            config.metricsTls() ? process.tls : Optional.empty());
+    this.metrics =
+        new NodeMetrics(
+            process.registry, local.disk::freeBytes, local.disk::totalBytes, replicas::countFailed);
     process.tls.ifPresent(metrics::bindCertificate);
     metrics.bindBackups(process.feed::current, backups.archiver()::lagSeconds);
 
-    MetricsHistory history = NodeHistory.of(process.registry, local.log::onSync, () -> replicas.led().count(), replicas::maxLagEntries);
-    var unused = process.scheduler.scheduleAtFixedRate(new RepeatedTask("sampling metrics", history::sample), 0, MetricsHistory.STEP_MS, TimeUnit.MILLISECONDS);
+    MetricsHistory history =
+        NodeHistory.of(
+            process.registry,
+            local.log::onSync,
+            () -> replicas.led().count(),
+            replicas::maxLagEntries);
+    var unused =
+        process.scheduler.scheduleAtFixedRate(
+            new RepeatedTask("sampling metrics", history::sample),
+            0,
+            MetricsHistory.STEP_MS,
+            TimeUnit.MILLISECONDS);
     ReadProbes probes = new ReadProbes(System::nanoTime);
-    process.everySecond("probing reads", 1, () -> probes.probe(replicas.serving().map(Group::replica).toList()));
-    NodeFindings findings = new NodeFindings(process.directory::identity, process.feed, local.disk, process.tls);
-    this.service = new StatusService(config, process.startedAtMs, replicas, findings, probes, backups, history, local.raft.transport()::duplicates);
+    process.everySecond(
+        "probing reads", 1, () -> probes.probe(replicas.serving().map(Group::replica).toList()));
+    NodeFindings findings =
+        new NodeFindings(process.directory::identity, process.feed, local.disk, process.tls);
+    this.service =
+        new StatusService(
+            config,
+            process.startedAtMs,
+            replicas,
+            findings,
+            probes,
+            backups,
+            history,
+            local.raft.transport()::duplicates);
   }
 }

@@ -54,18 +54,21 @@ public final class StorageNode {
   private final RpcServer server;
 
   /** Takes ownership of the directory, and closes it on stop. */
-  private StorageNode(NodeConfig config, DataDirectory directory, SharedLog log, FormatLevelGuard levels) {
+  private StorageNode(
+      NodeConfig config, DataDirectory directory, SharedLog log, FormatLevelGuard levels) {
     this.levels = levels;
     this.process = new ProcessWiring(config, directory);
     NetworkWiring network = new NetworkWiring(process);
     this.local = new ReplicaWiring(process, network, log, this::opened);
     this.controller = new ControllerWiring(process, network, local);
     this.status = new StatusWiring(process, local, controller.backups);
-    this.server = new RpcServer(process.vertx, config, process.tls, RaftTransportOptions::tuneServer);
-    process.everySecond("checking the format level", 0, () -> process.feed.current().ifPresent(levels::observe));
+    this.server =
+        new RpcServer(process.vertx, config, process.tls, RaftTransportOptions::tuneServer);
+    process.everySecond(
+        "checking the format level", 0, () -> process.feed.current().ifPresent(levels::observe));
   }
 
-/** Opens and binds everything; blocks. Replicas may still be opening when this returns. */
+  /** Opens and binds everything; blocks. Replicas may still be opening when this returns. */
   public static StorageNode start(NodeConfig config) {
     DataDirectory directory =
         DataDirectory.open(config.node().dataDir(), config.node().id(), config.cluster().name());
@@ -80,8 +83,8 @@ public final class StorageNode {
       throw e;
     }
     StorageNode node = new StorageNode(config, directory, log, levels);
-node.bind(config);
-node.controller.start();
+    node.bind(config);
+    node.controller.start();
     LOG.info(
         "node {} of cluster {} listens on {} (native transport: {}), metrics on {}",
         config.node().id(),
@@ -100,7 +103,9 @@ node.controller.start();
   }
 
   private void bind(NodeConfig config) {
-    Future<?> bound = server.start(internalServices(), publicServices())
+    Future<?> bound =
+        server
+            .start(internalServices(), publicServices())
             .recover(e -> notBound("node.listen", config.node().listen(), e))
             .compose(port -> status.metricsServer.start())
             .recover(e -> notBound("node.metrics_listen", config.node().metricsListen(), e));
@@ -113,7 +118,8 @@ node.controller.start();
     return List.of(
         new DataService(replicas, process.registry),
         controller.catalog,
-        new UsageService(feed, replicas, new ClusterUsage(), controller.states, this::refusalAsDuplicate),
+        new UsageService(
+            feed, replicas, new ClusterUsage(), controller.states, this::refusalAsDuplicate),
         new RatesService(feed, replicas, new RateShares(System::nanoTime)),
         controller.cuts,
         status.service,
@@ -124,13 +130,20 @@ node.controller.start();
 
   private List<Service> publicServices() {
     return List.of(
-        new KvService(process.feed, local.replicas, controller.deletions, controller.cuts.cuts()::take, process.registry),
+        new KvService(
+            process.feed,
+            local.replicas,
+            controller.deletions,
+            controller.cuts.cuts()::take,
+            process.registry),
         new HealthService(this::readiness));
   }
 
-private Optional<String> refusalAsDuplicate(NodeState state) {
+  private Optional<String> refusalAsDuplicate(NodeState state) {
     NodeRecord node = state.getNode();
-    return local.raft.transport()
+    return local
+        .raft
+        .transport()
         .refusalAsDuplicate(node.getNodeId(), state.getProcessId(), node.getAddress());
   }
 
@@ -144,9 +157,9 @@ private Optional<String> refusalAsDuplicate(NodeState state) {
 
   private void opened(Group group) {
     controller.opened(group);
-}
+  }
 
-/** Waits without a timeout: on a busy machine, giving up and restarting only adds load. */
+  /** Waits without a timeout: on a busy machine, giving up and restarting only adds load. */
   private static void await(Future<?> future, String what) {
     try {
       future.toCompletionStage().toCompletableFuture().get();
@@ -193,7 +206,8 @@ private Optional<String> refusalAsDuplicate(NodeState state) {
     controller.stop();
     process.scheduler.shutdown();
     LeadershipHandover.transferAll(local.replicas);
-    awaitQuietly(controller.deletions.close().timeout(1, TimeUnit.SECONDS), "the audit of range deletions");
+    awaitQuietly(
+        controller.deletions.close().timeout(1, TimeUnit.SECONDS), "the audit of range deletions");
     controller.catalog.close();
     local.replicas.close();
     awaitQuietly(server.stop(), "the gRPC port");

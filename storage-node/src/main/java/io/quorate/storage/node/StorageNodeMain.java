@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class StorageNodeMain {
   private static final Logger LOG = LoggerFactory.getLogger(StorageNodeMain.class);
   private static final int FAILED = 1;
-  private static final int MISUSED = 2;
+  private static final int INVALID_USAGE = 2;
   private static final long STOP_MS = 7_500;
 
   private StorageNodeMain() {}
@@ -41,7 +41,7 @@ public final class StorageNodeMain {
       LOG.error(
           "usage: StorageNodeMain --config FILE"
               + " [--recover-meta | --extract-backup BACKUP FILE [TENANT]]");
-      exit(MISUSED);
+      exit(INVALID_USAGE);
       return;
     }
     try {
@@ -67,13 +67,13 @@ public final class StorageNodeMain {
     }
   }
 
-  /** systemd restarts the node unless it exits with {@link #MISUSED}. */
+  /** systemd restarts the node unless it exits with {@link #INVALID_USAGE}. */
   static int exitCode(RuntimeException failure) {
     boolean isTransient =
         failure instanceof ConfigException config
             ? config.isTransient()
             : failure.getCause() instanceof IOException;
-    return isTransient ? FAILED : MISUSED;
+    return isTransient ? FAILED : INVALID_USAGE;
   }
 
   private static void extract(NodeConfig config, String backupId, Path file, String tenant)
@@ -96,7 +96,7 @@ public final class StorageNodeMain {
             .thenAcceptAsync(
                 reason -> {
                   LOG.error("{}", reason);
-                  stop(node, MISUSED);
+                  stop(node, INVALID_USAGE);
                 });
   }
 

@@ -32,17 +32,21 @@ public final class GroupSnapshots implements SnapshotFiles {
   private final BooleanSupplier cancelled;
 
   /**
- * @param clusterId known from the first catalog on; empty before
- * @param cancelled true when the node shuts down: writing or loading a snapshot ends early
- */
-  public GroupSnapshots(String groupId, Supplier<String> clusterId, SnapshotArchive archive, BackgroundThrottle throttle, BooleanSupplier cancelled) {
+   * @param clusterId known from the first catalog on; empty before
+   * @param cancelled true when the node shuts down: writing or loading a snapshot ends early
+   */
+  public GroupSnapshots(
+      String groupId,
+      Supplier<String> clusterId,
+      SnapshotArchive archive,
+      BackgroundThrottle throttle,
+      BooleanSupplier cancelled) {
     this.groupId = groupId;
     this.clusterId = clusterId;
     this.archive = archive;
     this.throttle = throttle;
     this.cancelled = cancelled;
   }
-
 
   @Override
   public void write(PinnedView view, Path directory) {

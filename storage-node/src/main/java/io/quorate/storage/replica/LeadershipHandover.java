@@ -25,7 +25,7 @@ public final class LeadershipHandover {
 
   private LeadershipHandover() {}
 
-public static void transferAll(Replicas replicas) {
+  public static void transferAll(Replicas replicas) {
     List<CompletableFuture<String>> transfers =
         replicas
             .led()

@@ -6,7 +6,7 @@ package io.quorate.storage.replica;
  */
 final class RebuildSchedule {
   static final long FIRST_MS = 1_000;
-  static final long LARGEST_MS = 300_000;
+  static final long MAX_MS = 300_000;
 
   /** The backoff is reset after a replica has served for this long. */
   static final long RECOVERED_MS = 600_000;
@@ -25,7 +25,7 @@ final class RebuildSchedule {
       delayMs = FIRST_MS;
     }
     dueMs = nowMs + delayMs;
-    delayMs = Math.min(LARGEST_MS, 2 * delayMs);
+    delayMs = Math.min(MAX_MS, 2 * delayMs);
   }
 
   boolean isDue(long nowMs) {

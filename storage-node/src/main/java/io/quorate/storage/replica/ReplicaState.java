@@ -25,7 +25,7 @@ public sealed interface ReplicaState {
    */
   record Serving(Group group, Runnable closer) implements ReplicaState {}
 
-/**
+  /**
    * Stopped after a failure.
    *
    * @param rebuildable whether it can be rebuilt from its snapshot and log

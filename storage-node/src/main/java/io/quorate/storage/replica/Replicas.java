@@ -70,7 +70,7 @@ public final class Replicas implements Groups, AutoCloseable {
     return serving().filter(group -> group.replica().isLeader());
   }
 
-public Optional<Replica> find(String groupId) {
+  public Optional<Replica> find(String groupId) {
     return Optional.ofNullable(replicas.get(groupId));
   }
 

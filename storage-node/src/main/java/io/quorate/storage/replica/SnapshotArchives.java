@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** The snapshot archives of this node's groups, for operators. Thread-safe; listing reads files. */
 public final class SnapshotArchives {
   /** Chunk size of a download, which bounds what a gateway buffers. */
-  private static final int PIECE_BYTES = 1 << 20;
+  private static final int CHUNK_BYTES = 1 << 20;
 
   private final Path groups;
   private final String nodeId;
@@ -108,11 +108,11 @@ public final class SnapshotArchives {
             .orElseThrow(() -> notFound(snapshotId, null))
             .file();
     try (FileChannel content = FileChannel.open(file)) {
-      ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
-      while (piece.hasRemaining() && content.read(piece, offset + piece.position()) >= 0) {
-        // Until the piece is full, or the file ends.
+      ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
+      while (chunk.hasRemaining() && content.read(chunk, offset + chunk.position()) >= 0) {
+        // Until the chunk is full, or the file ends.
       }
-      return ByteString.copyFrom(piece.flip());
+      return ByteString.copyFrom(chunk.flip());
     } catch (NoSuchFileException e) {
       throw notFound(snapshotId, e);
     } catch (IOException e) {

@@ -17,18 +17,18 @@ public final class SnapshotSchedule {
   /** Delay before a failed snapshot is retried. */
   private static final long RETRY_MS = 60_000;
 
-  private final NodeConfig.Raft rules;
-  private final Map<String, Seen> groups = new HashMap<>();
+  private final NodeConfig.Raft config;
+  private final Map<String, LastSnapshot> groups = new HashMap<>();
 
   /** A replica's newest snapshot index, when it was first seen, and when the last attempt began. */
-  private record Seen(long index, long sinceMs, long begunMs) {}
+  private record LastSnapshot(long index, long sinceMs, long attemptedMs) {}
 
-  public SnapshotSchedule(NodeConfig.Raft rules) {
-    this.rules = rules;
+  public SnapshotSchedule(NodeConfig.Raft config) {
+    this.config = config;
   }
 
   public void tick(RaftReplica replica, long nowMs) {
-    if (rules.snapshotEntries() == 0 && rules.snapshotIntervalMs() == 0) {
+    if (config.snapshotEntries() == 0 && config.snapshotIntervalMs() == 0) {
       return;
     }
     RaftReplica.Status status = replica.status();
@@ -48,16 +48,16 @@ public final class SnapshotSchedule {
 
   /** Whether a snapshot is due now; if so, records the attempt. */
   boolean isDue(String groupId, long snapshotIndex, long appliedIndex, long nowMs) {
-    Seen seen = groups.get(groupId);
-    if (seen == null || seen.index != snapshotIndex) {
-      seen = new Seen(snapshotIndex, nowMs, nowMs - RETRY_MS);
+    LastSnapshot last = groups.get(groupId);
+    if (last == null || last.index != snapshotIndex) {
+      last = new LastSnapshot(snapshotIndex, nowMs, nowMs - RETRY_MS);
     }
     long entries = appliedIndex - snapshotIndex;
     boolean isDue =
-        nowMs - seen.begunMs >= RETRY_MS
-            && (isReached(entries, rules.snapshotEntries())
-                || (entries > 0 && isReached(nowMs - seen.sinceMs, rules.snapshotIntervalMs())));
-    groups.put(groupId, isDue ? new Seen(seen.index, seen.sinceMs, nowMs) : seen);
+        nowMs - last.attemptedMs >= RETRY_MS
+            && (isReached(entries, config.snapshotEntries())
+                || (entries > 0 && isReached(nowMs - last.sinceMs, config.snapshotIntervalMs())));
+    groups.put(groupId, isDue ? new LastSnapshot(last.index, last.sinceMs, nowMs) : last);
     return isDue;
   }
 

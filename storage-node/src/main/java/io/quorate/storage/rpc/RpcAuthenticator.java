@@ -30,12 +30,14 @@ final class RpcAuthenticator implements Handler<HttpServerRequest> {
   private final Handler<HttpServerRequest> internalServices;
   private final Handler<HttpServerRequest> publicServices;
 
-  RpcAuthenticator(ClusterKey key, Handler<HttpServerRequest> internalServices, Handler<HttpServerRequest> publicServices) {
+  RpcAuthenticator(
+      ClusterKey key,
+      Handler<HttpServerRequest> internalServices,
+      Handler<HttpServerRequest> publicServices) {
     this.key = key;
     this.internalServices = internalServices;
     this.publicServices = publicServices;
   }
-
 
   @Override
   public void handle(HttpServerRequest request) {

@@ -47,7 +47,7 @@ public final class RpcServer {
   private final NodeConfig config;
   private final Optional<LiveCredentials> tls;
   private final Consumer<HttpServerOptions> tuning;
-  private final ClientLimits guests = new ClientLimits();
+  private final ClientLimits clientLimits = new ClientLimits();
   private @Nullable String deployment;
 
   /**
@@ -138,7 +138,7 @@ public final class RpcServer {
     @Override
     public Future<?> start() {
       GrpcServer internal = grpcServer(MAX_INTERNAL_MESSAGE_BYTES, internalServices);
-      RpcAuthenticator gate =
+      RpcAuthenticator authenticator =
           new RpcAuthenticator(
               new ClusterKey(config.cluster().secret().reveal()),
               request -> internal.handle(WholeMessages.of(request, MAX_INTERNAL_MESSAGE_BYTES)),
@@ -152,9 +152,9 @@ public final class RpcServer {
                     SharedFlush.install(connection);
                     ConnectionKeepAlive.install(connection, KEEP_ALIVE_MS);
                     joinWithoutCopies(connection);
-                    guests.accept(connection);
+                    clientLimits.accept(connection);
                   })
-              .requestHandler(gate);
+              .requestHandler(authenticator);
       server = http;
       return http.listen()
           .onSuccess(bound -> tls.ifPresent(credentials -> credentials.follow(bound, httpOptions)))

@@ -70,12 +70,12 @@ public final class NodeReadiness {
   private void membership(CatalogView view, List<Check> checks) {
     String nodeId = identity.get().nodeId();
     boolean listed = identity.get().isListedIn(view);
-    boolean isOther = identity.get().isReplacedIn(view);
+    boolean isReplaced = identity.get().isReplacedIn(view);
     checks.add(
         new Check(
             "member",
-            listed && !isOther,
-            isOther
+            listed && !isReplaced,
+            isReplaced
                 ? "the cluster has a node " + nodeId + " with another data directory"
                 : listed ? "in the cluster's catalog" : whyNotListed(view)));
   }

@@ -34,7 +34,15 @@ public final class StatusService implements Service {
   private final MetricsHistory history;
   private final Supplier<List<DuplicateProcess>> duplicates;
 
-  public StatusService(NodeConfig config, long startedAtMs, Replicas replicas, NodeFindings findings, ReadProbes probes, NodeBackups backups, MetricsHistory history, Supplier<List<DuplicateProcess>> duplicates) {
+  public StatusService(
+      NodeConfig config,
+      long startedAtMs,
+      Replicas replicas,
+      NodeFindings findings,
+      ReadProbes probes,
+      NodeBackups backups,
+      MetricsHistory history,
+      Supplier<List<DuplicateProcess>> duplicates) {
     this.config = config;
     this.startedAtMs = startedAtMs;
     this.replicas = replicas;
@@ -67,9 +75,8 @@ public final class StatusService implements Service {
             .setTimeMs(System.currentTimeMillis())
             .putAllSharedSettings(SharedSettings.of(config))
             .addAllDuplicates(duplicates.get());
-for (Replica replica : replicas.all()) {
-      ReplicaStatus.Builder report =
-          ReplicaStatuses.of(replica, findings.replacedDirectory());
+    for (Replica replica : replicas.all()) {
+      ReplicaStatus.Builder report = ReplicaStatuses.of(replica, findings.replacedDirectory());
       probes.finding(replica.groupId()).ifPresent(report::addFindings);
       status.addReplicas(report);
     }
@@ -77,7 +84,7 @@ for (Replica replica : replicas.all()) {
       status.putAllConfiguration(config.settings());
     }
     findings.addTo(status);
-backups.addTo(status);
-return status.build();
-}
+    backups.addTo(status);
+    return status.build();
+  }
 }

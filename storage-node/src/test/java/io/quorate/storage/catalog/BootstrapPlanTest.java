@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class BootstrapPlanTest {
 
   @Test
-  void holdsOnAnEmptyCatalogOnly() {
+  void commitsOnAnEmptyCatalogOnly() {
     Transact plan = plan(3, 4, 16).transaction();
 
     assertThat(plan.guards()).hasSize(1);
@@ -73,7 +73,7 @@ class BootstrapPlanTest {
   }
 
   @Test
-  void makesStaffAndTenantWithTheirAdmins() throws Exception {
+  void createsTheSystemAndDefaultTenantsWithTheirAdmins() throws Exception {
     BootstrapPlan plan = plan(3, 4, 16);
     CatalogView view = apply(plan).view();
 

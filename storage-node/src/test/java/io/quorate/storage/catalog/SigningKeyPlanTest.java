@@ -72,7 +72,7 @@ class SigningKeyPlanTest {
   }
 
   @Test
-  void secretsAreSealedAnewUnderANewMasterKey() throws Exception {
+  void secretsAreSealedAgainUnderANewMasterKey() throws Exception {
     String newLine = MasterKeys.newKey();
     String oldLine = MasterKeys.newKey();
     SigningKeyRecord key = SigningKeys.generate(NOW, Optional.of(MasterKeys.parse(oldLine)));

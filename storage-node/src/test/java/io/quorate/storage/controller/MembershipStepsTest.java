@@ -222,22 +222,22 @@ class MembershipStepsTest {
   }
 
   @Test
-  void anOlderLeaderOfMetaTellsNothing() {
+  void anOlderLeaderOfMetaSendsNoEpochsAndIsNotAwaited() {
     steps.setNodeEpochs(Map.of());
     steps.tick(leader, group);
     assertThat(changes).hasSize(1);
   }
 
   @Test
-  void aNodeTellsWhatOthersWaitFor() {
-    List<Long> told = new ArrayList<>();
-    steps.onProgress(() -> told.add(steps.catalogEpoch()));
+  void aNodeReportsANewEpochAtOnceDuringAChange() {
+    List<Long> reported = new ArrayList<>();
+    steps.onProgress(() -> reported.add(steps.catalogEpoch()));
     CatalogView idle = CatalogView.newBuilder().setEpoch(EPOCH).build();
     steps.reconciled(idle);
-    assertThat(told).isEmpty();
+    assertThat(reported).isEmpty();
     CatalogView changing = idle.toBuilder().setEpoch(EPOCH + 1).addGroups(group).build();
     steps.reconciled(changing);
     steps.reconciled(changing);
-    assertThat(told).containsExactly(EPOCH + 1);
+    assertThat(reported).containsExactly(EPOCH + 1);
   }
 }

@@ -3,7 +3,6 @@ package io.quorate.storage.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.admin.BackupInfo;
-import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.BackupRequest;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
@@ -11,13 +10,11 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.CreateTenantRequest;
 import io.quorate.internal.v1.JobRecord;
-import io.quorate.internal.v1.ListCatalogRequest;
 import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.RestoreInPlaceRequest;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.admin.ApiJson;
-import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
@@ -88,12 +85,8 @@ abstract class BackupCalls {
   }
 
   static CatalogChanged createTenant(CreateTenantRequest.Builder tenant) {
-    return call(
-        Methods.CATALOG_CHANGE,
-        CatalogChange.newBuilder()
-            .setActor(Actor.newBuilder().setSubject("test"))
-            .setCreateTenant(tenant)
-            .build());
+    return new ClusterOperator(cluster)
+        .changeOnce(CatalogChange.newBuilder().setCreateTenant(tenant));
   }
 
   static BackupRequest backup(String backupId) {
@@ -124,35 +117,26 @@ abstract class BackupCalls {
   }
 
   static JobRecord change(CatalogChange.Builder change) {
-    return call(
-            Methods.CATALOG_CHANGE, change.setActor(Actor.newBuilder().setSubject("test")).build())
-        .getJob();
+    return new ClusterOperator(cluster).changeOnce(change).getJob();
   }
 
   static <Q, R> R call(io.quorate.proto.rpc.Method<Q, R> method, Q request) {
-    return cluster
-        .calls()
-        .call(cluster.addressOf(cluster.leaderOf("meta")), method, request, Map.of());
+    return cluster.callMeta(method, request);
   }
 
   static JobRecord ended(JobRecord job) {
-    ListCatalogRequest wanted =
-        ListCatalogRequest.newBuilder().setPrefix(CatalogKeys.endedJob(job.getJobId())).build();
-    return TestCluster.eventually(
-        60_000,
-        "end of the job",
-        () -> JobRecord.parseFrom(call(Methods.CATALOG_LIST, wanted).getRows(0).getRecord()));
+    return new ClusterOperator(cluster).ended(job);
   }
 
   static TenantRecord tenant(String name) {
-    return cluster.catalog(cluster.leaderOf("meta")).getTenantsList().stream()
+    return cluster.catalog().getTenantsList().stream()
         .filter(tenant -> tenant.getName().equals(names.getOrDefault(name, name)))
         .findFirst()
         .orElseThrow();
   }
 
   static List<ShardRangeRecord> routes(TenantRecord tenant) {
-    CatalogView view = cluster.catalog(cluster.leaderOf("meta"));
+    CatalogView view = cluster.catalog();
     return view.getRoutesList().stream()
         .filter(route -> route.getTenantId() == tenant.getTenantId())
         .toList();

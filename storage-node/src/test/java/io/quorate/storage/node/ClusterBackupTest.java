@@ -72,8 +72,7 @@ class ClusterBackupTest extends BackupCalls {
   @BeforeAll
   static void start() {
     cluster = new TestCluster(directory, "dev", 3, 3).patient().archiving();
-    cluster.startAll();
-    cluster.awaitReady();
+    cluster.startAndAwaitReady();
   }
 
   @AfterAll
@@ -208,7 +207,7 @@ class ClusterBackupTest extends BackupCalls {
         60_000,
         "purge",
         () ->
-            assertThat(cluster.catalog(cluster.leaderOf("meta")).getTenantsList())
+            assertThat(cluster.catalog().getTenantsList())
                 .noneMatch(tenant -> tenant.getName().startsWith("trial-")));
   }
 
@@ -239,7 +238,7 @@ class ClusterBackupTest extends BackupCalls {
         60_000,
         "purge",
         () ->
-            assertThat(cluster.catalog(cluster.leaderOf("meta")).getTenantsList())
+            assertThat(cluster.catalog().getTenantsList())
                 .noneMatch(tenant -> tenant.getName().equals("damaged")));
     assertThat(
             catchThrowableOfType(
@@ -433,8 +432,7 @@ class ClusterBackupTest extends BackupCalls {
     old.stopAll();
     try (TestCluster next = new TestCluster(elsewhere, "dev", 1, 2).sharing(old).patient()) {
       cluster = next;
-      next.startAll();
-      next.awaitReady();
+      next.startAndAwaitReady();
       // What fails before anything is written can be tried again.
       assertThat(ended(change(impossible)).getResult()).isEqualTo("archive_incomplete");
       JobRecord job = ended(change(restore));
@@ -451,8 +449,7 @@ class ClusterBackupTest extends BackupCalls {
       assertThat(records(CatalogKeys.users(newestId))).isZero();
     } finally {
       cluster = old;
-      old.startAll();
-      old.awaitReady();
+      old.startAndAwaitReady();
     }
   }
 
@@ -545,7 +542,7 @@ class ClusterBackupTest extends BackupCalls {
             .setOverwrite(true)
             .build();
     BackupStore store = new BackupStore(cluster.config("n1").backup());
-    CatalogView view = cluster.catalog(cluster.leaderOf("meta"));
+    CatalogView view = cluster.catalog();
     new BackupReader(
             store,
             group,

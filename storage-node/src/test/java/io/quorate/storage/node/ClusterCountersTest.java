@@ -3,23 +3,18 @@ package io.quorate.storage.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CreateBackupRequest;
-import io.quorate.internal.v1.CreateJoinTokenRequest;
 import io.quorate.internal.v1.CreateTenantRequest;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RaiseRevisionsRequest;
 import io.quorate.internal.v1.RestoreBackupRequest;
-import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.controller.RecoveryMarker;
 import io.quorate.storage.file.DurableFiles;
 import io.quorate.storage.node.NodeCalls.Refused;
 import io.quorate.v1.GetRequest;
-import io.quorate.v1.KeyValue;
-import io.quorate.v1.PutRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** No counter goes back when a cluster loses the end of its history. */
 class ClusterCountersTest {
-  private static final ByteString KEY = ByteString.copyFromUtf8("key");
 
   @TempDir Path directory;
 
@@ -60,7 +54,7 @@ class ClusterCountersTest {
   @Test
   void twoRecoveriesFromStaleSurvivorsEachContinueAboveAllBefore() throws IOException {
     start(create("three", 3).patient());
-    long kept = put("kept");
+    long kept = operator.put("kept");
     awaitCopies("g1");
     cluster.stop("n1");
     Counters lost = issue(5);
@@ -68,7 +62,7 @@ class ClusterCountersTest {
 
     operator.recoverMeta("n1");
     assertThat(operator.recover("g1", "n1").getJobId()).isGreaterThan(lost.jobId());
-    assertThat(get().getValue().toStringUtf8()).isEqualTo("kept");
+    assertThat(operator.value()).isEqualTo("kept");
     assertCompacted(kept);
     assertCompacted(lost.revision());
     issue(1).assertAbove(lost);
@@ -84,14 +78,14 @@ class ClusterCountersTest {
   @Test
   void aSurvivorThatStoppedBeforeItsRaiseServesOnlyAfterIt() {
     start(create("one", 1));
-    long certain = put("committed by the old quorum");
-    long doubtful = put("committed by the survivor alone");
+    long certain = operator.put("committed by the old quorum");
+    long doubtful = operator.put("committed by the survivor alone");
     cluster.stopAll();
     RecoveryMarker marker = new RecoveryMarker(cluster.directoryOf("n1").resolve("groups/g1"));
     marker.write(certain);
 
     cluster.start("n1");
-    assertThat(get().getModRevision()).isGreaterThan(doubtful + (1L << 32));
+    assertThat(operator.get().getModRevision()).isGreaterThan(doubtful + (1L << 32));
     assertThat(marker.exists()).isFalse();
   }
 
@@ -99,7 +93,7 @@ class ClusterCountersTest {
   void aCatalogThatMissedEpochsKeepsUnknownReplicasAndEndsItsJobs() throws IOException {
     start(create("four", 4).patient());
     var unused = operator.setVoters("g1", List.of("n2"));
-    long written = put("only on n4");
+    long written = operator.put("only on n4");
     awaitCopies("meta");
     cluster.stop("n1");
     // n4 deletes a replica and gets another, at epochs that n1 never sees.
@@ -123,24 +117,17 @@ class ClusterCountersTest {
   void aNodeThatTheRecoveredCatalogLacksJoinsAgainAndItsReplicaSurvives() throws IOException {
     start(create("three", 3).patient());
     cluster.stop("n3");
-    cluster.join("n4", joinToken());
+    cluster.join("n4", operator.joinToken());
     awaitListed("n4");
     var unusedJob = operator.setVoters("g1", List.of("n1", "n4"));
-    var unused = put("unknown to n3");
+    var unused = operator.put("unknown to n3");
     cluster.stopAll();
 
     operator.recoverMeta("n3");
-    cluster.join("n4", joinToken());
+    cluster.join("n4", operator.joinToken());
     awaitListed("n4");
     unusedJob = operator.recover("g1", "n4");
-    assertThat(get().getValue().toStringUtf8()).isEqualTo("unknown to n3");
-  }
-
-  private String joinToken() {
-    return operator
-        .change(CatalogChange.newBuilder().setCreateJoinToken(CreateJoinTokenRequest.newBuilder()))
-        .getJoinToken()
-        .getToken();
+    assertThat(operator.value()).isEqualTo("unknown to n3");
   }
 
   private void awaitListed(String nodeId) {
@@ -170,13 +157,14 @@ class ClusterCountersTest {
   void aRestoredClusterContinuesAboveTheLostOneAndItsRecoveries() throws IOException {
     TestCluster old = create("old", 1);
     start(old);
-    var unused = put("backed up");
+    var unused = operator.put("backed up");
     JobRecord backup =
         operator.run(
             CatalogChange.newBuilder()
                 .setCreateBackup(CreateBackupRequest.newBuilder().setTenant("system")));
     var unusedJob = operator.recover("g1", "n1");
-    TestCluster.eventually(20_000, "raise", () -> assertThat(put("lost")).isGreaterThan(1L << 32));
+    TestCluster.eventually(
+        20_000, "raise", () -> assertThat(operator.put("lost")).isGreaterThan(1L << 32));
     Counters lost = issue(3);
     old.stopAll();
 
@@ -185,8 +173,8 @@ class ClusterCountersTest {
         RestoreBackupRequest.newBuilder().setBackupId(backup.getBackup().getBackupId());
     JobRecord job = operator.run(CatalogChange.newBuilder().setRestoreBackup(restore));
     assertThat(job.getJobId()).isGreaterThan(lost.jobId());
-    assertThat(get().getValue().toStringUtf8()).isEqualTo("backed up");
-    assertThat(get().getCreateRevision()).isGreaterThan(lost.revision());
+    assertThat(operator.value()).isEqualTo("backed up");
+    assertThat(operator.get().getCreateRevision()).isGreaterThan(lost.revision());
     assertCompacted(lost.revision());
     issue(1).assertAbove(lost);
   }
@@ -220,8 +208,7 @@ class ClusterCountersTest {
   private void start(TestCluster next) {
     cluster = next;
     operator = new ClusterOperator(next);
-    cluster.startAll();
-    cluster.awaitReady();
+    cluster.startAndAwaitReady();
   }
 
   /** Advances each counter a few times, and returns the last values. */
@@ -230,7 +217,7 @@ class ClusterCountersTest {
     long jobId = 0;
     long tenantId = 0;
     for (int i = 0; i < times; i++) {
-      revision = put("value " + i);
+      revision = operator.put("value " + i);
       jobId = operator.setVoters("g1", operator.group("g1").getReplicasList()).getJobId();
       CreateTenantRequest.Builder create =
           CreateTenantRequest.newBuilder().setName("t" + tenants++);
@@ -255,36 +242,17 @@ class ClusterCountersTest {
   }
 
   private void assertCompacted(long revision) {
-    GetRequest get = GetRequest.newBuilder().setKey(KEY).setRevision(revision).build();
+    GetRequest get =
+        GetRequest.newBuilder().setKey(ClusterOperator.KEY).setRevision(revision).build();
     TestCluster.eventually(
         5_000,
         "revision_compacted",
         () ->
-            assertThat(catchThrowableOfType(Refused.class, () -> call(Methods.KV_GET, get)).code())
+            assertThat(
+                    catchThrowableOfType(
+                            Refused.class, () -> operator.callAsWriter(Methods.KV_GET, get))
+                        .code())
                 .isEqualTo("revision_compacted"));
-  }
-
-  private long put(String value) {
-    PutRequest put =
-        PutRequest.newBuilder().setKey(KEY).setValue(ByteString.copyFromUtf8(value)).build();
-    return TestCluster.eventually(20_000, "write", () -> call(Methods.KV_PUT, put))
-        .getModRevision();
-  }
-
-  private KeyValue get() {
-    GetRequest get = GetRequest.newBuilder().setKey(KEY).build();
-    return TestCluster.eventually(20_000, "read", () -> call(Methods.KV_GET, get)).getKv();
-  }
-
-  private <Q, R> R call(Method<Q, R> method, Q request) {
-    String leader = cluster.leaderOf("g1");
-    return cluster
-        .calls()
-        .call(
-            cluster.addressOf(leader),
-            method,
-            request,
-            Tokens.bearer(cluster.catalog(leader), "writer"));
   }
 
   private static void copy(Path from, Path to) throws IOException {

@@ -3,7 +3,6 @@ package io.quorate.storage.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.storage.rpc.client.PeerClient;
 import io.quorate.internal.v1.CompactRequest;
 import io.quorate.internal.v1.Cut;
 import io.quorate.internal.v1.CutRecord;
@@ -15,6 +14,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.raft.transport.RaftTransportOptions;
 import io.quorate.storage.rpc.client.PeerCalls;
+import io.quorate.storage.rpc.client.PeerClient;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,10 +34,11 @@ class ClusterCutTest {
   void anyNodeTakesACutAlsoAfterALeaderIsGoneAndMetaRecordsThem() {
     Vertx vertx = Vertx.vertx();
     try (TestCluster cluster = new TestCluster(directory, "dev", 3, 3).archiving()) {
-      cluster.startAll();
-      cluster.awaitReady();
+      cluster.startAndAwaitReady();
       PeerCalls calls =
-          new PeerCalls(vertx, new PeerClient(vertx, RaftTransportOptions.httpClientOptions(), TestCluster.SECRET),
+          new PeerCalls(
+              vertx,
+              new PeerClient(vertx, RaftTransportOptions.httpClientOptions(), TestCluster.SECRET),
               nodeId -> List.of(HostPort.parse(cluster.addressOf(nodeId)).socketAddress()));
       String gone = cluster.leaderOf("g1");
       String other = gone.equals("n1") ? "n2" : "n1";

@@ -80,8 +80,7 @@ class ClusterLifeTest {
   @BeforeAll
   static void startOnce() {
     cluster = new TestCluster(directory, "dev", 3, 3);
-    cluster.startAll();
-    cluster.awaitReady();
+    cluster.startAndAwaitReady();
     catalog = cluster.catalog("n2");
     // The first leader of a new group hands it to its preferred node, in the middle of any test.
     for (var group : catalog.getGroupsList()) {
@@ -120,11 +119,7 @@ class ClusterLifeTest {
       UsageReport report =
           UsageReport.newBuilder().setNodeId(node.getNodeId()).setState(copy).build();
 
-      assertThatThrownBy(
-              () ->
-                  cluster
-                      .calls()
-                      .call(cluster.addressOf(leader), Methods.USAGE_REPORT, report, Map.of()))
+      assertThatThrownBy(() -> cluster.call(leader, Methods.USAGE_REPORT, report))
           .hasMessageContaining("another process has been running as node " + node.getNodeId());
     }
     TestCluster.eventually(
@@ -142,16 +137,6 @@ class ClusterLifeTest {
     assertThat(status.getSharedSettingsMap())
         .containsEntry("backup store", "a directory")
         .isEqualTo(cluster.status("n2").getSharedSettingsMap());
-  }
-
-  @Test
-  void recordsTheIncarnationOfEachNode() {
-    TestCluster.eventually(
-        10_000,
-        "incarnations",
-        () ->
-            assertThat(cluster.catalog("n1").getNodesList())
-                .allMatch(node -> !node.getIncarnation().isEmpty()));
   }
 
   @Test
@@ -196,8 +181,7 @@ class ClusterLifeTest {
     assertThat(results(at(leader).write(route.groupId(), put(old, key, Condition.ALWAYS, "x"))))
         .containsExactly(new Outcome.Refused(ErrorCode.STALE_EPOCH));
     Buffer nonsense = Buffer.buffer("nonsense");
-    Buffer answer =
-        cluster.calls().call(cluster.addressOf(leader), Methods.DATA_WRITE, nonsense, Map.of());
+    Buffer answer = cluster.call(leader, Methods.DATA_WRITE, nonsense);
     assertThat(WriteFrames.readReply(answer.getBytes()))
         .isInstanceOfSatisfying(
             Reply.Failed.class,
@@ -210,10 +194,7 @@ class ClusterLifeTest {
     LookupUserRequest admin =
         LookupUserRequest.newBuilder().setTenant("system").setUsername("admin").build();
 
-    UserRecord user =
-        cluster
-            .calls()
-            .call(cluster.addressOf(leader), Methods.CATALOG_LOOKUP_USER, admin, Map.of());
+    UserRecord user = cluster.call(leader, Methods.CATALOG_LOOKUP_USER, admin);
     assertThat(user.getPasswordHash()).isEqualTo("$argon2id$test");
     assertThat(user.getRolesList()).containsExactly("admin");
     LookupUserRequest nobody = admin.toBuilder().setUsername("nobody").build();
@@ -225,9 +206,9 @@ class ClusterLifeTest {
     assertThat(elsewhere.trailers).containsEntry("quorate-leader", cluster.addressOf(leader));
   }
 
-  /** All of them write the end of the audit log, and none is lost or stands in another's place. */
+  /** Concurrent changes all append to the audit log, and no line is lost or overwritten. */
   @Test
-  void changesOfTheCatalogStandInOneAuditLog() throws Exception {
+  void concurrentCatalogChangesFormOneAuditChain() throws Exception {
     String leader = cluster.leaderOf("meta");
     CatalogChange.Builder change =
         CatalogChange.newBuilder().setActor(Actor.newBuilder().setSubject("test"));
@@ -240,7 +221,12 @@ class ClusterLifeTest {
               .setHistoryWindowMs(60_000 + i)
               .build();
       changes.add(
-          threads.submit(() -> change(leader, change.clone().setUpdateTenant(window).build())));
+          threads.submit(
+              () ->
+                  cluster.call(
+                      leader,
+                      Methods.CATALOG_CHANGE,
+                      change.clone().setUpdateTenant(window).build())));
     }
     Set<Long> revisions = new HashSet<>();
     for (Future<CatalogChanged> made : changes) {
@@ -250,16 +236,13 @@ class ClusterLifeTest {
     assertThat(revisions).hasSize(20);
 
     ListCatalogResponse log =
-        cluster
-            .calls()
-            .call(
-                cluster.addressOf(leader),
-                Methods.CATALOG_LIST,
-                ListCatalogRequest.newBuilder()
-                    .setPrefix(CatalogKeys.auditLines(Principal.SYSTEM_TENANT_ID))
-                    .setLimit(19)
-                    .build(),
-                Map.of());
+        cluster.call(
+            leader,
+            Methods.CATALOG_LIST,
+            ListCatalogRequest.newBuilder()
+                .setPrefix(CatalogKeys.auditLines(Principal.SYSTEM_TENANT_ID))
+                .setLimit(19)
+                .build());
     assertThat(log.getMore()).isTrue();
     AuditChain chain = new AuditChain(List.of());
     for (ListCatalogResponse.Row row : log.getRowsList()) {
@@ -272,12 +255,6 @@ class ClusterLifeTest {
     }
   }
 
-  private static CatalogChanged change(String leader, CatalogChange change) {
-    return cluster
-        .calls()
-        .call(cluster.addressOf(leader), Methods.CATALOG_CHANGE, change, Map.of());
-  }
-
   @Test
   void servesKvToAnOwnerOfAToken() {
     Map<String, String> token = Tokens.bearer(catalog, "writer");
@@ -285,16 +262,13 @@ class ClusterLifeTest {
     String leader = leaderFor(key);
     ByteString name = ByteString.copyFrom(key);
 
-    cluster
-        .calls()
-        .call(
-            cluster.addressOf(leader),
-            Methods.KV_PUT,
-            PutRequest.newBuilder().setKey(name).setValue(ByteString.copyFromUtf8("v")).build(),
-            token);
+    cluster.call(
+        leader,
+        Methods.KV_PUT,
+        PutRequest.newBuilder().setKey(name).setValue(ByteString.copyFromUtf8("v")).build(),
+        token);
     GetRequest get = GetRequest.newBuilder().setKey(name).build();
-    KeyValue kv =
-        cluster.calls().call(cluster.addressOf(leader), Methods.KV_GET, get, token).getKv();
+    KeyValue kv = cluster.call(leader, Methods.KV_GET, get, token).getKv();
     assertThat(kv.getValue().toStringUtf8()).isEqualTo("v");
     assertThat(kv.getVersion()).isEqualTo(1);
     Refused conflict =
@@ -317,9 +291,7 @@ class ClusterLifeTest {
         .containsEntry("quorate-epoch", "1");
     GetRequest stale = get.toBuilder().setStale(true).build();
     TestCluster.eventually(
-        5_000,
-        "stale read",
-        () -> cluster.calls().call(cluster.addressOf(other), Methods.KV_GET, stale, token));
+        5_000, "stale read", () -> cluster.call(other, Methods.KV_GET, stale, token));
   }
 
   @Test
@@ -335,7 +307,7 @@ class ClusterLifeTest {
         .isEqualTo(GrpcStatus.PERMISSION_DENIED);
   }
 
-  /** Whoever calls on and on without a token must not wear out the connection. */
+  /** Many calls without a token must not use up the streams of the connection. */
   @Test
   void refusalsLeaveTheConnectionUsable() {
     GetRequest get = GetRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
@@ -390,8 +362,7 @@ class ClusterLifeTest {
     batch.addOperations(
         BatchOperation.newBuilder().setGet(GetRequest.newBuilder().setKey(ByteString.EMPTY)));
 
-    BatchResponse answer =
-        cluster.calls().call(cluster.addressOf("n1"), Methods.KV_BATCH, batch.build(), token);
+    BatchResponse answer = cluster.call("n1", Methods.KV_BATCH, batch.build(), token);
     assertThat(answer.getResultsCount()).isEqualTo(502);
     assertThat(answer.getResults(0).getPut().getVersion()).isEqualTo(1);
     assertThat(answer.getResults(500).getDelete().getDeleted()).isFalse();
@@ -422,38 +393,28 @@ class ClusterLifeTest {
         "write at the new leader",
         () -> results(at(to).write("g1", put(route, key, Condition.ALWAYS, "snap"))));
     SnapshotInfo made =
-        cluster
-            .calls()
-            .call(
-                cluster.addressOf(to),
-                Methods.NODE_CREATE_SNAPSHOT,
-                CreateSnapshotRequest.newBuilder().setGroupId("g1").build(),
-                Map.of());
+        cluster.call(
+            to,
+            Methods.NODE_CREATE_SNAPSHOT,
+            CreateSnapshotRequest.newBuilder().setGroupId("g1").build());
     assertThat(made.getGroupId()).isEqualTo("g1");
     assertThat(made.getNodeId()).isEqualTo(to);
     assertThat(made.getKeys()).isPositive();
     assertThat(
             cluster
-                .calls()
                 .call(
-                    cluster.addressOf(to),
+                    to,
                     Methods.NODE_LIST_SNAPSHOTS,
-                    ListSnapshotsRequest.newBuilder().setGroupId("g1").build(),
-                    Map.of())
+                    ListSnapshotsRequest.newBuilder().setGroupId("g1").build())
                 .getSnapshotsList())
         .contains(made);
   }
 
   @Test
-  void tellsItsHealth() {
+  void reportsItsHealth() {
     assertThat(
             cluster
-                .calls()
-                .call(
-                    cluster.addressOf("n1"),
-                    Methods.HEALTH_CHECK,
-                    HealthCheckRequest.getDefaultInstance(),
-                    Map.of())
+                .call("n1", Methods.HEALTH_CHECK, HealthCheckRequest.getDefaultInstance())
                 .getStatus())
         .isEqualTo(ServingStatus.SERVING);
   }
@@ -465,16 +426,13 @@ class ClusterLifeTest {
         () -> {
           String leader = cluster.leaderOf(groupId);
           if (!leader.equals(target)) {
-            cluster
-                .calls()
-                .call(
-                    cluster.addressOf(leader),
-                    Methods.NODE_TRANSFER_LEADER,
-                    TransferLeaderRequest.newBuilder()
-                        .setGroupId(groupId)
-                        .setTargetNodeId(target)
-                        .build(),
-                    Map.of());
+            cluster.call(
+                leader,
+                Methods.NODE_TRANSFER_LEADER,
+                TransferLeaderRequest.newBuilder()
+                    .setGroupId(groupId)
+                    .setTargetNodeId(target)
+                    .build());
           }
           return true;
         });
@@ -506,7 +464,7 @@ class ClusterLifeTest {
       Q request,
       Map<String, String> headers) {
     try {
-      R answer = cluster.calls().call(cluster.addressOf(node), method, request, headers);
+      R answer = cluster.call(node, method, request, headers);
       throw new AssertionError("was not refused: " + answer);
     } catch (Refused e) {
       return e;

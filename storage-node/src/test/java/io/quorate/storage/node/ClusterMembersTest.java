@@ -3,27 +3,16 @@ package io.quorate.storage.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import com.google.protobuf.ByteString;
-import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.CancelJobRequest;
 import io.quorate.internal.v1.CatalogChange;
-import io.quorate.internal.v1.CatalogChanged;
-import io.quorate.internal.v1.ChangeMembersRequest;
-import io.quorate.internal.v1.CreateJoinTokenRequest;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.JoinRequest;
-import io.quorate.internal.v1.ListCatalogRequest;
-import io.quorate.internal.v1.ListCatalogResponse;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.RemoveNodeRequest;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.internal.v1.WantedMembers;
-import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.node.NodeCalls.Refused;
-import io.quorate.v1.GetRequest;
-import io.quorate.v1.PutRequest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -33,7 +22,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,17 +30,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas of groups move between four nodes, by jobs of the catalog. */
 class ClusterMembersTest {
-  private static final ByteString KEY = ByteString.copyFromUtf8("moved");
 
   @TempDir Path directory;
 
   private TestCluster cluster;
+  private ClusterOperator operator;
 
   @BeforeEach
   void start() {
     cluster = new TestCluster(directory, "dev", 4, 1).patient();
-    cluster.startAll();
-    cluster.awaitReady();
+    operator = new ClusterOperator(cluster);
+    cluster.startAndAwaitReady();
   }
 
   @AfterEach
@@ -62,15 +50,15 @@ class ClusterMembersTest {
 
   @Test
   void aDeadNodeIsReplacedAndItsReplicaIsDeletedWhenItComesBack() {
-    put("before");
-    GroupRecord group = group("g1");
+    operator.put("before");
+    GroupRecord group = operator.group("g1");
     String dead = follower(group);
     cluster.stop(dead);
     String spare = spare(group);
 
     JobRecord job = replace(group, dead, spare);
-    assertThat(ended(job).getResult()).isEqualTo("ok");
-    GroupRecord moved = group("g1");
+    assertSucceeds(job);
+    GroupRecord moved = operator.group("g1");
     assertThat(moved.getReplicasList()).contains(spare).doesNotContain(dead).hasSize(3);
     assertThat(moved.hasChange()).isFalse();
     ReplicaStatus leader = cluster.replica(cluster.leaderOf("g1"), "g1");
@@ -81,10 +69,10 @@ class ClusterMembersTest {
     cluster.start(dead);
     Path replica = cluster.directoryOf(dead).resolve("groups").resolve("g1");
     TestCluster.eventually(30_000, "deletion", () -> assertThat(replica).doesNotExist());
-    assertThat(get()).isEqualTo("before");
+    assertThat(operator.value()).isEqualTo("before");
 
-    // It may join again: with nothing of what it had.
-    assertThat(ended(replace(moved, spare, dead)).getResult()).isEqualTo("ok");
+    // The node can become a member again, with an empty replica.
+    assertSucceeds(replace(moved, spare, dead));
     TestCluster.eventually(
         30_000,
         "copy",
@@ -96,57 +84,57 @@ class ClusterMembersTest {
 
   @Test
   void leadersAreReplacedThoseOfTheCatalogToo() {
-    put("before");
+    operator.put("before");
     for (String groupId : List.of("g1", "meta")) {
-      GroupRecord group = group(groupId);
+      GroupRecord group = operator.group(groupId);
       String leader = cluster.leaderOf(groupId);
       String spare = spare(group);
-      assertThat(ended(replace(group, leader, spare)).getResult()).isEqualTo("ok");
+      assertSucceeds(replace(group, leader, spare));
       // The new member is cold, and may be busy with other groups.
       assertThat(cluster.leaderOf(groupId)).isNotIn(leader, spare);
-      assertThat(group(groupId).getReplicasList()).doesNotContain(leader);
+      assertThat(operator.group(groupId).getReplicasList()).doesNotContain(leader);
     }
-    assertThat(get()).isEqualTo("before");
+    assertThat(operator.value()).isEqualTo("before");
   }
 
-  /** Its replica of the catalog hears no more news: it must get them elsewhere. */
+  /** Its replica of meta gets no more updates, so it must watch the catalog at another node. */
   @Test
   void aNodeThatLeftTheCatalogStillGetsReplicas() {
-    GroupRecord meta = group("meta");
+    GroupRecord meta = operator.group("meta");
     String left = follower(meta);
-    assertThat(ended(replace(meta, left, spare(meta))).getResult()).isEqualTo("ok");
-    GroupRecord g1 = group("g1");
+    assertSucceeds(replace(meta, left, spare(meta)));
+    GroupRecord g1 = operator.group("g1");
     if (g1.getReplicasList().contains(left)) {
-      assertThat(ended(replace(g1, left, spare(g1))).getResult()).isEqualTo("ok");
+      assertSucceeds(replace(g1, left, spare(g1)));
     }
-    GroupRecord without = group("g1");
+    GroupRecord without = operator.group("g1");
     String other = without.getReplicas(0);
-    assertThat(ended(replace(without, other, left)).getResult()).isEqualTo("ok");
-    assertThat(group("g1").getReplicasList()).contains(left);
+    assertSucceeds(replace(without, other, left));
+    assertThat(operator.group("g1").getReplicasList()).contains(left);
   }
 
   @Test
   void aChangeThatCanNotEndIsCancelled() {
-    GroupRecord group = group("g1");
+    GroupRecord group = operator.group("g1");
     String spare = spare(group);
     cluster.stop(spare);
     JobRecord job = replace(group, follower(group), spare);
     assertThat(refusal(group, follower(group), spare).code()).isEqualTo("change_in_progress");
 
     var unused =
-        change(
+        operator.changeOnce(
             CatalogChange.newBuilder()
                 .setCancelJob(CancelJobRequest.newBuilder().setJobId(job.getJobId())));
-    assertThat(ended(job).getResult()).isEqualTo("cancelled");
-    assertThat(group("g1").getReplicasList())
+    assertThat(operator.ended(job).getResult()).isEqualTo("cancelled");
+    assertThat(operator.group("g1").getReplicasList())
         .containsExactlyInAnyOrderElementsOf(group.getReplicasList());
   }
 
   /** As a leader of an earlier version leaves it, which applied a change that was cancelled. */
   @Test
   void aGroupReturnsToTheMembersOfTheCatalog() throws Exception {
-    put("before");
-    GroupRecord group = group("g1");
+    operator.put("before");
+    GroupRecord group = operator.group("g1");
     Set<String> voters = Set.copyOf(group.getReplicasList());
     boolean added =
         TestCluster.eventually(
@@ -176,19 +164,20 @@ class ClusterMembersTest {
     JoinRequest guess = JoinRequest.newBuilder().setToken("a guess").build();
     assertThat(
             catchThrowableOfType(
-                    Refused.class, () -> changed(CatalogChange.newBuilder().setJoin(guess)))
+                    Refused.class,
+                    () -> operator.changeOnce(CatalogChange.newBuilder().setJoin(guess)))
                 .code())
         .isEqualTo("join_token_invalid");
-    cluster.join("n5", token());
+    cluster.join("n5", operator.joinToken());
     cluster.awaitReady();
     assertThat(nodes()).contains("n5");
 
-    GroupRecord group = group("g1");
+    GroupRecord group = operator.group("g1");
     String old = follower(group);
-    assertThat(ended(replace(group, old, "n5")).getResult()).isEqualTo("ok");
+    assertSucceeds(replace(group, old, "n5"));
     assertThat(catchThrowableOfType(Refused.class, () -> remove("n5")).getMessage())
         .contains("quorate cluster drain n5");
-    assertThat(ended(replace(group("g1"), "n5", old)).getResult()).isEqualTo("ok");
+    assertSucceeds(replace(operator.group("g1"), "n5", old));
     remove("n5");
     assertThat(nodes()).doesNotContain("n5");
   }
@@ -196,12 +185,15 @@ class ClusterMembersTest {
   /** The others were configured before it joined, and it without them. */
   @Test
   void aCatalogOnAJoinedNodeIsServedAgainAfterAllWereStopped() {
-    cluster.join("n5", token());
+    cluster.join("n5", operator.joinToken());
     cluster.awaitReady();
-    GroupRecord meta = group("meta");
-    assertThat(ended(replace(meta, follower(meta), "n5")).getResult()).isEqualTo("ok");
+    GroupRecord meta = operator.group("meta");
+    assertSucceeds(replace(meta, follower(meta), "n5"));
     String other =
-        group("meta").getReplicasList().stream().filter(n -> !n.equals("n5")).findFirst().get();
+        operator.group("meta").getReplicasList().stream()
+            .filter(n -> !n.equals("n5"))
+            .findFirst()
+            .get();
     cluster.stopAll();
 
     cluster.startAgain(other);
@@ -209,20 +201,12 @@ class ClusterMembersTest {
     assertThat(cluster.leaderOf("meta")).isIn(other, "n5");
   }
 
-  private String token() {
-    return changed(
-            CatalogChange.newBuilder()
-                .setCreateJoinToken(CreateJoinTokenRequest.getDefaultInstance()))
-        .getJoinToken()
-        .getToken();
-  }
-
   /** Two of four nodes are lost for good, and with them the quorum of g1 and of the catalog. */
   @Test
   void whatTheSurvivorHasIsRecovered() throws Exception {
-    put("before");
-    GroupRecord group = group("g1");
-    List<String> meta = group("meta").getReplicasList();
+    operator.put("before");
+    GroupRecord group = operator.group("g1");
+    List<String> meta = operator.group("meta").getReplicasList();
     String survivor =
         group.getReplicasList().stream().filter(meta::contains).findFirst().orElseThrow();
     TestCluster.eventually(
@@ -240,15 +224,15 @@ class ClusterMembersTest {
     TestCluster.eventually(
         60_000,
         "recovery of meta",
-        () -> assertThat(group("meta").getReplicasList()).containsExactly(survivor));
+        () -> assertThat(operator.group("meta").getReplicasList()).containsExactly(survivor));
     assertThat(lostNodes()).hasSize(2).isSubsetOf(meta).doesNotContain(survivor);
     JobRecord job =
         change(group, WantedMembers.newBuilder().addVoters(survivor).setSurvivor(survivor));
-    assertThat(ended(job).getResult()).isEqualTo("ok");
-    assertThat(get()).isEqualTo("before");
-    put("after");
+    assertSucceeds(job);
+    assertThat(operator.value()).isEqualTo("before");
+    operator.put("after");
 
-    // One that was thought lost is back: it has nothing to say.
+    // A node that was given up as lost returns, and its stale replica is deleted.
     String back =
         group.getReplicasList().stream().filter(n -> !n.equals(survivor)).findFirst().get();
     cluster.start(back);
@@ -256,25 +240,26 @@ class ClusterMembersTest {
     TestCluster.eventually(30_000, "deletion", () -> assertThat(replica).doesNotExist());
     TestCluster.eventually(
         20_000, "its report", () -> assertThat(lostNodes()).doesNotContain(back));
-    assertThat(get()).isEqualTo("after");
+    assertThat(operator.value()).isEqualTo("after");
     cluster.stop(survivor);
     cluster.start(survivor);
-    assertThat(get()).isEqualTo("after");
+    assertThat(operator.value()).isEqualTo("after");
   }
 
   /** The leader of meta still has the last report of the lost node, which is no sign of life. */
   @Test
   void aLearnerSurvivesItsOnlyVoterWhichIsMarkedAsLost() {
-    put("before");
-    String voter = follower(group("g1"));
+    operator.put("before");
+    String voter = follower(operator.group("g1"));
     String learner =
-        group("g1").getReplicasList().stream()
+        operator.group("g1").getReplicasList().stream()
             .filter(node -> !node.equals(voter))
             .findFirst()
             .orElseThrow();
     JobRecord shrink =
-        change(group("g1"), WantedMembers.newBuilder().addVoters(voter).addLearners(learner));
-    assertThat(ended(shrink).getResult()).isEqualTo("ok");
+        change(
+            operator.group("g1"), WantedMembers.newBuilder().addVoters(voter).addLearners(learner));
+    assertSucceeds(shrink);
     cluster.stop(learner);
     cluster.start(learner);
     TestCluster.eventually(
@@ -289,11 +274,11 @@ class ClusterMembersTest {
             "a job",
             () ->
                 change(
-                    group("g1"),
+                    operator.group("g1"),
                     WantedMembers.newBuilder().addVoters(learner).setSurvivor(learner)));
 
-    assertThat(ended(job).getResult()).isEqualTo("ok");
-    assertThat(get()).isEqualTo("before");
+    assertSucceeds(job);
+    assertThat(operator.value()).isEqualTo("before");
     assertThat(lostNodes()).containsExactly(voter);
   }
 
@@ -301,27 +286,28 @@ class ClusterMembersTest {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     PrintStream text = new PrintStream(out, true, StandardCharsets.UTF_8);
     boolean confirmed =
-        RecoveryPrompt.confirm(cluster.config(nodeId), new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)), text);
+        RecoveryPrompt.confirm(
+            cluster.config(nodeId),
+            new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)),
+            text);
     assertThat(confirmed).isEqualTo(typed.equals("recover meta"));
     return out.toString(StandardCharsets.UTF_8);
   }
 
   private List<String> lostNodes() {
-    return cluster.catalog(cluster.leaderOf("meta")).getNodesList().stream()
+    return cluster.catalog().getNodesList().stream()
         .filter(NodeRecord::getLost)
         .map(NodeRecord::getNodeId)
         .toList();
   }
 
   private List<String> nodes() {
-    return cluster.catalog(cluster.leaderOf("meta")).getNodesList().stream()
-        .map(NodeRecord::getNodeId)
-        .toList();
+    return cluster.catalog().getNodesList().stream().map(NodeRecord::getNodeId).toList();
   }
 
   private void remove(String nodeId) {
     var unused =
-        changed(
+        operator.changeOnce(
             CatalogChange.newBuilder()
                 .setRemoveNode(RemoveNodeRequest.newBuilder().setNodeId(nodeId)));
   }
@@ -337,57 +323,14 @@ class ClusterMembersTest {
   }
 
   private JobRecord change(GroupRecord group, WantedMembers.Builder wanted) {
-    return change(
-        CatalogChange.newBuilder()
-            .setChangeMembers(
-                ChangeMembersRequest.newBuilder()
-                    .setKind("group.change_members")
-                    .setTarget("group/" + group.getGroupId())
-                    .addSteps(wanted.setGroupId(group.getGroupId()))
-                    .addPlannedFor(group)));
+    var request = ClusterOperator.membersRequest(wanted.setGroupId(group.getGroupId()));
+    return operator
+        .changeOnce(CatalogChange.newBuilder().setChangeMembers(request.addPlannedFor(group)))
+        .getJob();
   }
 
-  private JobRecord change(CatalogChange.Builder change) {
-    return changed(change).getJob();
-  }
-
-  private CatalogChanged changed(CatalogChange.Builder change) {
-    return cluster
-        .calls()
-        .call(
-            cluster.addressOf(cluster.leaderOf("meta")),
-            Methods.CATALOG_CHANGE,
-            change.setActor(Actor.newBuilder().setSubject("test")).build(),
-            Map.of());
-  }
-
-  /** The job's record once it has ended. */
-  private JobRecord ended(JobRecord job) {
-    return TestCluster.eventually(
-        60_000,
-        "end of the job",
-        () -> {
-          ListCatalogResponse found =
-              cluster
-                  .calls()
-                  .call(
-                      cluster.addressOf(cluster.leaderOf("meta")),
-                      Methods.CATALOG_LIST,
-                      ListCatalogRequest.newBuilder()
-                          .setPrefix(CatalogKeys.endedJob(job.getJobId()))
-                          .build(),
-                      Map.of());
-          assertThat(found.getRowsList()).hasSize(1);
-          return JobRecord.parseFrom(found.getRows(0).getRecord());
-        });
-  }
-
-  private GroupRecord group(String groupId) {
-    String meta = cluster.leaderOf("meta");
-    return cluster.catalog(meta).getGroupsList().stream()
-        .filter(group -> group.getGroupId().equals(groupId))
-        .findFirst()
-        .orElseThrow();
+  private void assertSucceeds(JobRecord job) {
+    assertThat(operator.ended(job).getResult()).isEqualTo("ok");
   }
 
   private String follower(GroupRecord group) {
@@ -404,30 +347,5 @@ class ClusterMembersTest {
         .filter(node -> !group.getReplicasList().contains(node))
         .findFirst()
         .orElseThrow();
-  }
-
-  private void put(String value) {
-    PutRequest put =
-        PutRequest.newBuilder().setKey(KEY).setValue(ByteString.copyFromUtf8(value)).build();
-    var unused = TestCluster.eventually(20_000, "write", () -> call(Methods.KV_PUT, put));
-  }
-
-  private String get() {
-    GetRequest get = GetRequest.newBuilder().setKey(KEY).build();
-    return TestCluster.eventually(20_000, "read", () -> call(Methods.KV_GET, get))
-        .getKv()
-        .getValue()
-        .toStringUtf8();
-  }
-
-  private <Q, R> R call(io.quorate.proto.rpc.Method<Q, R> method, Q request) {
-    String leader = cluster.leaderOf("g1");
-    return cluster
-        .calls()
-        .call(
-            cluster.addressOf(leader),
-            method,
-            request,
-            Tokens.bearer(cluster.catalog(leader), "writer"));
   }
 }

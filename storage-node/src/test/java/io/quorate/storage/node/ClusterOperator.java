@@ -3,11 +3,13 @@ package io.quorate.storage.node;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ChangeMembersRequest;
+import io.quorate.internal.v1.CreateJoinTokenRequest;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ListCatalogRequest;
@@ -15,19 +17,21 @@ import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.v1.GetRequest;
+import io.quorate.v1.KeyValue;
+import io.quorate.v1.PutRequest;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.util.List;
-import java.util.Map;
 
 /** What an operator does to a {@link TestCluster}. Jobs are awaited, and must end with "ok". */
 record ClusterOperator(TestCluster cluster) {
+  static final ByteString KEY = ByteString.copyFromUtf8("key");
 
   CatalogView catalog() {
-    return TestCluster.eventually(
-        20_000, "catalog", () -> cluster.catalog(cluster.leaderOf(CatalogKeys.GROUP)));
+    return TestCluster.eventually(20_000, "catalog", () -> cluster.catalog());
   }
 
   GroupRecord group(String groupId) {
@@ -39,13 +43,23 @@ record ClusterOperator(TestCluster cluster) {
 
   /** Retries a change, as a gateway does while {@code meta} has no leader that serves. */
   CatalogChanged change(CatalogChange.Builder change) {
-    change.setActor(Actor.newBuilder().setSubject("test"));
-    return TestCluster.eventually(
-        20_000, "change", () -> atMeta(Methods.CATALOG_CHANGE, change.build()));
+    return TestCluster.eventually(20_000, "change", () -> changeOnce(change));
+  }
+
+  CatalogChanged changeOnce(CatalogChange.Builder change) {
+    return cluster.callMeta(
+        Methods.CATALOG_CHANGE, change.setActor(Actor.newBuilder().setSubject("test")).build());
+  }
+
+  String joinToken() {
+    return change(
+            CatalogChange.newBuilder().setCreateJoinToken(CreateJoinTokenRequest.newBuilder()))
+        .getJoinToken()
+        .getToken();
   }
 
   JobRecord run(CatalogChange.Builder change) {
-    JobRecord job = ended(change(change).getJob().getJobId());
+    JobRecord job = ended(change(change).getJob());
     assertThat(job.getResult()).as(job.getError()).isEqualTo("ok");
     return job;
   }
@@ -77,26 +91,48 @@ record ClusterOperator(TestCluster cluster) {
   }
 
   private JobRecord changeMembers(WantedMembers.Builder wanted) {
-    return run(
-        CatalogChange.newBuilder()
-            .setChangeMembers(
-                ChangeMembersRequest.newBuilder()
-                    .setKind("group.change_members")
-                    .setTarget("group/" + wanted.getGroupId())
-                    .addSteps(wanted)));
+    return run(CatalogChange.newBuilder().setChangeMembers(membersRequest(wanted)));
   }
 
-  private JobRecord ended(long jobId) {
+  static ChangeMembersRequest.Builder membersRequest(WantedMembers.Builder wanted) {
+    return ChangeMembersRequest.newBuilder()
+        .setKind("group.change_members")
+        .setTarget("group/" + wanted.getGroupId())
+        .addSteps(wanted);
+  }
+
+  /** Waits for a job to end, with any result. */
+  JobRecord ended(JobRecord job) {
+    long jobId = job.getJobId();
     ListCatalogRequest list =
         ListCatalogRequest.newBuilder().setPrefix(CatalogKeys.endedJob(jobId)).build();
     return TestCluster.eventually(
         60_000,
         "end of job " + jobId,
-        () -> JobRecord.parseFrom(atMeta(Methods.CATALOG_LIST, list).getRows(0).getRecord()));
+        () ->
+            JobRecord.parseFrom(
+                cluster.callMeta(Methods.CATALOG_LIST, list).getRows(0).getRecord()));
   }
 
-  private <Q, R> R atMeta(Method<Q, R> method, Q request) {
-    String address = cluster.addressOf(cluster.leaderOf(CatalogKeys.GROUP));
-    return cluster.calls().call(address, method, request, Map.of());
+  /** Writes {@link #KEY} in a cluster with one data group, and returns its new revision. */
+  long put(String value) {
+    PutRequest put =
+        PutRequest.newBuilder().setKey(KEY).setValue(ByteString.copyFromUtf8(value)).build();
+    return TestCluster.eventually(20_000, "write", () -> callAsWriter(Methods.KV_PUT, put))
+        .getModRevision();
+  }
+
+  KeyValue get() {
+    GetRequest get = GetRequest.newBuilder().setKey(KEY).build();
+    return TestCluster.eventually(20_000, "read", () -> callAsWriter(Methods.KV_GET, get)).getKv();
+  }
+
+  String value() {
+    return get().getValue().toStringUtf8();
+  }
+
+  <Q, R> R callAsWriter(Method<Q, R> method, Q request) {
+    String leader = cluster.leaderOf("g1");
+    return cluster.call(leader, method, request, Tokens.bearer(cluster.catalog(leader), "writer"));
   }
 }

@@ -16,6 +16,7 @@ import io.quorate.storage.apply.DivergenceException;
 import io.quorate.storage.catalog.KeyRouter;
 import io.quorate.storage.command.Command.Mutation;
 import io.quorate.storage.command.Command.Transact;
+import io.quorate.storage.file.DurableFiles;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.identity.IdentityException;
 import io.quorate.storage.mvcc.StoreFailedException;
@@ -29,26 +30,21 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.FileVisitResult;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that stop, come back, or come back as somebody else. */
+/** Nodes that stop and restart, with their data directory or without it. */
 class ClusterRestartTest {
   @TempDir Path directory;
 
   @Test
   void keepsDataOverARestartOfAllNodesAndSpreadsNewLeaders() {
     try (TestCluster cluster = new TestCluster(directory, "dev", 3, 3)) {
-      cluster.startAll();
-      cluster.awaitReady();
+      cluster.startAndAwaitReady();
       CatalogView catalog = cluster.catalog("n1");
       for (GroupRecord group : catalog.getGroupsList()) {
         if (!group.getGroupId().equals("meta")) {
@@ -64,8 +60,7 @@ class ClusterRestartTest {
       }
 
       cluster.stopAll();
-      cluster.startAll();
-      cluster.awaitReady();
+      cluster.startAndAwaitReady();
 
       assertThat(cluster.catalog("n3").getCluster()).isEqualTo(catalog.getCluster());
       for (int i = 0; i < 20; i++) {
@@ -76,10 +71,9 @@ class ClusterRestartTest {
   }
 
   @Test
-  void goesOnWithoutOneNodeAndRefusesItWhenItLostItsDirectory() throws IOException {
+  void continuesWithoutOneNodeAndRejectsItWhenItLostItsDirectory() throws IOException {
     try (TestCluster cluster = new TestCluster(directory, "dev", 3, 1)) {
-      cluster.startAll();
-      cluster.awaitReady();
+      cluster.startAndAwaitReady();
       CatalogView catalog = cluster.catalog("n1");
       TestCluster.eventually(
           10_000,
@@ -90,7 +84,7 @@ class ClusterRestartTest {
       put(cluster, catalog, "a", "1");
       cluster.stop("n3");
       put(cluster, catalog, "a", "2");
-      delete(cluster.directoryOf("n3"));
+      DurableFiles.deleteTree(cluster.directoryOf("n3"));
       cluster.start("n3");
 
       TestCluster.eventually(
@@ -116,10 +110,9 @@ class ClusterRestartTest {
   @Test
   void aNodeThatHasNotReplayedItsLogIsNotReady() throws IOException {
     try (TestCluster cluster = new TestCluster(directory, "dev", 3, 1)) {
-      cluster.startAll();
-      cluster.awaitReady();
+      cluster.startAndAwaitReady();
       cluster.stopAll();
-      delete(cluster.directoryOf("n1").resolve("groups/meta/state"));
+      DurableFiles.deleteTree(cluster.directoryOf("n1").resolve("groups/meta/state"));
 
       // Without a quorum it does not learn which entries are committed, so the replay stands still.
       cluster.start("n1");
@@ -144,15 +137,13 @@ class ClusterRestartTest {
   @Test
   void catalogKeysInOtherDigitsAreMigratedAfterAStart() {
     try (TestCluster cluster = new TestCluster(directory, "dev", 1, 1)) {
-      cluster.startAll();
-      cluster.awaitReady();
+      cluster.startAndAwaitReady();
       byte[] arabicNine = CatalogKeys.bytes(CatalogKeys.AUDIT_LINES + "\u0669/x");
       Transact old = new Transact(List.of(), List.of(new Mutation(arabicNine, false, new byte[1])));
       cluster.group("n1", "meta").orElseThrow().propose(old).toCompletableFuture().join();
       cluster.stopAll();
 
-      cluster.startAll();
-      cluster.awaitReady();
+      cluster.startAndAwaitReady();
 
       Group meta = cluster.group("n1", "meta").orElseThrow();
       String migrated = CatalogKeys.AUDIT_LINES + "9/x";
@@ -166,8 +157,7 @@ class ClusterRestartTest {
   @Test
   void aNodesNewAddressIsFollowed() {
     try (TestCluster cluster = new TestCluster(directory, "dev", 3, 1)) {
-      cluster.startAll();
-      cluster.awaitReady();
+      cluster.startAndAwaitReady();
       CatalogView catalog = cluster.catalog("n1");
       put(cluster, catalog, "a", "1");
       cluster.stop("n2");
@@ -178,8 +168,7 @@ class ClusterRestartTest {
       cluster.stopAll();
       cluster.move("n1");
       cluster.move("n3");
-      cluster.startAll();
-      cluster.awaitReady();
+      cluster.startAndAwaitReady();
       awaitAddresses(cluster);
       assertThat(get(cluster, cluster.catalog("n2"), "a")).isEqualTo("1");
     }
@@ -197,10 +186,9 @@ class ClusterRestartTest {
   }
 
   @Test
-  void buildsAReplicaAnewWhoseStoreFailed() {
+  void rebuildsAReplicaWhoseStoreFailed() {
     try (TestCluster cluster = new TestCluster(directory, "dev", 3, 1)) {
-      cluster.startAll();
-      cluster.awaitReady();
+      cluster.startAndAwaitReady();
       CatalogView catalog = cluster.catalog("n1");
       put(cluster, catalog, "a", "1");
       for (String nodeId : cluster.runningNodes()) {
@@ -230,10 +218,9 @@ class ClusterRestartTest {
   }
 
   @Test
-  void keepsAReplicaOutWhoseStateIsWrong() {
+  void aDivergedReplicaStaysStopped() {
     try (TestCluster cluster = new TestCluster(directory, "dev", 3, 1)) {
-      cluster.startAll();
-      cluster.awaitReady();
+      cluster.startAndAwaitReady();
       Group before = cluster.group("n2", "g1").orElseThrow();
       before.machine().fail(new DivergenceException(7, 1, 2));
 
@@ -251,10 +238,9 @@ class ClusterRestartTest {
   }
 
   @Test
-  void refusesStrangersOnTheRaftStream() throws Exception {
+  void rejectsUnknownPeersOnTheRaftStream() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, "dev", 1, 1)) {
-      cluster.startAll();
-      cluster.awaitReady();
+      cluster.startAndAwaitReady();
       String clusterId = cluster.catalog("n1").getCluster().getClusterId();
       RaftHello hello =
           RaftHello.newBuilder()
@@ -265,12 +251,13 @@ class ClusterRestartTest {
               .setFrameFormat(1)
               .build();
 
-      assertThat(answer(cluster, hello)).contains("another data directory");
-      assertThat(answer(cluster, hello.toBuilder().setNodeId("n9").build())).contains("n9");
-      assertThat(answer(cluster, hello.toBuilder().setClusterId("c-2").build())).contains("c-2");
-      assertThat(answer(cluster, hello.toBuilder().setClusterName("prod").build()))
+      assertThat(rejection(cluster, hello)).contains("another data directory");
+      assertThat(rejection(cluster, hello.toBuilder().setNodeId("n9").build())).contains("n9");
+      assertThat(rejection(cluster, hello.toBuilder().setClusterId("c-2").build())).contains("c-2");
+      assertThat(rejection(cluster, hello.toBuilder().setClusterName("prod").build()))
           .contains("prod");
-      assertThat(answer(cluster, hello.toBuilder().setFrameFormat(2).build())).contains("format 2");
+      assertThat(rejection(cluster, hello.toBuilder().setFrameFormat(2).build()))
+          .contains("format 2");
     }
   }
 
@@ -288,8 +275,7 @@ class ClusterRestartTest {
   @Test
   void servesOnANodeWithoutAReplicaOfMeta() {
     try (TestCluster cluster = new TestCluster(directory, "dev", 4, 4)) {
-      cluster.startAll();
-      cluster.awaitReady();
+      cluster.startAndAwaitReady();
 
       assertThat(cluster.status("n4").getReplicasList())
           .extracting(ReplicaStatus::getGroupId)
@@ -298,7 +284,7 @@ class ClusterRestartTest {
     }
   }
 
-  private static String answer(TestCluster cluster, RaftHello hello) throws Exception {
+  private static String rejection(TestCluster cluster, RaftHello hello) throws Exception {
     Buffer reply =
         cluster
             .calls()
@@ -349,28 +335,5 @@ class ClusterRestartTest {
   private static String leader(TestCluster cluster, CatalogView catalog, ByteString key) {
     String group = new KeyRouter(catalog).route(2, key.toByteArray()).groupId();
     return cluster.addressOf(cluster.leaderOf(group));
-  }
-
-  private static void delete(Path tree) throws IOException {
-    Files.walkFileTree(
-        tree,
-        new SimpleFileVisitor<>() {
-          @Override
-          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
-              throws IOException {
-            Files.delete(file);
-            return FileVisitResult.CONTINUE;
-          }
-
-          @Override
-          public FileVisitResult postVisitDirectory(Path directory, IOException e)
-              throws IOException {
-            if (e != null) {
-              throw e;
-            }
-            Files.delete(directory);
-            return FileVisitResult.CONTINUE;
-          }
-        });
   }
 }

@@ -173,7 +173,7 @@ class ClusterRestoreTest extends BackupCalls {
         60_000,
         "purge",
         () -> {
-          CatalogView view = cluster.catalog(cluster.leaderOf("meta"));
+          CatalogView view = cluster.catalog();
           assertThat(view.getTenantsList()).noneMatch(tenant -> tenant.getName().equals("deleted"));
           return assertThat(view.getRemovedTenantsCount()).isZero();
         });

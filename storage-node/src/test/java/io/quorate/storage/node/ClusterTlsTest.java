@@ -28,8 +28,7 @@ class ClusterTlsTest {
         NodeCalls client = new NodeCalls(TestCluster.SECRET, certificates("client"));
         NodeCalls stranger = new NodeCalls(TestCluster.SECRET, certificates("stranger"));
         NodeCalls withoutTls = new NodeCalls(TestCluster.SECRET, Optional.empty())) {
-      cluster.startAll();
-      cluster.awaitReady();
+      cluster.startAndAwaitReady();
 
       assertThat(status(gateway, cluster).getNodeId()).isEqualTo("n1");
       assertThatThrownBy(() -> status(client, cluster))

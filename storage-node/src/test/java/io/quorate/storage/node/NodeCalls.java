@@ -23,7 +23,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
-/** Calls nodes as a gateway or a service does, and waits for the answer. */
+/** Calls nodes as a gateway or a service does, and waits for the response. */
 public final class NodeCalls implements AutoCloseable {
   private static final long TIMEOUT_MS = 10_000;
 
@@ -93,7 +93,7 @@ public final class NodeCalls implements AutoCloseable {
             }));
   }
 
-  /** The messages of a stream that goes on, until there are enough. */
+  /** The messages of an endless stream, until there are enough. */
   public <Q, R> List<R> until(
       String address,
       Method<Q, R> method,
@@ -114,7 +114,7 @@ public final class NodeCalls implements AutoCloseable {
                     messages.add(message);
                     if (!done.future().isComplete() && enough.test(messages)) {
                       done.complete(List.copyOf(messages));
-                      // A connection has so many streams and no more.
+                      // A connection allows only a limited number of open streams.
                       call.cancel();
                     }
                   });
@@ -124,27 +124,10 @@ public final class NodeCalls implements AutoCloseable {
             }));
   }
 
-  /** The first message of a stream that goes on. */
+  /** The first message of an endless stream. */
   public <Q, R> R first(
       String address, Method<Q, R> method, Q request, Map<String, String> headers) {
-    return await(
-        open(
-            address,
-            method,
-            request,
-            headers,
-            (call, response) -> {
-              Promise<R> first = Promise.promise();
-              response.handler(
-                  message -> {
-                    if (first.tryComplete(message)) {
-                      call.cancel();
-                    }
-                  });
-              response.exceptionHandler(first::tryFail);
-              response.endHandler(end -> first.tryFail(refused(response)));
-              return first.future();
-            }));
+    return until(address, method, request, headers, messages -> true).get(0);
   }
 
   /**

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** systemd restarts a node unless it exits with 2. */
 final class StorageNodeMainTest {
   @Test
-  void aFailureThatCanPassExitsWith1() {
+  void aTransientFailureExitsWith1() {
     ConfigException outage = ConfigException.unavailable("the key service is down", null);
     assertThat(StorageNodeMain.exitCode(new ConfigException("node.yaml", outage))).isEqualTo(1);
     assertThat(StorageNodeMain.exitCode(new IdentityException("disk", new IOException("full"))))

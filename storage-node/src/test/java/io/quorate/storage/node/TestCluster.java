@@ -5,7 +5,10 @@ import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.internal.v1.WatchCatalogRequest;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.Await;
 import io.quorate.storage.config.NodeConfig;
 import io.quorate.storage.config.NodeConfigFile;
 import io.quorate.storage.group.Group;
@@ -25,7 +28,6 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -58,7 +60,7 @@ public final class TestCluster implements AutoCloseable {
   /**
    * With mutual TLS when there are certificates.
    *
-   * @param certificates of who calls the nodes, which have their own
+   * @param certificates those of the test's calls; the nodes have their own
    */
   public TestCluster(
       Path directory, String name, int nodes, int groups, Optional<TestCertificates> certificates) {
@@ -91,7 +93,7 @@ public final class TestCluster implements AutoCloseable {
     return this;
   }
 
-  /** Leaders stay while the machine is busy. */
+  /** Lengthens the election timeout, so that a busy machine causes no elections. */
   TestCluster patient() {
     electionTimeoutMs = 1_000;
     return this;
@@ -116,6 +118,11 @@ public final class TestCluster implements AutoCloseable {
 
   public void startAll() {
     ports.keySet().forEach(this::start);
+  }
+
+  public void startAndAwaitReady() {
+    startAll();
+    awaitReady();
   }
 
   /** Starts a new node that knows one other and a token. */
@@ -223,10 +230,10 @@ public final class TestCluster implements AutoCloseable {
     return List.copyOf(running.keySet());
   }
 
-  /** Waits until all running nodes serve all that belongs to them. */
+  /** Waits until all running nodes are ready. */
   public void awaitReady() {
     for (StorageNode node : running.values()) {
-      await(60_000, "ready", () -> node.readiness().isReady());
+      Await.until(() -> node.readiness().isReady(), 60);
     }
   }
 
@@ -235,9 +242,22 @@ public final class TestCluster implements AutoCloseable {
     return Optional.ofNullable(running.get(nodeId)).flatMap(node -> node.group(groupId));
   }
 
+  /** Makes a unary call with these headers. */
+  public <Q, R> R call(String nodeId, Method<Q, R> method, Q request, Map<String, String> headers) {
+    return calls.call(addressOf(nodeId), method, request, headers);
+  }
+
+  /** Makes a unary call as a process of the cluster. */
+  public <Q, R> R call(String nodeId, Method<Q, R> method, Q request) {
+    return call(nodeId, method, request, Map.of());
+  }
+
+  <Q, R> R callMeta(Method<Q, R> method, Q request) {
+    return call(leaderOf(CatalogKeys.GROUP), method, request);
+  }
+
   public NodeStatus status(String nodeId) {
-    return calls.call(
-        addressOf(nodeId), Methods.NODE_STATUS, StatusRequest.getDefaultInstance(), Map.of());
+    return call(nodeId, Methods.NODE_STATUS, StatusRequest.getDefaultInstance());
   }
 
   /** A group's replica on a node. */
@@ -265,6 +285,11 @@ public final class TestCluster implements AutoCloseable {
           }
           throw new IllegalStateException("none yet");
         });
+  }
+
+  /** The catalog at the leader of {@code meta}. */
+  CatalogView catalog() {
+    return catalog(leaderOf(CatalogKeys.GROUP));
   }
 
   public CatalogView catalog(String nodeId) {
@@ -296,18 +321,6 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  private static void await(long timeoutMs, String what, BooleanSupplier condition) {
-    eventually(
-        timeoutMs,
-        what,
-        () -> {
-          if (!condition.getAsBoolean()) {
-            throw new IllegalStateException("not " + what);
-          }
-          return true;
-        });
-  }
-
   private static void pause() {
     try {
       TimeUnit.MILLISECONDS.sleep(50);
@@ -329,7 +342,7 @@ public final class TestCluster implements AutoCloseable {
         try {
           sockets.add(new ServerSocket(port, 1, InetAddress.getLoopbackAddress()));
         } catch (BindException e) {
-          // Somebody listens there: another one is drawn.
+          // The port is in use, so the loop tries another.
         }
       }
       List<Integer> free = sockets.stream().map(ServerSocket::getLocalPort).toList();

@@ -13,13 +13,13 @@ import java.util.Base64;
 import java.util.Map;
 
 /** Signs tokens as a gateway does, with the key in the catalog. */
-final class Tokens {
+public final class Tokens {
   private static final Base64.Encoder URL = Base64.getUrlEncoder().withoutPadding();
 
   private Tokens() {}
 
   /** Metadata with a token of the tenant {@code default}. */
-  static Map<String, String> bearer(CatalogView catalog, String role) {
+  public static Map<String, String> bearer(CatalogView catalog, String role) {
     return Map.of("authorization", "Bearer " + sign(catalog, role), "quorate-cluster-key", "none");
   }
 

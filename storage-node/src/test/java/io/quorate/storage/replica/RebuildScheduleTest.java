@@ -8,7 +8,7 @@ class RebuildScheduleTest {
   private final RebuildSchedule schedule = new RebuildSchedule();
 
   @Test
-  void comesSoonTheFirstTimeAndEverLaterAfterThat() {
+  void theDelayDoublesWithEachFailure() {
     long nowMs = 7_000;
     long delayMs = RebuildSchedule.FIRST_MS;
     for (int attempt = 0; attempt < 20; attempt++) {
@@ -16,13 +16,13 @@ class RebuildScheduleTest {
       assertThat(schedule.isDue(nowMs + delayMs - 1)).isFalse();
       nowMs += delayMs;
       assertThat(schedule.isDue(nowMs)).isTrue();
-      delayMs = Math.min(RebuildSchedule.LARGEST_MS, 2 * delayMs);
+      delayMs = Math.min(RebuildSchedule.MAX_MS, 2 * delayMs);
     }
-    assertThat(delayMs).isEqualTo(RebuildSchedule.LARGEST_MS);
+    assertThat(delayMs).isEqualTo(RebuildSchedule.MAX_MS);
   }
 
   @Test
-  void whoServedForLongHasRecovered() {
+  void theDelayIsResetAfterALongTimeOfServing() {
     schedule.failed(0, true);
     schedule.opened(1_000);
     schedule.failed(2_000, true);

@@ -67,7 +67,7 @@ final class SnapshotArchiveTest {
   }
 
   @Test
-  void strangersAndDamagedFilesAreLeftAlone() throws IOException {
+  void foreignAndDamagedFilesAreLeftAlone() throws IOException {
     SnapshotArchive archive = archive();
     archive.add(snapshot("g1", 7));
     Path in = group.resolve("archive");

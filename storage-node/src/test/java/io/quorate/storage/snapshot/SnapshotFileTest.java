@@ -298,7 +298,7 @@ final class SnapshotFileTest {
   }
 
   @Test
-  void theThrottleGivesWayWhileAllCoresAreBusy() {
+  void theThrottleSlowsDownWhileAllCoresAreBusy() {
     BackgroundThrottle throttle = BackgroundThrottle.of(1L << 40, () -> 1, () -> 0);
     long longest = 0;
     for (int i = 0; i < 100 && longest < 20_000_000L; i++) {

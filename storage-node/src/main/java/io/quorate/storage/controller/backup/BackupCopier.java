@@ -21,9 +21,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
-/**
- * Does one group's step of a backup or restore, on the group's leader. Blocks.
- */
+/** Does one group's step of a backup or restore, on the group's leader. Blocks. */
 final class BackupCopier {
 
   private final String nodeId;
@@ -34,10 +32,16 @@ final class BackupCopier {
   private final RestoreStart restoreStart;
 
   /**
- * @param throttle limits backups
- * @param restores limits restores
- */
-  BackupCopier(String nodeId, BackupStore store, BackgroundThrottle throttle, BackgroundThrottle restores, BackupCompletion.Witness witness, RestoreStart restoreStart) {
+   * @param throttle limits backups
+   * @param restores limits restores
+   */
+  BackupCopier(
+      String nodeId,
+      BackupStore store,
+      BackgroundThrottle throttle,
+      BackgroundThrottle restores,
+      BackupCompletion.Witness witness,
+      RestoreStart restoreStart) {
     this.nodeId = nodeId;
     this.store = store;
     this.throttle = throttle;
@@ -46,12 +50,11 @@ final class BackupCopier {
     this.restoreStart = restoreStart;
   }
 
-
   String nodeId() {
-return nodeId;
-}
+    return nodeId;
+  }
 
-/** Whether the step should wait a little longer: a restore's time may be about to be archived. */
+  /** Whether a restore must wait for the archive to reach the requested time. */
   boolean awaitsArchive(Group group, JobRecord job, CatalogView view) {
     return BackupWorks.current(job).getRestore()
         && isMeta(group)

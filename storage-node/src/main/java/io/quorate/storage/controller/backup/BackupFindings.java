@@ -25,7 +25,7 @@ final class BackupFindings {
   private static final long LAG_MS = TimeUnit.MINUTES.toMillis(2);
 
   /** Beyond an interval, for how long another copy of the cluster counts as running. */
-  private static final long RIVAL_MS = TimeUnit.MINUTES.toMillis(5);
+  private static final long OTHER_WRITER_MS = TimeUnit.MINUTES.toMillis(5);
 
   private static final int MAX_NAMED = 5;
 
@@ -55,8 +55,8 @@ final class BackupFindings {
             "Check the backup store. After half an hour the archive has a gap."));
   }
 
-  static Optional<Finding> rival(long rivalAtMs, long intervalMs, long nowMs) {
-    if (nowMs - rivalAtMs > intervalMs + RIVAL_MS) {
+  static Optional<Finding> sharedStore(long otherWriteAtMs, long intervalMs, long nowMs) {
+    if (nowMs - otherWriteAtMs > intervalMs + OTHER_WRITER_MS) {
       return Optional.empty();
     }
     return Optional.of(
@@ -74,10 +74,10 @@ final class BackupFindings {
   static List<Finding> ofCatalog(CatalogView view, boolean isArchiving, long nowMs) {
     List<Finding> findings = new ArrayList<>();
     long gapAtMs = view.getCluster().getBackupStore().getArchiveGapAtMs();
-    boolean isClusterSaved =
+    boolean hasClusterBackup =
         view.getTenantsList().stream()
             .anyMatch(tenant -> tenant.getShards() == 0 && tenant.getLastBackupAtMs() >= gapAtMs);
-    if (isArchiving && !isClusterSaved) {
+    if (isArchiving && !hasClusterBackup) {
       tenants(
               view,
               tenant -> tenant.getLastBackupAtMs() > 0 && tenant.getLastBackupAtMs() < gapAtMs)

@@ -30,15 +30,14 @@ final class BackupPreparation implements CatalogService.Preparation {
   private final Executor storeThread;
 
   /**
- * @param storeThread runs the calls to the store, which block
- */
+   * @param storeThread runs the calls to the store, which block
+   */
   BackupPreparation(CatalogFeed feed, Cuts cuts, BackupStore store, Executor storeThread) {
     this.feed = feed;
     this.cuts = cuts;
     this.store = store;
     this.storeThread = storeThread;
   }
-
 
   @Override
   public CompletionStage<CatalogChange> prepare(

@@ -121,9 +121,6 @@ final class BackupSteps {
     this.nanoTime = nanoTime;
   }
 
-  /**
-   * @param reportNow called when there is a result to report to the leader of {@code meta}
-   */
   void onProgress(Runnable reportNow) {
     this.reportNow = reportNow;
   }
@@ -198,7 +195,8 @@ final class BackupSteps {
         .flatMapToLong(job -> BackupCopier.savedRevision(job, groupId).stream())
         .min()
         .ifPresentOrElse(
-            revision -> group.keepHistoryFrom(HISTORY_OWNER, revision), () -> group.releaseHistory(HISTORY_OWNER));
+            revision -> group.keepHistoryFrom(HISTORY_OWNER, revision),
+            () -> group.releaseHistory(HISTORY_OWNER));
   }
 
   /**
@@ -292,7 +290,7 @@ final class BackupSteps {
 
   /** Results of a group's finished steps, for the leader of {@code meta}. Thread-safe. */
   List<BackupStep> results(String groupId) {
-List<BackupStep> results = new ArrayList<>();
+    List<BackupStep> results = new ArrayList<>();
     steps.forEach(
         (key, step) -> {
           BackupStep result = step.result;

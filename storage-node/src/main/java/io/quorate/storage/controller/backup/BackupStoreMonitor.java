@@ -109,7 +109,7 @@ final class BackupStoreMonitor implements Executor {
     }
   }
 
-  /** A changed configuration of all nodes is a decision; a changed directory may be an accident. */
+  /** A new store is adopted only if all nodes are configured with it, which is no accident. */
   private boolean shouldAdopt(CatalogView view) {
     BackupStoreRecord adopted = view.getCluster().getBackupStore();
     return adopted.getStoreId().isEmpty()

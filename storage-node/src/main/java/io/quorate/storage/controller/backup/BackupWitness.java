@@ -14,11 +14,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 
-/** Has another node look for the files of a backup, one node after the other. Blocks. */
+/**
+ * Checks that another node finds a backup's files, which shows that the store is shared. Blocks.
+ */
 final class BackupWitness implements BackupCompletion.Witness {
   private static final long TIMEOUT_MS = 10_000;
 
-  /** Bounds the wait when many nodes are down; the next attempt draws others. */
+  /** Bounds the wait when many nodes are down; the next attempt picks other nodes at random. */
   private static final int MAX_NODES = 5;
 
   private final String nodeId;
@@ -28,7 +30,6 @@ final class BackupWitness implements BackupCompletion.Witness {
     this.nodeId = nodeId;
     this.peers = peers;
   }
-
 
   @Override
   public void requireFound(BackupFilesRequest files, CatalogView catalog) {
@@ -40,7 +41,7 @@ final class BackupWitness implements BackupCompletion.Witness {
     others.remove(nodeId);
     Collections.shuffle(others);
     List<String> reasons = new ArrayList<>();
-    // A node that could not look may find the files later.
+    // A node that could not check may find the files later.
     ErrorCode code = ErrorCode.BACKUP_STORE_MISMATCH;
     for (String other : others.subList(0, Math.min(MAX_NODES, others.size()))) {
       try {

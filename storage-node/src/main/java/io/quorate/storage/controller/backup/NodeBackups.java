@@ -30,7 +30,7 @@ public final class NodeBackups {
   private final BackupSteps steps;
   private final Archiver archiver;
   private final BackupStoreMonitor monitor;
-private final CatalogFeed feed;
+  private final CatalogFeed feed;
   private final Groups groups;
 
   /**
@@ -40,7 +40,15 @@ private final CatalogFeed feed;
    * @param throttle limits backups and the archive
    * @param restores limits restores, which have no rate setting of their own
    */
-  public NodeBackups(NodeConfig config, CatalogFeed feed, Groups groups, NodeStates states, CatalogService catalog, Cuts cuts, Runnable recordCutSoon, PeerCalls peers,
+  public NodeBackups(
+      NodeConfig config,
+      CatalogFeed feed,
+      Groups groups,
+      NodeStates states,
+      CatalogService catalog,
+      Cuts cuts,
+      Runnable recordCutSoon,
+      PeerCalls peers,
       BackgroundThrottle throttle,
       BackgroundThrottle restores,
       DiskSpace disk,
@@ -109,7 +117,7 @@ private final CatalogFeed feed;
         .largestLag()
         .flatMap(lag -> BackupFindings.lag(lag, intervalMs))
         .ifPresent(findings::add);
-    BackupFindings.rival(archiver.rivalAtMs(), intervalMs, nowMs).ifPresent(findings::add);
+    BackupFindings.sharedStore(archiver.rivalAtMs(), intervalMs, nowMs).ifPresent(findings::add);
     if (groups.serving(CatalogKeys.GROUP).filter(meta -> meta.replica().isLeader()).isPresent()) {
       feed.current()
           .ifPresent(

@@ -49,16 +49,20 @@ final class RestoreStart {
   private final Runnable recordCutSoon;
 
   /**
- * @param recordCutSoon makes the next periodic cut be recorded
- */
-  RestoreStart(BackupStore store, CatalogService catalog, BackgroundThrottle throttle, Archiver archiver, Runnable recordCutSoon) {
+   * @param recordCutSoon triggers the next periodic cut
+   */
+  RestoreStart(
+      BackupStore store,
+      CatalogService catalog,
+      BackgroundThrottle throttle,
+      Archiver archiver,
+      Runnable recordCutSoon) {
     this.store = store;
     this.catalog = catalog;
     this.throttle = throttle;
     this.archiver = archiver;
     this.recordCutSoon = recordCutSoon;
   }
-
 
   /**
    * Whether this cluster's archive has yet to reach a restore's time, or for the latest state the

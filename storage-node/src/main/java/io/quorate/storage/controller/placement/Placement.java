@@ -56,20 +56,20 @@ public final class Placement {
    *
    * @param groups all data groups
    * @param others the existing tenants
-   * @param present the existing routes
+   * @param existing the existing routes
    * @throws QuorateException if an allowed group does not exist, or no group is available
    */
   public static List<ShardRangeRecord> place(
       TenantRecord tenant,
       List<String> groups,
       List<TenantRecord> others,
-      List<ShardRangeRecord> present,
+      List<ShardRangeRecord> existing,
       long epoch) {
     Map<String, Integer> shardsOf = new HashMap<>();
     for (String group : allowed(tenant, groups, others)) {
       shardsOf.put(group, 0);
     }
-    for (ShardRangeRecord range : present) {
+    for (ShardRangeRecord range : existing) {
       int count = range.getLastShard() - range.getFirstShard() + 1;
       shardsOf.computeIfPresent(range.getGroupId(), (group, before) -> before + count);
     }
@@ -106,7 +106,8 @@ public final class Placement {
    * Splits a tenant's shards over the groups, in contiguous ranges whose lengths differ by one at
    * most.
    */
-  public static List<ShardRangeRecord> routes(int tenantId, int shards, List<String> groups, long epoch) {
+  public static List<ShardRangeRecord> routes(
+      int tenantId, int shards, List<String> groups, long epoch) {
     List<ShardRangeRecord> routes = new ArrayList<>();
     int first = 0;
     for (int g = 0; g < groups.size(); g++) {

@@ -1,2 +1,6 @@
-/** Pure rules that decide where replicas, shards and leaders go. */
+/**
+ * Rules that decide where replicas, shards and leaders go. They are pure functions, without I/O or
+ * clocks, and their callers carry out the decisions. A new balancing or placement rule belongs
+ * here.
+ */
 package io.quorate.storage.controller.placement;

@@ -22,11 +22,9 @@ public final class AuditSender {
   private final AtomicInteger failures = new AtomicInteger();
 
   /** Creates a sender to the candidates for the leader, of which the likeliest is first. */
-  public AuditSender(
-      PeerClient client,
-      Supplier<List<SocketAddress>> candidates) {
+  public AuditSender(PeerClient client, Supplier<List<SocketAddress>> candidates) {
     this.client = client;
-this.candidates = candidates;
+    this.candidates = candidates;
   }
 
   public Future<?> send(List<AuditEvent> events) {
@@ -37,6 +35,8 @@ this.candidates = candidates;
     CatalogChange.Builder change = CatalogChange.newBuilder();
     change.getRecordEventsBuilder().addAllEvents(events);
     SocketAddress to = nodes.get(Math.floorMod(failures.get(), nodes.size()));
-    return client.call(to, Methods.CATALOG_CHANGE, change.build(), TIMEOUT_MS).onFailure(error -> failures.incrementAndGet());
+    return client
+        .call(to, Methods.CATALOG_CHANGE, change.build(), TIMEOUT_MS)
+        .onFailure(error -> failures.incrementAndGet());
   }
 }

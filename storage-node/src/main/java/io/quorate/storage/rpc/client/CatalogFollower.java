@@ -29,7 +29,6 @@ public final class CatalogFollower {
   private static final long PING_MS = 2_000;
   private static final int MAX_MISSED_PINGS = 3;
   private static final int MAX_IDLE_PINGS = 5;
-  
 
   private final Vertx vertx;
   private final Context context;
@@ -56,7 +55,7 @@ public final class CatalogFollower {
     this.vertx = vertx;
     this.context = vertx.getOrCreateContext();
     this.client = client;
-this.feed = feed;
+    this.feed = feed;
     this.isNeeded = isNeeded;
     this.nodes = nodes;
   }
@@ -94,7 +93,8 @@ this.feed = feed;
       return;
     }
     SocketAddress address = addresses.get(Math.floorMod(attempts++, addresses.size()));
-    client.open(address, Methods.CATALOG_WATCH)
+    client
+        .open(address, Methods.CATALOG_WATCH)
         .onSuccess(request -> watch(address, request))
         .onFailure(error -> lost(address, error.getMessage()));
   }
@@ -104,7 +104,7 @@ this.feed = feed;
     stream = request;
     missedPings = 0;
     idlePings = 0;
-    
+
     Consumer<String> ended =
         why -> {
           if (stream == request) {

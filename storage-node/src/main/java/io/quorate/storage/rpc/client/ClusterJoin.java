@@ -29,7 +29,11 @@ public final class ClusterJoin {
   private static final long PAUSE_NANOS = 60_000_000_000L;
 
   private static final Set<ErrorCode> REJECTIONS =
-      Set.of(ErrorCode.UNAUTHENTICATED, ErrorCode.JOIN_TOKEN_INVALID, ErrorCode.NODE_EXISTS, ErrorCode.ADDRESS_IN_USE);
+      Set.of(
+          ErrorCode.UNAUTHENTICATED,
+          ErrorCode.JOIN_TOKEN_INVALID,
+          ErrorCode.NODE_EXISTS,
+          ErrorCode.ADDRESS_IN_USE);
 
   private final PeerClient client;
   private final JoinRequest request;
@@ -51,7 +55,7 @@ public final class ClusterJoin {
       BooleanSupplier hasJoined,
       Supplier<List<SocketAddress>> nodes) {
     this.client = client;
-this.request = JoinRequest.newBuilder().setNode(node).setToken(token).build();
+    this.request = JoinRequest.newBuilder().setNode(node).setToken(token).build();
     this.hasJoined = hasJoined;
     this.nodes = nodes;
   }

@@ -24,7 +24,11 @@ public final class NodeAddresses {
   private final Supplier<NodeIdentity> identity;
   private final ServiceRecords services;
 
-  public NodeAddresses(NodeConfig config, CatalogFeed feed, Supplier<NodeIdentity> identity, ServiceRecords services) {
+  public NodeAddresses(
+      NodeConfig config,
+      CatalogFeed feed,
+      Supplier<NodeIdentity> identity,
+      ServiceRecords services) {
     this.config = config;
     this.feed = feed;
     this.identity = identity;
@@ -74,8 +78,7 @@ public final class NodeAddresses {
     nodeIds.addAll(identity.get().addresses().keySet());
     feed.current().ifPresent(view -> view.getNodesList().forEach(n -> nodeIds.add(n.getNodeId())));
     nodeIds.remove(config.node().id());
-    List<SocketAddress> known =
-        nodeIds.stream().flatMap(nodeId -> of(nodeId).stream()).toList();
+    List<SocketAddress> known = nodeIds.stream().flatMap(nodeId -> of(nodeId).stream()).toList();
     return known.isEmpty()
         ? config.join().stream()
             .flatMap(join -> services.resolve(join.addresses()).stream())
@@ -83,5 +86,4 @@ public final class NodeAddresses {
             .toList()
         : known;
   }
-
 }

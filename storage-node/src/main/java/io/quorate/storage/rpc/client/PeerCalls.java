@@ -34,12 +34,10 @@ public final class PeerCalls {
    * @param addresses the candidate addresses of a node id, the likeliest first
    */
   public PeerCalls(
-      Vertx vertx,
-      PeerClient client,
-      Function<String, List<SocketAddress>> addresses) {
+      Vertx vertx, PeerClient client, Function<String, List<SocketAddress>> addresses) {
     this.context = vertx.getOrCreateContext();
     this.client = client;
-this.addresses = addresses;
+    this.addresses = addresses;
   }
 
   /**

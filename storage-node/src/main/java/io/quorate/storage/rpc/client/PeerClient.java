@@ -36,18 +36,20 @@ public final class PeerClient {
    */
   public PeerClient(Vertx vertx, HttpClientOptions http, String secret) {
     this.client =
-        GrpcClient.client(vertx, new GrpcClientOptions().setMaxMessageSize(MAX_MESSAGE_BYTES), http);
+        GrpcClient.client(
+            vertx, new GrpcClientOptions().setMaxMessageSize(MAX_MESSAGE_BYTES), http);
     this.secret = secret;
   }
 
   /** Opens a call; fails after a few seconds if the node does not respond. */
   <Q, R> Future<GrpcClientRequest<Q, R>> open(SocketAddress node, Method<Q, R> method) {
     return GrpcRequests.inTime(client.request(node, method.client()))
-        .andThen(opened -> {
-          if (opened.succeeded()) {
-            opened.result().headers().set(ClusterKey.HEADER, secret);
-          }
-        });
+        .andThen(
+            opened -> {
+              if (opened.succeeded()) {
+                opened.result().headers().set(ClusterKey.HEADER, secret);
+              }
+            });
   }
 
   /** Makes one unary call, which fails with a {@link QuorateException} if the node rejects it. */

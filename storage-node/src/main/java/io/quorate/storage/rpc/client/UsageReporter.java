@@ -21,7 +21,6 @@ import org.slf4j.LoggerFactory;
 public final class UsageReporter {
   private static final Logger LOG = LoggerFactory.getLogger(UsageReporter.class);
   private static final long TIMEOUT_MS = 1_000;
-  
 
   private final String nodeId;
   private final PeerClient client;
@@ -47,14 +46,10 @@ public final class UsageReporter {
     void onResponse(NodeState reported, UsageTotals totals);
   }
 
-  public UsageReporter(
-      String nodeId,
-      PeerClient client,
-      UsageLedger ledger,
-      Node node) {
+  public UsageReporter(String nodeId, PeerClient client, UsageLedger ledger, Node node) {
     this.nodeId = nodeId;
     this.client = client;
-this.ledger = ledger;
+    this.ledger = ledger;
     this.node = node;
   }
 
@@ -89,7 +84,8 @@ this.ledger = ledger;
       to = candidates.get(failures % candidates.size());
       report = ledger.report(nodeId, to.toString(), usages).toBuilder().setState(state).build();
     }
-    client.call(to, Methods.USAGE_REPORT, report, TIMEOUT_MS)
+    client
+        .call(to, Methods.USAGE_REPORT, report, TIMEOUT_MS)
         .onComplete(totals -> onResponse(state, usages, totals), error -> failed(to, error));
   }
 

@@ -32,7 +32,6 @@ public final class BackupService implements Service {
     this.feed = feed;
   }
 
-
   @Override
   public void bind(GrpcServer server) {
     InboundCall.serveBlocking(server, Methods.NODE_LIST_BACKUPS, this::listBackups);
@@ -95,5 +94,4 @@ public final class BackupService implements Service {
     }
     return list.build();
   }
-
 }

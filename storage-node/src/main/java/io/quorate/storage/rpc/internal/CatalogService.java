@@ -41,7 +41,7 @@ public final class CatalogService implements Service {
   private static final int MAX_LISTED = 1_000;
 
   /** The audit log's actor for changes that the cluster initiates itself. */
-  private static final Actor ITSELF =
+  private static final Actor CLUSTER_ACTOR =
       Actor.newBuilder().setTenant(Principal.SYSTEM_TENANT).setSubject("quorate").build();
 
   private final CatalogFeed feed;
@@ -73,9 +73,9 @@ public final class CatalogService implements Service {
   @Override
   public void bind(GrpcServer server) {
     watchers.bind(server);
-    ErrorCode readLate = ErrorCode.DEADLINE_EXCEEDED;
-    InboundCall.serveAsync(server, Methods.CATALOG_LOOKUP_USER, readLate, this::lookupUser);
-    InboundCall.serveAsync(server, Methods.CATALOG_LIST, readLate, this::list);
+    ErrorCode onDeadline = ErrorCode.DEADLINE_EXCEEDED;
+    InboundCall.serveAsync(server, Methods.CATALOG_LOOKUP_USER, onDeadline, this::lookupUser);
+    InboundCall.serveAsync(server, Methods.CATALOG_LIST, onDeadline, this::list);
     InboundCall.serveAsync(server, Methods.CATALOG_CHANGE, ErrorCode.OUTCOME_UNKNOWN, this::change);
   }
 
@@ -107,7 +107,7 @@ public final class CatalogService implements Service {
 
   /** Submits a change that the cluster initiates itself, at the leader of {@code meta}. */
   public CompletionStage<CatalogChanged> change(Group meta, CatalogChange.Builder request) {
-    return submit(meta, request.setActor(ITSELF).build());
+    return submit(meta, request.setActor(CLUSTER_ACTOR).build());
   }
 
   /** Sets the preparation of all further changes. */
@@ -124,20 +124,21 @@ public final class CatalogService implements Service {
   /** As {@link #change}, for the recovery that {@code meta} holds all other changes back for. */
   public CompletionStage<CatalogChanged> changeDespiteHold(
       Group meta, CatalogChange.Builder request) {
-    return changes.submitDespiteHold(meta, request.setActor(ITSELF).build());
+    return changes.submitDespiteHold(meta, request.setActor(CLUSTER_ACTOR).build());
   }
 
   private CompletionStage<CatalogChanged> change(CatalogChange request) {
     return atLeader(leaders(), meta -> submit(meta, request));
   }
 
-  private CompletionStage<ListCatalogResponse> list(ListCatalogRequest asked) {
-    return atLeader(leaders(), meta -> meta.readOwn(keys -> page(new StoredCatalog(keys), asked)));
+  private CompletionStage<ListCatalogResponse> list(ListCatalogRequest request) {
+    return atLeader(
+        leaders(), meta -> meta.readOwn(keys -> page(new StoredCatalog(keys), request)));
   }
 
-  private static ListCatalogResponse page(StoredCatalog catalog, ListCatalogRequest asked) {
-    int limit = Math.max(1, Math.min(MAX_LISTED, asked.getLimit()));
-    List<CatalogRecord> records = catalog.list(asked.getPrefix(), asked.getAfter(), limit + 1);
+  private static ListCatalogResponse page(StoredCatalog catalog, ListCatalogRequest request) {
+    int limit = Math.max(1, Math.min(MAX_LISTED, request.getLimit()));
+    List<CatalogRecord> records = catalog.list(request.getPrefix(), request.getAfter(), limit + 1);
     ListCatalogResponse.Builder page =
         ListCatalogResponse.newBuilder().setMore(records.size() > limit);
     for (CatalogRecord record : records.subList(0, Math.min(limit, records.size()))) {

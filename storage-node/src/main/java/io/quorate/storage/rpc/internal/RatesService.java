@@ -31,13 +31,13 @@ public final class RatesService implements Service {
     serve(server, Methods.RATES_TRAFFIC, request -> shares.traffic(request.getTenantId()));
   }
 
-  private <Q, R> void serve(GrpcServer server, Method<Q, R> method, Function<Q, R> answer) {
+  private <Q, R> void serve(GrpcServer server, Method<Q, R> method, Function<Q, R> handler) {
     InboundCall.serveInline(
         server,
         method,
         request -> {
           var unused = new Leaders(feed.require(), groups).require(CatalogKeys.GROUP, false);
-          return answer.apply(request);
+          return handler.apply(request);
         });
   }
 }

@@ -78,8 +78,8 @@ class BackupFindingsTest {
                 .orElseThrow()
                 .getMessage())
         .isEqualTo("Changes of group g1 have not been archived for 13 minutes: it is full.");
-    assertThat(BackupFindings.rival(0, MINUTE, NOW)).isEmpty();
-    assertThat(BackupFindings.rival(NOW - 2 * MINUTE, MINUTE, NOW)).isPresent();
+    assertThat(BackupFindings.sharedStore(0, MINUTE, NOW)).isEmpty();
+    assertThat(BackupFindings.sharedStore(NOW - 2 * MINUTE, MINUTE, NOW)).isPresent();
   }
 
   @Test

@@ -186,7 +186,7 @@ class BackupStepsTest {
   }
 
   @Test
-  void aStoreThatGoesOnFailingEndsTheBackup() throws IOException {
+  void aStoreThatKeepsFailingEndsTheBackup() throws IOException {
     Path obstacle = Files.createFile(directory.resolve(BACKUP));
     assertThat(endedAfterMinutes().getError()).isEqualTo("backup_store_failed");
     assertThat(nowNanos.get()).isGreaterThan(TimeUnit.MINUTES.toNanos(15));

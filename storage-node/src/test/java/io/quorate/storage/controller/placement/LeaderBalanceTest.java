@@ -1,4 +1,4 @@
-package io.quorate.storage.controller;
+package io.quorate.storage.controller.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,8 +7,8 @@ import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.WantedMembers;
-import io.quorate.storage.controller.LeaderBalance.Led;
-import io.quorate.storage.controller.LeaderBalance.Transfer;
+import io.quorate.storage.controller.placement.LeaderBalance.LocalGroup;
+import io.quorate.storage.controller.placement.LeaderBalance.Transfer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -26,21 +26,23 @@ class LeaderBalanceTest {
 
   @Test
   void aNodeThatCameBackGetsItsGroupsFirst() {
-    List<Led> groups = List.of(led("g1", "n2", "n2"), led("g2", "n2", "n1"), led("g3", "n2", "n2"));
+    List<LocalGroup> groups =
+        List.of(led("g1", "n2", "n2"), led("g2", "n2", "n1"), led("g3", "n2", "n2"));
     assertThat(LeaderBalance.next("n2", groups, Map.of(), false))
         .contains(new Transfer(groups.get(1), "n1"));
   }
 
   @Test
-  void whatIsNearlyEvenStays() {
-    List<Led> groups = List.of(led("g1", "n2", "n1"), led("g2", "n2", "n1"), led("g3", "n1", "n1"));
+  void aNearlyBalancedClusterIsLeftAlone() {
+    List<LocalGroup> groups =
+        List.of(led("g1", "n2", "n1"), led("g2", "n2", "n1"), led("g3", "n1", "n1"));
     assertThat(LeaderBalance.next("n2", groups.subList(1, 3), Map.of(), false)).isEmpty();
     assertThat(LeaderBalance.next("n1", groups, Map.of(), false)).isEmpty();
   }
 
   @Test
   void aGroupThatMayNotMoveStays() {
-    Led settling = new Led("g1", "n2", Set.of(), "n1");
+    LocalGroup settling = new LocalGroup("g1", "n2", Set.of(), "n1");
     assertThat(LeaderBalance.next("n2", List.of(settling, settling, settling), Map.of(), false))
         .isEmpty();
   }
@@ -56,11 +58,11 @@ class LeaderBalanceTest {
                     .setGroupId("g1")
                     .setChange(GroupChange.newBuilder().setBefore(before).setWanted(wanted)))
             .addGroups(GroupRecord.newBuilder().setGroupId("g2").addReplicas("n2"));
-    assertThat(LeaderSpreader.joining(view.build())).containsExactly("n4");
+    assertThat(LeaderBalance.joining(view.build())).containsExactly("n4");
     view.getGroupsBuilder(0).clearChange().addReplicas("n1").addReplicas("n4");
-    assertThat(LeaderSpreader.joining(view.build())).isEmpty();
+    assertThat(LeaderBalance.joining(view.build())).isEmpty();
     view.addJobs(JobRecord.newBuilder().addSteps(members("g2", "n2", "n5")));
-    assertThat(LeaderSpreader.joining(view.build())).containsExactly("n5");
+    assertThat(LeaderBalance.joining(view.build())).containsExactly("n5");
   }
 
   private static WantedMembers members(String groupId, String... voters) {
@@ -69,7 +71,8 @@ class LeaderBalanceTest {
 
   @Test
   void aNodeInMaintenanceHandsEverythingOver() {
-    List<Led> groups = List.of(led("g1", "n1", "n1"), led("g2", "n2", "n2"), led("g3", "n2", "n2"));
+    List<LocalGroup> groups =
+        List.of(led("g1", "n1", "n1"), led("g2", "n2", "n2"), led("g3", "n2", "n2"));
     assertThat(LeaderBalance.next("n1", groups, Map.of(), true))
         .contains(new Transfer(groups.get(0), "n3"));
   }
@@ -78,7 +81,7 @@ class LeaderBalanceTest {
   void fromAnyStartTransfersEndAndLeadersAreEven() {
     for (long seed = 1; seed <= 200; seed++) {
       Random random = new Random(seed);
-      List<Led> groups = new ArrayList<>();
+      List<LocalGroup> groups = new ArrayList<>();
       for (int i = 0; i < 1 + random.nextInt(20); i++) {
         groups.add(led("g" + i, any(random), any(random)));
       }
@@ -87,7 +90,7 @@ class LeaderBalanceTest {
         int now = i;
         String turn =
             NODES.stream()
-                .filter(node -> LeaderBalance.isTurn(node, NODES, now))
+                .filter(node -> LeaderBalance.ownsSlot(node, NODES, now))
                 .findFirst()
                 .orElseThrow();
         Optional<Transfer> next = LeaderBalance.next(turn, groups, Map.of(), false);
@@ -129,12 +132,12 @@ class LeaderBalanceTest {
         String self = nodes.get(turn % nodes.size());
         Map<String, Integer> reported = new HashMap<>();
         leaders.values().forEach(leader -> reported.merge(leader, 1, Integer::sum));
-        List<Led> hosted = new ArrayList<>();
+        List<LocalGroup> hosted = new ArrayList<>();
         voters.forEach(
             (group, members) -> {
               Set<String> others = new HashSet<>(members);
               if (others.remove(self)) {
-                hosted.add(new Led(group, leaders.get(group), others, members.get(0)));
+                hosted.add(new LocalGroup(group, leaders.get(group), others, members.get(0)));
               }
             });
         Optional<Transfer> next = LeaderBalance.next(self, hosted, reported, false);
@@ -153,9 +156,9 @@ class LeaderBalanceTest {
     return NODES.get(random.nextInt(NODES.size()));
   }
 
-  private static Led led(String groupId, String leaderId, String preferredId) {
+  private static LocalGroup led(String groupId, String leaderId, String preferredId) {
     Set<String> others = new HashSet<>(NODES);
     others.remove(leaderId);
-    return new Led(groupId, leaderId, others, preferredId);
+    return new LocalGroup(groupId, leaderId, others, preferredId);
   }
 }

@@ -1,4 +1,4 @@
-package io.quorate.storage.node;
+package io.quorate.storage.rpc.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,6 +8,8 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.node.NodeCalls.Refused;
+import io.quorate.storage.node.TestCluster;
+import io.quorate.storage.node.Tokens;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.LeaseGrantRequest;
@@ -36,8 +38,7 @@ class LeaseServiceTest {
   @BeforeAll
   static void start() {
     cluster = new TestCluster(directory, "dev", 1, 1);
-    cluster.startAll();
-    cluster.awaitReady();
+    cluster.startAndAwaitReady();
     catalog = cluster.catalog("n1");
   }
 
@@ -47,9 +48,7 @@ class LeaseServiceTest {
   }
 
   private static <Q, R> R call(Method<Q, R> method, Q request) {
-    return cluster
-        .calls()
-        .call(cluster.addressOf("n1"), method, request, Tokens.bearer(catalog, "owner"));
+    return cluster.call("n1", method, request, Tokens.bearer(catalog, "owner"));
   }
 
   private static <Q, R> void assertRefused(Method<Q, R> method, Q request, String code) {
@@ -98,7 +97,7 @@ class LeaseServiceTest {
   }
 
   @Test
-  void aKeyAndALeaseEndByThemselves() throws InterruptedException {
+  void aKeyAndALeaseExpire() throws InterruptedException {
     ByteString key = ByteString.copyFromUtf8("{lock}/short");
     ByteString other = ByteString.copyFromUtf8("{lock}/leased");
     long id = grant(1_000).getId();
@@ -125,7 +124,7 @@ class LeaseServiceTest {
   }
 
   @Test
-  void whatANodeCantVouchForIsAGateways() {
+  void rejectsUnscopedInvalidAndUnauthorizedRequests() {
     assertRefused(
         Methods.LEASE_GRANT,
         LeaseGrantRequest.newBuilder().setTtlMs(60_000).build(),
@@ -144,13 +143,11 @@ class LeaseServiceTest {
         "lease_not_found");
     assertThatThrownBy(
             () ->
-                cluster
-                    .calls()
-                    .call(
-                        cluster.addressOf("n1"),
-                        Methods.LEASE_GRANT,
-                        LeaseGrantRequest.newBuilder().setTtlMs(5_000).setScope(LOCK).build(),
-                        Tokens.bearer(catalog, "reader")))
+                cluster.call(
+                    "n1",
+                    Methods.LEASE_GRANT,
+                    LeaseGrantRequest.newBuilder().setTtlMs(5_000).setScope(LOCK).build(),
+                    Tokens.bearer(catalog, "reader")))
         .isInstanceOfSatisfying(
             Refused.class, e -> assertThat(e.code()).isEqualTo("permission_denied"));
   }

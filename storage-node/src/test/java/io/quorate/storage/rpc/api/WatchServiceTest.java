@@ -1,4 +1,4 @@
-package io.quorate.storage.node;
+package io.quorate.storage.rpc.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,6 +7,8 @@ import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.node.NodeCalls.Refused;
+import io.quorate.storage.node.TestCluster;
+import io.quorate.storage.node.Tokens;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
@@ -31,8 +33,7 @@ class WatchServiceTest {
   @BeforeAll
   static void start() {
     cluster = new TestCluster(directory, "dev", 1, 2);
-    cluster.startAll();
-    cluster.awaitReady();
+    cluster.startAndAwaitReady();
     catalog = cluster.catalog("n1");
   }
 
@@ -51,7 +52,7 @@ class WatchServiceTest {
             .setKey(ByteString.copyFromUtf8(key))
             .setValue(ByteString.copyFromUtf8(value))
             .build();
-    cluster.calls().call(cluster.addressOf("n1"), Methods.KV_PUT, request, owner());
+    cluster.call("n1", Methods.KV_PUT, request, owner());
   }
 
   private static List<WatchResponse> watch(
@@ -85,7 +86,7 @@ class WatchServiceTest {
   }
 
   @Test
-  void tellsWhatComesAndResumesOverAllGroups() throws Exception {
+  void deliversChangesAndResumesOverAllGroups() throws Exception {
     CompletableFuture<List<WatchResponse>> heard = new CompletableFuture<>();
     Thread watcher =
         new Thread(

@@ -1,4 +1,4 @@
-package io.quorate.storage.node;
+package io.quorate.storage.rpc.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,6 +11,8 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.node.NodeCalls.Refused;
+import io.quorate.storage.node.TestCluster;
+import io.quorate.storage.node.Tokens;
 import io.quorate.v1.BatchOperation;
 import io.quorate.v1.BatchRequest;
 import io.quorate.v1.BatchResponse;
@@ -41,8 +43,7 @@ class TxnServiceTest {
   @BeforeAll
   static void start() {
     cluster = new TestCluster(directory, "dev", 1, 1);
-    cluster.startAll();
-    cluster.awaitReady();
+    cluster.startAndAwaitReady();
     catalog = cluster.catalog("n1");
   }
 
@@ -72,7 +73,7 @@ class TxnServiceTest {
   }
 
   private static TxnResponse call(TxnRequest.Builder txn, Map<String, String> token) {
-    return cluster.calls().call(cluster.addressOf("n1"), Methods.KV_TXN, txn.build(), token);
+    return cluster.call("n1", Methods.KV_TXN, txn.build(), token);
   }
 
   private static void assertRefused(TxnRequest.Builder txn, String code) {
@@ -128,11 +129,7 @@ class TxnServiceTest {
             30_000,
             "the audit line",
             () ->
-                cluster
-                    .calls()
-                    .call(cluster.addressOf("n1"), Methods.CATALOG_LIST, lines, Map.of())
-                    .getRowsList()
-                    .stream()
+                cluster.call("n1", Methods.CATALOG_LIST, lines).getRowsList().stream()
                     .map(row -> row.getRecord().toStringUtf8())
                     .filter(text -> text.contains("kv.delete_range"))
                     .findFirst()
@@ -167,7 +164,7 @@ class TxnServiceTest {
   }
 
   @Test
-  void aRequestIdMakesItHappenOnce() {
+  void aRetryWithARequestIdIsAppliedOnce() {
     Map<String, String> owner = Tokens.bearer(catalog, "owner");
     TxnRequest.Builder txn =
         TxnRequest.newBuilder().addSuccess(increment("once", 1)).setRequestId("first");
@@ -198,8 +195,7 @@ class TxnServiceTest {
             .addOperations(BatchOperation.newBuilder().setPut(put.toBuilder().setRequestId("own")))
             .build();
     for (int i = 0; i < 2; i++) {
-      BatchResponse answer =
-          cluster.calls().call(cluster.addressOf("n1"), Methods.KV_BATCH, batch, owner);
+      BatchResponse answer = cluster.call("n1", Methods.KV_BATCH, batch, owner);
       assertThat(answer.getResults(0).getPut().getVersion()).isEqualTo(1);
       assertThat(answer.getResults(1).getError().getCode()).isEqualTo("invalid_argument");
     }
@@ -248,11 +244,11 @@ class TxnServiceTest {
   }
 
   private static BatchResponse batch(BatchRequest.Builder batch, Map<String, String> caller) {
-    return cluster.calls().call(cluster.addressOf("n1"), Methods.KV_BATCH, batch.build(), caller);
+    return cluster.call("n1", Methods.KV_BATCH, batch.build(), caller);
   }
 
   @Test
-  void whoMayOnlyReadCanOnlyRead() {
+  void aReaderCannotWrite() {
     Map<String, String> reader = Tokens.bearer(catalog, "reader");
     assertThat(call(TxnRequest.newBuilder().addSuccess(get("x")), reader).getSucceeded()).isTrue();
     TxnRequest.Builder writes = TxnRequest.newBuilder().addFailure(put("x", "1"));
