@@ -56,9 +56,52 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- target/dist/sbom.json: what is in lib, with versions, licences and digests (CycloneDX). -->
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>sbom</id>
+            <phase>package</phase>
+            <goals>
+              <goal>makeBom</goal>
+            </goals>
+            <configuration>
+              <projectType>application</projectType>
+              <outputDirectory>${project.build.directory}/dist</outputDirectory>
+              <outputName>sbom</outputName>
+              <outputFormat>json</outputFormat>
+              <includeProvidedScope>false</includeProvidedScope>
+              <includeTestScope>false</includeTestScope>
+              <!-- The same sources give the same bytes. -->
+              <includeBomSerialNumber>false</includeBomSerialNumber>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
+          <execution>
+            <!-- After the SBOM is written. The launcher's quick build skips this, so a checkout keeps every platform. -->
+            <id>trim-rocksdb</id>
+            <phase>package</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>-cp</argument>
+                <argument>${project.build.directory}/dist/lib/*</argument>
+                <argument>${project.basedir}/package/TrimRocksDb.java</argument>
+                <argument>${project.build.directory}/dist/lib/rocksdbjni-${rocksdb.version}.jar</argument>
+                <argument>${project.build.directory}/dist/sbom.json</argument>
+              </arguments>
+            </configuration>
+          </execution>
           <execution>
             <id>record-classes</id>
             <phase>package</phase>
@@ -83,30 +126,6 @@
               <executable>gzip</executable>
               <commandlineArgs>-9nc package/changelog</commandlineArgs>
               <outputFile>${project.build.directory}/changelog.gz</outputFile>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <!-- target/dist/sbom.json: what is in lib, with versions, licences and digests (CycloneDX). -->
-        <groupId>org.cyclonedx</groupId>
-        <artifactId>cyclonedx-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>sbom</id>
-            <phase>package</phase>
-            <goals>
-              <goal>makeBom</goal>
-            </goals>
-            <configuration>
-              <projectType>application</projectType>
-              <outputDirectory>${project.build.directory}/dist</outputDirectory>
-              <outputName>sbom</outputName>
-              <outputFormat>json</outputFormat>
-              <includeProvidedScope>false</includeProvidedScope>
-              <includeTestScope>false</includeTestScope>
-              <!-- The same sources give the same bytes. -->
-              <includeBomSerialNumber>false</includeBomSerialNumber>
             </configuration>
           </execution>
         </executions>
@@ -235,33 +254,13 @@
                   </mapper>
                 </data>
                 <data>
-                  <src>${project.basedir}</src>
-                  <includes>prometheus/**,grafana/**</includes>
+                  <src>${project.basedir}/..</src>
+                  <!-- The manual and what it links to, as in package/archive.xml. -->
+                  <includes>README.md,SECURITY.md,LICENSE,docs/**,client/DESIGN.md,gateway/DESIGN.md,storage-node/DESIGN.md,system-test/DESIGN.md,deploy/compose/**,deploy/grafana/**,deploy/kubernetes/**,deploy/prometheus/**</includes>
                   <type>directory</type>
                   <mapper>
                     <type>perm</type>
-                    <prefix>/usr/share/doc/quorate/deploy</prefix>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <src>${project.basedir}/../docs</src>
-                  <type>directory</type>
-                  <mapper>
-                    <type>perm</type>
-                    <prefix>/usr/share/doc/quorate/docs</prefix>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <paths>
-                    <path>${project.basedir}/../README.md</path>
-                    <path>${project.basedir}/../SECURITY.md</path>
-                  </paths>
-                  <dst>/usr/share/doc/quorate</dst>
-                  <type>files</type>
-                  <mapper>
-                    <type>perm</type>
+                    <prefix>/usr/share/doc/quorate</prefix>
                     <filemode>644</filemode>
                   </mapper>
                 </data>
@@ -371,6 +370,13 @@
             <groupId>com.google.cloud.tools</groupId>
             <artifactId>jib-maven-plugin</artifactId>
             <version>${jib.version}</version>
+            <dependencies>
+              <dependency>
+                <groupId>com.google.cloud.tools</groupId>
+                <artifactId>jib-layer-filter-extension-maven</artifactId>
+                <version>${jib-layer-filter.version}</version>
+              </dependency>
+            </dependencies>
             <executions>
               <execution>
                 <id>image</id>
@@ -395,15 +401,39 @@
                 <user>10001:10001</user>
                 <workingDirectory>/var/lib/quorate</workingDirectory>
                 <entrypoint>quorate</entrypoint>
-                <appRoot>/opt/quorate</appRoot>
+                <appRoot>/unused</appRoot>
                 <mainClass>io.quorate.cli.main.QuorateCli</mainClass>
                 <environment>
                   <QUORATE_LIB>/opt/quorate/libs</QUORATE_LIB>
                 </environment>
               </container>
               <containerizingMode>packaged</containerizingMode>
+              <!-- Jib takes jars from Maven's repository. The image gets those of target/dist instead, as the packages do. -->
+              <pluginExtensions>
+                <pluginExtension>
+                  <implementation>com.google.cloud.tools.jib.maven.extension.layerfilter.JibLayerFilterExtension</implementation>
+                  <configuration implementation="com.google.cloud.tools.jib.maven.extension.layerfilter.Configuration">
+                    <filters>
+                      <filter>
+                        <glob>/unused/**</glob>
+                      </filter>
+                    </filters>
+                  </configuration>
+                </pluginExtension>
+              </pluginExtensions>
               <extraDirectories>
                 <paths>
+                  <!-- Each path is a layer. The dependencies change less often than Quorate's own jars. -->
+                  <path>
+                    <from>${project.build.directory}/dist/lib</from>
+                    <into>/opt/quorate/libs</into>
+                    <excludes>quorate-*</excludes>
+                  </path>
+                  <path>
+                    <from>${project.build.directory}/dist/lib</from>
+                    <into>/opt/quorate/libs</into>
+                    <includes>quorate-*</includes>
+                  </path>
                   <path>
                     <from>${project.build.directory}/dist</from>
                     <into>/opt/quorate</into>

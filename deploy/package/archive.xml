@@ -21,20 +21,22 @@
       <outputDirectory>etc/systemd</outputDirectory>
     </fileSet>
     <fileSet>
+      <!-- The manual and what it links to, as in the Debian package. -->
       <directory>${project.basedir}/..</directory>
       <outputDirectory>doc</outputDirectory>
       <includes>
         <include>README.md</include>
         <include>SECURITY.md</include>
+        <include>LICENSE</include>
         <include>docs/**</include>
-      </includes>
-    </fileSet>
-    <fileSet>
-      <directory>${project.basedir}</directory>
-      <outputDirectory>doc/deploy</outputDirectory>
-      <includes>
-        <include>prometheus/**</include>
-        <include>grafana/**</include>
+        <include>client/DESIGN.md</include>
+        <include>gateway/DESIGN.md</include>
+        <include>storage-node/DESIGN.md</include>
+        <include>system-test/DESIGN.md</include>
+        <include>deploy/compose/**</include>
+        <include>deploy/grafana/**</include>
+        <include>deploy/kubernetes/**</include>
+        <include>deploy/prometheus/**</include>
       </includes>
     </fileSet>
     <fileSet>

@@ -59,9 +59,7 @@ record RocksDbImport(RocksDB db, NodeLog log) {
       Path copy = segments.resolveSibling("segments.new");
       DurableFiles.deleteTree(copy);
       LOG.info("the log in {} is converted to the present format", old);
-      // Named explicitly: newer JDKs ignore a change of this property after their start.
-      NativeLibraryLoader.getInstance().loadLibrary(System.getProperty("java.io.tmpdir"));
-      RocksDB.loadLibrary();
+      loadLibrary(old);
       try (Options options =
               new Options()
                   .setParanoidChecks(true)
@@ -85,6 +83,27 @@ record RocksDbImport(RocksDB db, NodeLog log) {
       DurableFiles.syncDirectory(segments.resolveSibling(""));
     }
     DurableFiles.deleteTree(old);
+  }
+
+  /** The packages have the native library only for the supported platforms. */
+  private static void loadLibrary(Path old) throws IOException {
+    try {
+      // Named explicitly: newer JDKs ignore a change of this property after their start.
+      NativeLibraryLoader.getInstance().loadLibrary(System.getProperty("java.io.tmpdir"));
+      RocksDB.loadLibrary();
+    } catch (RuntimeException | UnsatisfiedLinkError e) {
+      throw new IOException(
+          ("can't convert the log in %s, which an earlier release wrote: RocksDB's native library"
+                  + " does not load on %s %s (%s). The packages have it for Linux with glibc on"
+                  + " x86-64 and aarch64. On another platform, start this node once with ./quorate"
+                  + " from a source checkout. The log is unchanged.")
+              .formatted(
+                  old,
+                  System.getProperty("os.name"),
+                  System.getProperty("os.arch"),
+                  e.getMessage()),
+          e);
+    }
   }
 
   private static boolean isDamage(RocksDBException e) {

@@ -6,8 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.storage.raft.log.WatermarkRecord.State;
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,6 +120,28 @@ class RocksDbImportTest {
 
   @Test
   void allIsTakenOver() {
+    assertTakenOver();
+  }
+
+  @Test
+  void aPlatformWithoutTheNativeLibraryGetsAdviceAndKeepsItsLog() throws Exception {
+    List<URL> classPath = new ArrayList<>();
+    for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, 0)) {
+      classPath.add(Path.of(entry).toUri().toURL());
+    }
+    try (URLClassLoader withoutLibrary =
+        new URLClassLoader(classPath.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()) {
+          @Override
+          public URL getResource(String name) {
+            return name.startsWith("librocksdbjni") ? null : super.getResource(name);
+          }
+        }) {
+      Method open =
+          withoutLibrary.loadClass(SharedLog.class.getName()).getMethod("open", Path.class);
+
+      assertThatThrownBy(() -> open.invoke(null, directory))
+          .hasStackTraceContaining("The packages have it for Linux with glibc");
+    }
     assertTakenOver();
   }
 
