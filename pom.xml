@@ -22,6 +22,7 @@
   </licenses>
 
   <modules>
+    <module>test-report</module>
     <module>proto</module>
     <module>storage-node</module>
     <module>gateway</module>
@@ -115,6 +116,7 @@
     <flatten.version>1.7.3</flatten.version>
     <jdeb.version>1.14</jdeb.version>
     <jib.version>3.5.2</jib.version>
+    <jib-layer-filter.version>0.3.0</jib-layer-filter.version>
     <license-plugin.version>2.5.0</license-plugin.version>
     <maven-assembly.version>3.7.1</maven-assembly.version>
     <cyclonedx.version>2.9.3</cyclonedx.version>
@@ -138,10 +140,15 @@
     <jvm.newer />
     <!-- Tests with this tag do not run; -Dit.excluded=none runs them too. -->
     <it.excluded>long</it.excluded>
-    <!-- JVMs that run tests: one in modules that are built beside others. -->
+    <!-- How many JVMs run the tests of a module. Modules whose tests wait a lot have more. -->
     <test.forks>1</test.forks>
     <it.forks>2</it.forks>
     <test.heap>1g</test.heap>
+    <!-- The output of tests goes to target/test-logs, and is shown only for failures: see the module test-report. -->
+    <test.quiet>true</test.quiet>
+    <test.logs>${project.build.directory}/test-logs</test.logs>
+    <!-- The list of the tests that this run has skipped. The last module prints it. -->
+    <test.skipped>${maven.multiModuleProjectDirectory}/target/skipped-tests/${maven.build.timestamp}.txt</test.skipped>
     <!-- What hangs is interrupted, and the stacks of all threads are printed. No test comes near this. -->
     <test.timeouts>
       junit.jupiter.execution.timeout.default = 8 m
@@ -242,6 +249,11 @@
       <dependency>
         <groupId>io.quorate</groupId>
         <artifactId>quorate-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.quorate</groupId>
+        <artifactId>quorate-test-report</artifactId>
         <version>${project.version}</version>
       </dependency>
 
@@ -704,18 +716,25 @@
           <configuration>
             <argLine>${jvm.opens} ${jvm.newer} -Xmx${test.heap} ${test.jit} -XX:+UseSerialGC</argLine>
             <forkCount>${test.forks}</forkCount>
+            <runOrder>alphabetical</runOrder>
             <properties>
               <configurationParameters>${test.timeouts}</configurationParameters>
             </properties>
             <excludedGroups>${it.excluded}</excludedGroups>
             <systemPropertyVariables>
               <s3proxy.jar>${s3proxy.jar}</s3proxy.jar>
+              <test.quiet>${test.quiet}</test.quiet>
+              <test.logs>${test.logs}</test.logs>
+              <test.skipped>${test.skipped}</test.skipped>
               <!-- Replaying a fuzz target's inputs wants no agent in the JVM of all other tests. -->
               <jazzer.hooks>false</jazzer.hooks>
             </systemPropertyVariables>
             <!-- So that -Dtest=X -am works: the modules built on the way have no such test. -->
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <trimStackTrace>false</trimStackTrace>
+            <statelessTestsetInfoReporter>
+              <disable>${test.quiet}</disable>
+            </statelessTestsetInfoReporter>
           </configuration>
         </plugin>
         <plugin>
@@ -731,12 +750,19 @@
             </properties>
             <runOrder>alphabetical</runOrder>
             <systemPropertyVariables>
+              <maven.home>${maven.home}</maven.home>
               <test.fork>jvm${surefire.forkNumber}</test.fork>
               <s3proxy.jar>${s3proxy.jar}</s3proxy.jar>
+              <test.quiet>${test.quiet}</test.quiet>
+              <test.logs>${test.logs}</test.logs>
+              <test.skipped>${test.skipped}</test.skipped>
             </systemPropertyVariables>
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <excludedGroups>${it.excluded}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
+            <statelessTestsetInfoReporter>
+              <disable>${test.quiet}</disable>
+            </statelessTestsetInfoReporter>
           </configuration>
         </plugin>
         <plugin>
@@ -957,6 +983,7 @@
       </activation>
       <properties>
         <target.dir>target/quick</target.dir>
+        <test.quiet>false</test.quiet>
         <spotless.check.skip>true</spotless.check.skip>
         <enforcer.skip>true</enforcer.skip>
         <cyclonedx.skip>true</cyclonedx.skip>

@@ -16,6 +16,11 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-test-report</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>

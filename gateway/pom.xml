@@ -14,6 +14,11 @@
   <name>Quorate gateway</name>
   <description>The gateway: HTTP and gRPC for users and operators, stateless</description>
 
+  <properties>
+    <!-- Many of its tests wait for timeouts. -->
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.quorate</groupId>
@@ -108,6 +113,11 @@
     </dependency>
 
     <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-test-report</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -161,6 +171,11 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
+            <configuration>
+              <excludes>
+                <exclude>logback-test.xml</exclude>
+              </excludes>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -60,6 +60,11 @@
     </dependency>
 
     <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-test-report</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>

@@ -15,8 +15,8 @@
   <description>A storage node: hosts replicas of many Raft groups and their state</description>
 
   <properties>
-    <!-- The longest of the modules that are tested at a time: it would go on alone. -->
-    <test.forks>2</test.forks>
+    <!-- Its cluster tests mostly wait for elections, and the later modules wait for them. -->
+    <test.forks>3</test.forks>
   </properties>
 
   <dependencies>
@@ -121,6 +121,11 @@
     </dependency>
 
     <dependency>
+      <groupId>io.quorate</groupId>
+      <artifactId>quorate-test-report</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -184,6 +189,11 @@
             <goals>
               <goal>test-jar</goal>
             </goals>
+            <configuration>
+              <excludes>
+                <exclude>logback-test.xml</exclude>
+              </excludes>
+            </configuration>
           </execution>
         </executions>
       </plugin>

@@ -44,6 +44,7 @@ public final class ServerProcess {
     this.environment = Map.copyOf(environment);
     this.directory = directory;
     this.log = log;
+    ServerLogs.add(log);
   }
 
   /** One that runs already, taken from {@code /proc} as the launcher started it. */
@@ -170,7 +171,9 @@ public final class ServerProcess {
 
   private void send(String signal) throws IOException, InterruptedException {
     if (isAlive()) {
-      Command.run(List.of("kill", signal, Long.toString(pid)), Map.of(), SIGNAL_DEADLINE).orFail();
+      // The shell's own kill, because the program of that name is not installed everywhere.
+      List<String> kill = List.of("sh", "-c", "kill " + signal + " " + pid);
+      Command.run(kill, Map.of(), SIGNAL_DEADLINE).orFail();
     }
   }
 
