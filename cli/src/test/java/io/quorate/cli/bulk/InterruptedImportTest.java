@@ -42,7 +42,7 @@ class InterruptedImportTest {
   @Test
   void afterCtrlCTheSameCommandWritesTheRest() throws IOException, InterruptedException {
     Process first = importUntil(20);
-    new ProcessBuilder("kill", "-INT", Long.toString(first.pid())).start().waitFor();
+    new ProcessBuilder("sh", "-c", "kill -INT " + first.pid()).start().waitFor();
     assertThat(first.waitFor(20, TimeUnit.SECONDS)).isTrue();
     assertThat(first.exitValue()).isEqualTo(130);
     String said = Files.readString(home.resolve("err"));

@@ -29,6 +29,9 @@ import java.util.function.Consumer;
 
 /** An OpenID issuer on loopback, with a certificate of its own for {@code localhost}. */
 public final class TestIssuer implements AutoCloseable {
+  /** Shared by all issuers, because generating an RSA key takes up to a second. */
+  private static final KeyPair FIRST_RSA = pair("RSA");
+
   final List<String> requests = new CopyOnWriteArrayList<>();
   volatile String answer = "";
   volatile String claimedUrl;
@@ -37,7 +40,7 @@ public final class TestIssuer implements AutoCloseable {
   private volatile Consumer<JsonArray> change = keys -> {};
 
   private final HttpServer server;
-  private KeyPair rsa = pair("RSA");
+  private KeyPair rsa = FIRST_RSA;
   private final KeyPair ec = pair("EC");
   private volatile String keyId = "r1";
 

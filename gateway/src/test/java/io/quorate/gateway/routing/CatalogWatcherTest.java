@@ -1,6 +1,7 @@
 package io.quorate.gateway.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.gateway.fake.Eventually;
 import io.quorate.gateway.fake.FakeCluster;
@@ -11,6 +12,8 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.server.GrpcServer;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -83,6 +86,8 @@ final class CatalogWatcherTest {
 
   @Test
   void loadsTheCatalogByIpv6() throws Exception {
+    InetAddress ipv6 = InetAddress.getAllByName("::1")[0];
+    assumeTrue(NetworkInterface.getByInetAddress(ipv6) != null, "this machine has no IPv6");
     Vertx vertx = Vertx.vertx();
     try (FakeCluster cluster = FakeCluster.start(vertx, 1, 1, 8)) {
       GrpcServer node = GrpcServer.server(vertx);

@@ -2,6 +2,7 @@ package io.quorate.gateway.upstream;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.config.HostPort;
@@ -18,6 +19,8 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServer;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerRequest;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -123,6 +126,8 @@ final class DataStreamsTest {
 
   @Test
   void aStreamIsOpenedByIpv6() throws Exception {
+    InetAddress ipv6 = InetAddress.getAllByName("::1")[0];
+    assumeTrue(NetworkInterface.getByInetAddress(ipv6) != null, "this machine has no IPv6");
     host = "::1";
     openStream();
     assertThat(write("second")).isEqualTo("re second");

@@ -1,6 +1,7 @@
 package io.quorate.gateway.upstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
@@ -14,6 +15,8 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +43,8 @@ final class GrpcNodeClientTest {
 
   @Test
   void aNodeIsReachedByIpv6() throws Exception {
+    InetAddress ipv6 = InetAddress.getAllByName("::1")[0];
+    assumeTrue(NetworkInterface.getByInetAddress(ipv6) != null, "this machine has no IPv6");
     host = "::1";
     int port = serve(request -> request.bodyHandler(body -> answer(request, body, "0", null)));
     assertThat(call(port, 5_000)).isEqualTo("OK hello");

@@ -2,10 +2,13 @@ package io.quorate.storage.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.proto.config.ConfigException;
 import io.quorate.storage.config.NodeConfigFile;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -17,7 +20,9 @@ class FirstStartTest {
   @TempDir Path directory;
 
   @Test
-  void nodesReachEachOtherByIpv6() {
+  void nodesReachEachOtherByIpv6() throws Exception {
+    InetAddress ipv6 = InetAddress.getAllByName("::1")[0];
+    assumeTrue(NetworkInterface.getByInetAddress(ipv6) != null, "this machine has no IPv6");
     try (TestCluster cluster = new TestCluster(directory, "dev", 2, 1).on("[::1]")) {
       cluster.startAll();
       cluster.awaitReady();

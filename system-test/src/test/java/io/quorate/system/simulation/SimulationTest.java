@@ -72,7 +72,10 @@ final class SimulationTest {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "sim.seed", matches = "-?[0-9]+")
+  @EnabledIfSystemProperty(
+      named = "sim.seed",
+      matches = "-?[0-9]+",
+      disabledReason = "it replays the run that -Dsim.seed names")
   void replay() {
     Simulation.Report report =
         Simulation.run(Long.getLong("sim.seed"), Mistake.NONE, home, System.out::println);

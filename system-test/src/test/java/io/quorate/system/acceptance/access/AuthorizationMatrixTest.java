@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,7 @@ final class AuthorizationMatrixTest {
   private static final String MARK = "only-for-tenant-default";
 
   private static final int TOKENS_PER_ROUTE = 12;
+  private static final Map<String, String> TOKENS = new HashMap<>();
 
   @AutoClose private static TwoTenants cluster;
   private static Operations operations;
@@ -71,7 +73,16 @@ final class AuthorizationMatrixTest {
         .status();
   }
 
+  /** Signing is slow, so tokens are reused, except by requests that may end their session. */
+  private static String caller(String column, Line line) {
+    return line.name().matches(".*(/auth/|/session).*") ? newToken(column) : caller(column);
+  }
+
   private static String caller(String column) {
+    return TOKENS.computeIfAbsent(column, AuthorizationMatrixTest::newToken);
+  }
+
+  private static String newToken(String column) {
     return switch (column) {
       case "admin", "operator", "viewer", "backup" ->
           cluster.tokens().good(TwoTenants.SYSTEM, column);
@@ -105,7 +116,7 @@ final class AuthorizationMatrixTest {
     }
     for (String column : columns) {
       expected.put(column, expected(line, column, withoutToken));
-      seen.put(column, operations.all().get(line.name()).by(caller(column)).kind());
+      seen.put(column, operations.all().get(line.name()).by(caller(column, line)).kind());
     }
     assertThat(seen).isEqualTo(expected);
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.Programs;
 import io.quorate.system.harness.SharedCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -34,9 +34,7 @@ final class CurlIT {
 
   @BeforeEach
   void wantsCurl() {
-    Assumptions.assumeTrue(
-        List.of("/usr/bin/curl", "/bin/curl", "/usr/local/bin/curl").stream()
-            .anyMatch(file -> Files.isExecutable(Path.of(file))));
+    Programs.assume("curl");
   }
 
   private String curl(String... arguments) throws Exception {

@@ -4,6 +4,7 @@ import static io.quorate.system.acceptance.api.ProblemAssertions.expectProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
@@ -20,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
@@ -109,9 +111,13 @@ final class ScanIT {
     collect(first, seen);
     writer.start();
     try {
-      while (written.get() < 200 && errors.isEmpty()) {
-        Thread.onSpinWait();
-      }
+      Await.until(
+          "200 writes",
+          Await.PATIENCE,
+          () ->
+              written.get() >= 200 || !errors.isEmpty()
+                  ? Optional.empty()
+                  : Optional.of("only " + written));
       String token = first.required("next_page_token").asText();
       while (!token.isEmpty()) {
         JsonNode page =

@@ -75,7 +75,7 @@ final class ConsumerProjectIT {
     Path classPath = directory.resolve("class.path");
     Command.run(
             List.of(
-                "mvn",
+                maven(),
                 "-B",
                 "-q",
                 "-f",
@@ -88,6 +88,12 @@ final class ConsumerProjectIT {
             Duration.ofMinutes(5))
         .orFail();
     return Files.readString(classPath);
+  }
+
+  /** The Maven that runs this build, which need not be on the PATH. */
+  private static String maven() {
+    String home = System.getProperty("maven.home");
+    return home == null ? "mvn" : Path.of(home, "bin", "mvn").toString();
   }
 
   /** As {@code mvn install} does. */

@@ -102,7 +102,7 @@ final class BadStartIT {
     Path file = cluster.data().resolve(home).resolve("bad.yaml");
     Files.writeString(file, config);
     List<String> line = cluster.distribution().command(process, "--config=" + file);
-    Command.Ended ended = Command.run(line, cluster.distribution().environment(), DEADLINE);
+    Command.Ended ended = Command.run(line, cluster.environment(), DEADLINE);
     String said = ended.out() + ended.err();
     assertThat(ended.exitCode()).as(said).isNotZero();
     // systemd restarts a server unless it exits with 2.

@@ -29,7 +29,7 @@ final class LocaleIT {
   void aClusterIsWholeAfterAKillAndTakesArgumentsAsTyped() throws Exception {
     Map<String, String> environment = new HashMap<>(ARABIC);
     environment.put("QUORATE_NODE_OPTS", "-XX:TieredStopAtLevel=1 " + NO_TEMPORARY_FILES);
-    DevCluster.Options options = new DevCluster.Options(1, 1, environment, false);
+    DevCluster.Options options = new DevCluster.Options(1, 1, environment, false).forBusyMachine();
     try (DevCluster cluster = DevCluster.start("locale", options)) {
       quorate(cluster, "kv put ä 1; quorate kv put ö 'größer 🔑'");
       try (Stream<Path> files = Files.walk(cluster.data())) {

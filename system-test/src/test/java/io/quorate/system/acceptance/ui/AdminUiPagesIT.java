@@ -2,7 +2,6 @@ package io.quorate.system.acceptance.ui;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
@@ -20,7 +19,6 @@ import io.quorate.system.workload.TenantContents;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,8 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The pages of the UI on a real cluster, for staff and for users of a tenant. */
 @ExtendWith(SharedCluster.class)
@@ -101,19 +98,19 @@ final class AdminUiPagesIT {
     return screen.signIn(tenant, "admin", cluster.password());
   }
 
-  /** In both schemes and widths; all four combinations with {@code -Dui.all=true}. */
-  static Stream<Arguments> appearances() {
-    return Stream.of(
-            arguments(ColorScheme.LIGHT, Screen.WIDE),
-            arguments(ColorScheme.DARK, Screen.NARROW),
-            arguments(ColorScheme.DARK, Screen.WIDE),
-            arguments(ColorScheme.LIGHT, Screen.NARROW))
-        .limit(Boolean.getBoolean("ui.all") ? 4 : 2);
+  @Test
+  void everyPageIsAccessibleAndFitsAWideScreen() {
+    checkEveryPage(ColorScheme.LIGHT, Screen.WIDE);
   }
 
   @ParameterizedTest
-  @MethodSource("appearances")
-  void everyPageIsAccessibleAndFits(ColorScheme scheme, int width) {
+  @CsvSource({"DARK, " + Screen.NARROW, "DARK, " + Screen.WIDE, "LIGHT, " + Screen.NARROW})
+  @LongTest(seconds = 60)
+  void everyPageHasContrastAndFitsInOtherAppearances(ColorScheme scheme, int width) {
+    checkEveryPage(scheme, width);
+  }
+
+  private void checkEveryPage(ColorScheme scheme, int width) {
     String suffix = "-" + scheme.name().toLowerCase(Locale.ROOT) + "-" + width;
     open(scheme, width, "system", "/ui/").heading("Healthy").waitFor();
     var unused = client.kv().put("pages/" + MARKUP, MARKUP.getBytes(UTF_8));

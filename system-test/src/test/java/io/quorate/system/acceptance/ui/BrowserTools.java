@@ -1,6 +1,7 @@
 package io.quorate.system.acceptance.ui;
 
 import io.quorate.system.harness.Command;
+import io.quorate.system.harness.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,7 +12,6 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
@@ -38,8 +38,8 @@ final class BrowserTools {
   static Tools require() {
     Tools tools =
         new Tools(
-            find("chromium", "chromium-browser").orElseGet(() -> absent("chromium")),
-            find("node").orElseGet(() -> absent("node")));
+            Programs.find("chromium", "chromium-browser").orElseGet(() -> absent("chromium")),
+            Programs.find("node").orElseGet(() -> absent("node")));
     if (System.getProperty(DRIVER_PROPERTY) == null) {
       System.setProperty(DRIVER_PROPERTY, driver().toString());
     }
@@ -51,7 +51,7 @@ final class BrowserTools {
     if (Files.exists(directory.resolve("package/cli.js"))) {
       return directory;
     }
-    Path npm = find("npm").orElseGet(() -> absent("npm"));
+    Path npm = Programs.find("npm").orElseGet(() -> absent("npm"));
     try {
       Files.createDirectories(directory);
       String where = directory.toString();
@@ -81,13 +81,6 @@ final class BrowserTools {
     } catch (InterruptedException interrupted) {
       throw new IllegalStateException(interrupted);
     }
-  }
-
-  private static Optional<Path> find(String... names) {
-    return Stream.of(System.getenv("PATH").split(":", -1))
-        .flatMap(directory -> Stream.of(names).map(name -> Path.of(directory, name)))
-        .filter(Files::isExecutable)
-        .findFirst();
   }
 
   private static Path absent(String tool) {

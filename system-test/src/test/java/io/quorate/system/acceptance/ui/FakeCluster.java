@@ -1,7 +1,9 @@
 package io.quorate.system.acceptance.ui;
 
+import io.quorate.system.harness.Await;
+import io.quorate.system.harness.Distribution;
+import io.quorate.system.harness.ServerProcess;
 import io.vertx.core.Vertx;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
@@ -10,29 +12,32 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** A gateway as a process of its own, before three {@link FakeNode}s in this one. */
 final class FakeCluster implements ClusterUnderTest {
-  private static final Duration START = Duration.ofSeconds(30);
-
   private final Vertx vertx = Vertx.vertx();
   private final FakeStorage storage;
   private final Map<String, FakeNode> nodes = new LinkedHashMap<>();
-  private final Path directory;
   private final int port = freePort();
-  private @Nullable Process gateway;
+  private final ServerProcess gateway;
 
+  /** A small cluster whose gateway compiles with the first compiler only, which costs less CPU. */
   FakeCluster() {
-    this(3, 4);
+    this(3, 4, "-XX:TieredStopAtLevel=1");
   }
 
+  /** For measurements: the gateway has its default flags. */
   FakeCluster(int nodeCount, int groups) {
+    this(nodeCount, groups, "");
+  }
+
+  private FakeCluster(int nodeCount, int groups, String gatewayOptions) {
     storage = new FakeStorage(nodeCount, groups);
     for (String nodeId : storage.nodes()) {
       FakeNode node = new FakeNode(vertx, nodeId, storage);
@@ -41,9 +46,16 @@ final class FakeCluster implements ClusterUnderTest {
       nodes.put(nodeId, node);
     }
     try {
-      directory = Files.createTempDirectory("quorate-ui");
+      Path directory = Files.createTempDirectory("quorate-ui");
       Files.writeString(directory.resolve("secret"), "not-a-secret-".repeat(4));
-      Files.writeString(directory.resolve("gateway.yaml"), config());
+      Path config = Files.writeString(directory.resolve("gateway.yaml"), config());
+      Distribution distribution = Distribution.find();
+      Map<String, String> environment = new HashMap<>(System.getenv());
+      environment.putAll(distribution.environment());
+      environment.put("QUORATE_GATEWAY_OPTS", gatewayOptions);
+      List<String> command = distribution.command("gateway", "--config", config.toString());
+      Path log = directory.resolve("gateway.log");
+      gateway = ServerProcess.planned("gateway", directory, command, environment, log);
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
@@ -87,40 +99,27 @@ final class FakeCluster implements ClusterUnderTest {
 
   /** The CPU time that the gateway has used. */
   Duration gatewayCpu() {
-    return gateway.toHandle().info().totalCpuDuration().orElseThrow();
+    return ProcessHandle.of(gateway.pid()).orElseThrow().info().totalCpuDuration().orElseThrow();
   }
 
   @Override
   public void killGateway() {
-    Process process = gateway;
-    if (process != null) {
-      process.destroyForcibly();
-      try {
-        process.waitFor(10, TimeUnit.SECONDS);
-      } catch (InterruptedException interrupted) {
-        throw new IllegalStateException(interrupted);
-      }
+    try {
+      gateway.kill();
+    } catch (InterruptedException interrupted) {
+      throw new IllegalStateException(interrupted);
     }
   }
 
   @Override
   public void startGateway() {
     try {
-      gateway =
-          new ProcessBuilder(
-                  Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                  "-Xmx256m",
-                  "-cp",
-                  System.getProperty("java.class.path"),
-                  "io.quorate.gateway.server.GatewayMain",
-                  "--config",
-                  directory.resolve("gateway.yaml").toString())
-              .redirectErrorStream(true)
-              .redirectOutput(new File(directory.toFile(), "gateway.log"))
-              .start();
-      awaitReady();
+      gateway.restart();
+      Await.until("the gateway is ready", Await.PATIENCE, this::unreadiness);
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
+    } catch (InterruptedException interrupted) {
+      throw new IllegalStateException(interrupted);
     }
   }
 
@@ -131,30 +130,11 @@ final class FakeCluster implements ClusterUnderTest {
     vertx.close().toCompletionStage().toCompletableFuture().join();
   }
 
-  private void awaitReady() throws IOException {
-    long deadline = System.nanoTime() + START.toNanos();
-    while (System.nanoTime() < deadline) {
-      if (isReady()) {
-        return;
-      }
-      try {
-        Thread.sleep(100);
-      } catch (InterruptedException interrupted) {
-        throw new IllegalStateException(interrupted);
-      }
-    }
-    throw new IllegalStateException(
-        "the gateway does not get ready:\n" + Files.readString(directory.resolve("gateway.log")));
-  }
-
-  private boolean isReady() {
-    try {
-      HttpURLConnection connection =
-          (HttpURLConnection) URI.create(url() + "/readyz").toURL().openConnection();
-      return connection.getResponseCode() == 200;
-    } catch (IOException notYet) {
-      return false;
-    }
+  private Optional<String> unreadiness() throws IOException {
+    HttpURLConnection connection =
+        (HttpURLConnection) URI.create(url() + "/readyz").toURL().openConnection();
+    int status = connection.getResponseCode();
+    return status == 200 ? Optional.empty() : Optional.of("status " + status);
   }
 
   private String config() {

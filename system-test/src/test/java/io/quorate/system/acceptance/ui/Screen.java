@@ -12,6 +12,7 @@ import com.microsoft.playwright.Route;
 import com.microsoft.playwright.TimeoutError;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
+import com.microsoft.playwright.options.ReducedMotion;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -42,6 +43,8 @@ final class Screen implements AutoCloseable {
         browser.newContext(
             new Browser.NewContextOptions()
                 .setColorScheme(scheme)
+                // Without a graphics card, an endless animation keeps the browser busy drawing.
+                .setReducedMotion(ReducedMotion.REDUCE)
                 .setViewportSize(width, width == NARROW ? 780 : 860));
     context.setDefaultTimeout(TIMEOUT_MS);
     this.page = context.newPage();
@@ -149,9 +152,12 @@ final class Screen implements AutoCloseable {
     throw new AssertionError("no Tab leads to " + words);
   }
 
+  /** Saves a picture in target/screenshots, if the tests run with {@code -Dui.screenshots=true}. */
   Screen shoot(String name) {
-    page.screenshot(
-        new Page.ScreenshotOptions().setPath(SHOTS.resolve(name + ".png")).setFullPage(true));
+    if (Boolean.getBoolean("ui.screenshots")) {
+      page.screenshot(
+          new Page.ScreenshotOptions().setPath(SHOTS.resolve(name + ".png")).setFullPage(true));
+    }
     return this;
   }
 

@@ -1,11 +1,11 @@
 package io.quorate.system.harness.net;
 
+import io.quorate.system.harness.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
 /**
@@ -35,10 +35,7 @@ public final class FaultTools {
   public static List<String> missing() throws IOException, InterruptedException {
     List<String> missing = new ArrayList<>();
     for (String command : COMMANDS) {
-      boolean isThere =
-          Stream.of(System.getenv("PATH").split(":", -1))
-              .anyMatch(directory -> Files.isExecutable(Path.of(directory, command)));
-      if (!isThere) {
+      if (Programs.find(command).isEmpty()) {
         missing.add(command + " on the PATH");
       }
     }
