@@ -9,7 +9,6 @@ import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
@@ -30,15 +29,6 @@ public final class GatewayMain {
     // OpenTelemetry logs through java.util.logging.
     SLF4JBridgeHandler.removeHandlersForRootLogger();
     SLF4JBridgeHandler.install();
-    serve(arguments, UnaryOperator.identity());
-  }
-
-  /**
-   * Runs the gateway with replaced modules, for benchmarks that measure the cost of one.
-   *
-   * @param replacement maps the production modules to those to use
-   */
-  public static void serve(String[] arguments, UnaryOperator<GatewayModules> replacement) {
     if (arguments.length != 2 || !arguments[0].equals("--config")) {
       System.err.println("usage: gateway --config FILE");
       System.exit(USAGE);
@@ -53,7 +43,7 @@ public final class GatewayMain {
     }
     log.info("configuration: {}", config.settings());
     try {
-      run(config, replacement);
+      run(config);
     } catch (ConfigException e) {
       log.error("the gateway can't start: {}", e.getMessage());
       System.exit(exitCode(e));
@@ -65,7 +55,7 @@ public final class GatewayMain {
     return failure.isTransient() ? FAILED : USAGE;
   }
 
-  private static void run(GatewayConfig config, UnaryOperator<GatewayModules> replacement) {
+  private static void run(GatewayConfig config) {
     Vertx vertx =
         Vertx.vertx(
             new VertxOptions()
@@ -81,8 +71,7 @@ public final class GatewayMain {
           String.valueOf(vertx.unavailableNativeTransportCause()));
     }
     Modules modules = new Modules(vertx, config);
-    Gateway gateway =
-        new Gateway(vertx, config, replacement.apply(modules), modules.operatorRoutes());
+    Gateway gateway = new Gateway(vertx, config, modules, modules.operatorRoutes());
     Runtime.getRuntime()
         .addShutdownHook(new Thread(() -> stop(gateway, vertx, config), "shutdown"));
     gateway

@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.bench.load.LoadPlan;
 import io.quorate.cli.bench.load.LoadResult;
 import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.ResultTable;
 import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
 import io.quorate.system.workload.LoadPlans;
 import io.quorate.system.workload.TenantLoad;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
@@ -34,10 +34,9 @@ final class BackgroundWrites {
   /**
    * How it went.
    *
-   * @param bytes the most memory that a storage node took
    * @param job as the admin API has it at its end
    */
-  record Run(double seconds, Histogram nanos, long bytes, JsonNode job) {}
+  record Run(double seconds, Histogram nanos, JsonNode job) {}
 
   BackgroundWrites(DevCluster cluster, int perSecond) {
     this.cluster = cluster;
@@ -106,23 +105,15 @@ final class BackgroundWrites {
     String job = begun.path("job").isObject() ? begun.path("job").path("job_id").asText() : "";
     String id = job.isEmpty() ? begun.required("job_id").asText() : job;
     Histogram nanos = new Histogram(3);
-    long bytes = 0;
     JsonNode state;
     do {
       nanos.add(slice.run());
-      bytes = Math.max(bytes, nodeBytes());
       state = job(id);
     } while (state.required("ended_at").isNull());
-    return new Run((System.nanoTime() - start) / 1e9, nanos, bytes, state);
-  }
-
-  /** Of the storage node that takes most memory. */
-  long nodeBytes() throws IOException {
-    long bytes = 0;
-    for (String node : cluster.nodeIds()) {
-      bytes = Math.max(bytes, ProcessUsage.anonymousBytes(cluster.node(node).pid()));
+    if (!state.required("error").isNull()) {
+      throw new IOException("job " + id + " failed: " + state.required("error").asText());
     }
-    return bytes;
+    return new Run((System.nanoTime() - start) / 1e9, nanos, state);
   }
 
   private Response sent(String path, String body) throws IOException {
@@ -133,17 +124,11 @@ final class BackgroundWrites {
     return response;
   }
 
-  /** Failed writes by their code, without retries. */
-  Map<String, Long> errors() {
-    return errors;
-  }
-
-  static double p99(Histogram nanos) {
-    return nanos.getValueAtPercentile(99) / 1e6;
-  }
-
-  static String latencies(Histogram nanos) {
-    return String.format(
-        Locale.ROOT, "p50 %.1f ms, p99 %.1f ms", nanos.getValueAtPercentile(50) / 1e6, p99(nanos));
+  /** An empty table for the phases of a run, with a note on the writes that have failed so far. */
+  ResultTable table() {
+    ResultTable table = new ResultTable("Phase", "Duration", "Write p50 / p99, ms");
+    table.note(
+        errors.isEmpty() ? "No write failed." : "Failed writes, not retried: " + errors + ".");
+    return table;
   }
 }

@@ -1,101 +1,85 @@
 package io.quorate.system.bench;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import static io.quorate.system.harness.ResultTable.cell;
+
 import io.quorate.client.QuorateClient;
 import io.quorate.client.TokenStore;
 import io.quorate.client.admin.UserRequests.CreateUser;
 import io.quorate.system.bench.profile.LayerProfile;
 import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.ResultTable;
+import io.quorate.system.workload.LoadSpec;
 import io.quorate.system.workload.TenantContents;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
 
-/**
- * How fast a million keys are backed up and restored, and what writers notice. Started by {@code
- * system-test/backup-bench}.
- */
-public final class BackupBench {
-  private static final int VALUE_BYTES = 256;
+/** Backs up and restores a tenant, first on an idle cluster and then beside writes. */
+@CommandLine.Command(
+    name = "backup",
+    description = {
+      "Measure backups and restores, and their effect on writes (15 minutes).",
+      "If ASYNC_PROFILER names the directory of an async-profiler, also CPU time by layer."
+    })
+final class BackupBench extends Benchmark {
   private static final int WRITES_PER_SECOND = 1_000;
-  private static final double MOST_RATIO = 1.5;
   private static final Duration BASELINE = Duration.ofSeconds(30);
   private static final String PASSWORD = "a long enough password";
-
+  private static final String BACKUPS = "/admin/v1/backups?tenant=default";
   private static final String RESTORES = "/admin/v1/restores";
 
-  private final DevCluster cluster;
-  private final BackgroundWrites writes;
-  private final LayerProfile profile = new LayerProfile();
-  private final DocumentTable table = new DocumentTable("backup", "The cluster", "Writes", "");
+  @Option(names = "--keys", paramLabel = "N", description = "Keys to store (${DEFAULT-VALUE}).")
+  int keys = 1_000_000;
 
-  private BackupBench(DevCluster cluster) throws Exception {
-    this.cluster = cluster;
-    this.writes = new BackgroundWrites(cluster, WRITES_PER_SECOND);
-  }
-
-  /**
-   * Measures.
-   *
-   * @param arguments {@code --keys} (1,000,000 unless given), {@code --write} to update the
-   *     document
-   */
-  public static void main(String[] arguments) throws Exception {
-    List<String> list = Arrays.asList(arguments);
-    int given = list.indexOf("--keys");
-    int keys = given < 0 ? 1_000_000 : Integer.parseInt(list.get(given + 1));
-    try (DataInMemory memory = new DataInMemory();
-        DevCluster cluster = DevCluster.start("backup-bench", DevCluster.Options.DEFAULT)) {
-      BackupBench bench = new BackupBench(cluster);
-      DocumentTable table = bench.run(keys);
-      bench.profile.report("backup-layers", list.contains("--write"));
-      table.condition(memory.condition());
-      if (list.contains("--write")) {
-        table.write();
+  @Override
+  void measure() throws Exception {
+    try (DevCluster cluster = DevCluster.start("backup-bench", DevCluster.Options.DEFAULT)) {
+      QuorateClient owner = client(cluster, "default", "admin", cluster.password());
+      TenantContents.fill(owner, 0, keys, LoadSpec.VALUE_BYTES);
+      String expected = TenantContents.of(owner);
+      // What the filling has left to write would delay the writes that are measured.
+      var unusedCode = new ProcessBuilder("sync").start().waitFor();
+      runJobs(cluster);
+      var unused =
+          client(cluster, "system", "admin", cluster.password())
+              .admin()
+              .call(new CreateUser("ada", List.of("owner"), PASSWORD, false, "restored"));
+      String restored = TenantContents.of(client(cluster, "restored", "ada", PASSWORD));
+      if (!restored.equals(expected)) {
+        throw new AssertionError("the restored tenant has " + restored + ", not " + expected);
       }
     }
   }
 
-  private DocumentTable run(int keys) throws Exception {
-    QuorateClient owner = client("default", "admin", cluster.password());
-    TenantContents.fill(owner, 0, keys, VALUE_BYTES);
-    String expected = TenantContents.of(owner);
-    // What the filling has left to write would delay the writes that are measured.
-    var unusedCode = new ProcessBuilder("sync").start().waitFor();
-    String backups = "/admin/v1/backups?tenant=default";
-    // The first one waits for the snapshots that the filling has begun, and compiles its code.
-    String first = restoreOf(writes.without(backups, "{}"), "alone");
+  private void runJobs(DevCluster cluster) throws IOException, InterruptedException {
+    BackgroundWrites writes = new BackgroundWrites(cluster, WRITES_PER_SECOND);
+    LayerProfile profile = new LayerProfile();
     Map<String, Long> pids = QuorateSide.pids(cluster);
-    BackgroundWrites.Run quiet =
-        profile.add("backup", pids, () -> writes.without(backups, "{}"), run -> keys);
-    table.add("backs up, without writes", "", speed(quiet, keys));
-    quiet = profile.add("restore", pids, () -> writes.without(RESTORES, first), run -> keys);
-    table.add("restores, without writes", "", speed(quiet, keys));
+    // The first one waits for the snapshots that the filling has begun, and compiles its code.
+    String first = restoreOf(writes.without(BACKUPS, "{}"), "alone");
+    BackgroundWrites.Run idleBackup =
+        profile.add("Backup of one key", pids, () -> writes.without(BACKUPS, "{}"), run -> keys);
+    BackgroundWrites.Run idleRestore =
+        profile.add("Restore of one key", pids, () -> writes.without(RESTORES, first), run -> keys);
     writes.warmUp();
-    Histogram alone = writes.alone(BASELINE, quiet);
-    long bytes = writes.nodeBytes();
-
-    BackgroundWrites.Run backup = writes.during(backups, "{}");
+    Histogram alone = writes.alone(BASELINE, idleRestore);
+    BackgroundWrites.Run backup = writes.during(BACKUPS, "{}");
     BackgroundWrites.Run restore = writes.during(RESTORES, restoreOf(backup, "restored"));
     // The machine's speed changes from minute to minute.
-    alone.add(writes.alone(BASELINE, quiet));
-    table.add("serves, before and after", BackgroundWrites.latencies(alone), "");
-    row("backs up", backup, keys, alone, bytes);
-    row("restores", restore, keys, alone, bytes);
+    alone.add(writes.alone(BASELINE, idleRestore));
 
-    var unused =
-        client("system", "admin", cluster.password())
-            .admin()
-            .call(new CreateUser("ada", List.of("owner"), PASSWORD, false, "restored"));
-    String restored = TenantContents.of(client("restored", "ada", PASSWORD));
-    table.add(
-        "**compares**",
-        "failed, without retries: " + writes.errors(),
-        restored.equals(expected) ? "equal: " + keys + " keys" : "DIFFERENT: " + restored);
-    return table;
+    ResultTable table = writes.table();
+    table.add("Backup of an idle cluster", duration(idleBackup), "");
+    table.add("Restore on an idle cluster", duration(idleRestore), "");
+    table.add("Writes alone", "", Figures.latency(alone));
+    table.add("Backup beside the writes", duration(backup), Figures.latency(backup.nanos()));
+    table.add("Restore beside the writes", duration(restore), Figures.latency(restore.nanos()));
+    page.publish("backup", table);
+    profile.publish(page, "backup-layers");
   }
 
   private static String restoreOf(BackgroundWrites.Run backup, String tenant) {
@@ -103,31 +87,13 @@ public final class BackupBench {
     return "{\"backup\":\"%s\",\"into\":\"%s\"}".formatted(id, tenant);
   }
 
-  private static String speed(BackgroundWrites.Run run, int keys) {
-    JsonNode error = run.job().required("error");
-    if (!error.isNull()) {
-      throw new IllegalStateException(error.asText());
-    }
-    double megabytes = keys * (double) VALUE_BYTES / 1e6;
-    return String.format(
-        Locale.ROOT, "%.1f s: %.1f MB/s", run.seconds(), megabytes / run.seconds());
+  private String duration(BackgroundWrites.Run run) {
+    double megabytes = keys * (double) LoadSpec.VALUE_BYTES / 1e6;
+    return cell("%.1f s (%.1f MB/s)", run.seconds(), megabytes / run.seconds());
   }
 
-  private void row(String what, BackgroundWrites.Run run, int keys, Histogram alone, long bytes) {
-    double ratio = BackgroundWrites.p99(run.nanos()) / BackgroundWrites.p99(alone);
-    table.add(
-        what,
-        BackgroundWrites.latencies(run.nanos()),
-        String.format(
-            Locale.ROOT,
-            "%s; p99 %.2f × (aim: %s ×); %s MB more memory of a node",
-            speed(run, keys),
-            ratio,
-            MOST_RATIO,
-            (run.bytes() - bytes) >> 20));
-  }
-
-  private QuorateClient client(String tenant, String user, String password) {
+  private static QuorateClient client(
+      DevCluster cluster, String tenant, String user, String password) {
     QuorateClient client =
         QuorateClient.builder(cluster.url()).tokens(TokenStore.inMemory()).build();
     var unused = client.auth().login(tenant, user, password);

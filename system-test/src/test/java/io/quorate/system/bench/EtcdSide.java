@@ -11,12 +11,15 @@ import io.quorate.cli.bench.workload.Workload;
 import io.quorate.system.bench.etcd.EtcdGrpc;
 import io.quorate.system.bench.etcd.EtcdHttp;
 import io.quorate.system.bench.etcd.EtcdPeer;
+import io.quorate.system.harness.Await;
+import io.quorate.system.harness.Command;
 import io.quorate.system.harness.Distribution;
 import io.quorate.system.workload.LoadPlans;
 import io.quorate.system.workload.LoadSpec;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /** Three members of etcd; the load goes to their leader, which is the shortest way. */
@@ -31,6 +34,17 @@ public final class EtcdSide implements Side {
     directory = Distribution.find().workDirectory(name);
     peer = new EtcdPeer(directory);
     leader = peer.leader().orElseThrow();
+  }
+
+  /** The name and version of the first etcd on the path, such as {@code etcd 3.7.4}. */
+  public static String version() throws InterruptedException, IOException {
+    Command.Ended version;
+    try {
+      version = Command.run(List.of("etcd", "--version"), Map.of(), Await.PATIENCE);
+    } catch (IOException e) {
+      throw new IOException("can't run etcd; on Debian: apt-get install etcd-server", e);
+    }
+    return version.orFail().out().lines().findFirst().orElseThrow().replace(" Version:", "");
   }
 
   @Override

@@ -57,19 +57,6 @@ public record Measured(LoadResult load, Map<String, Long> cpuMicros) {
         });
   }
 
-  /** Measures a load after its {@link #warmUp}. */
-  public static Measured warmed(Side side, LoadSpec load, Duration warmUp, Duration measured)
-      throws IOException, InterruptedException {
-    warmUp(side, load, warmUp);
-    Measured result = once(side, load, measured);
-    LoadResult counted = result.load();
-    if (counted.operations() == 0) {
-      throw new IOException("no operation succeeded: " + counted.errors());
-    }
-    System.out.println("  " + side.name() + ": " + result.summary());
-    return result;
-  }
-
   /** Runs a load once, as it is. */
   public static Measured once(Side side, LoadSpec load, Duration duration)
       throws IOException, InterruptedException {

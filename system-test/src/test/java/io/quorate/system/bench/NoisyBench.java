@@ -1,9 +1,11 @@
 package io.quorate.system.bench;
 
+import static io.quorate.system.harness.ResultTable.cell;
+
 import io.quorate.cli.bench.load.LoadPlan;
 import io.quorate.cli.bench.load.LoadResult;
-import io.quorate.system.bench.watch.JvmMemory;
 import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.ResultTable;
 import io.quorate.system.harness.ServerProcess;
 import io.quorate.system.harness.http.HttpConnection;
 import io.quorate.system.harness.http.Response;
@@ -13,26 +15,26 @@ import io.quorate.system.workload.SlowClients;
 import io.quorate.system.workload.TenantLoad;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.HdrHistogram.Histogram;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 
 /**
- * What a quiet tenant notices of one that asks for twenty times its quota and of a thousand slow
- * clients, by turns with and without them. Started by {@code system-test/noisy-tenant}.
+ * Measures a quiet tenant's latency alone, and beside a tenant that sends twenty times its rate
+ * limit and a thousand slow clients. The phases alternate on one cluster.
  */
-public final class NoisyBench {
+@CommandLine.Command(
+    name = "noisy",
+    description = "Measure the effect of a noisy tenant and of slow clients on others (8 minutes).")
+final class NoisyBench extends Benchmark {
   private static final int QUOTA = 500;
   private static final int TIMES = 20;
   private static final int SLOW_CLIENTS = 1_000;
   private static final int QUIET_PER_SECOND = 300;
   private static final int QUIET_CONNECTIONS = 8;
-  private static final double MOST_RATIO = 2;
-  private static final long MOST_HEAP_GROWTH = 192L << 20;
   private static final int TIMEOUT_MS = 10_000;
 
   /** What is promised to pass until nobody notices a change any more. */
@@ -41,8 +43,8 @@ public final class NoisyBench {
   /** In which the quiet tenant has its connections before the others come. */
   private static final Duration HEAD_START = Duration.ofSeconds(1);
 
-  private final boolean isQuick;
-  private final DocumentTable table;
+  @Mixin final Timing timing = new Timing();
+
   private final Histogram alone = new Histogram(3);
   private final Histogram arrival = new Histogram(3);
   private final Histogram beside = new Histogram(3);
@@ -54,25 +56,10 @@ public final class NoisyBench {
   /** Of the quiet tenant, by code. */
   private final SortedMap<String, Long> failures = new TreeMap<>();
 
-  private NoisyBench(boolean isQuick) throws IOException {
-    this.isQuick = isQuick;
-    this.table =
-        new DocumentTable("noisy-tenant", "The others", "The quiet tenant", "The noisy one", "");
-  }
-
-  /**
-   * Measures.
-   *
-   * @param arguments {@code --quick} for short windows, {@code --write} to update the document
-   */
-  public static void main(String[] arguments) throws Exception {
-    List<String> list = Arrays.asList(arguments);
-    NoisyBench bench = new NoisyBench(list.contains("--quick"));
+  @Override
+  void measure() throws IOException, InterruptedException {
     try (DevCluster cluster = DevCluster.start("noisy-tenant", DevCluster.Options.DEFAULT)) {
-      bench.run(cluster);
-    }
-    if (list.contains("--write")) {
-      bench.table.write();
+      run(cluster);
     }
   }
 
@@ -82,8 +69,8 @@ public final class NoisyBench {
         TenantLoad.create(cluster, "noisy", "{\"requests_per_second\":" + QUOTA + "}");
     TenantLoad slow = TenantLoad.create(cluster, "slow", "{}");
     storeLarge(cluster, slow);
-    Duration slice = Duration.ofSeconds(isQuick ? 4 : 10);
-    Duration warmUp = Duration.ofSeconds(isQuick ? 10 : 60);
+    Duration slice = timing.measured();
+    Duration warmUp = timing.warmUp();
     var unusedFilling =
         quiet.run(cluster.url(), LoadPlans.filling(TenantLoad.PUTS_AND_GETS, QUIET_CONNECTIONS));
     var unusedWarmUp =
@@ -92,16 +79,19 @@ public final class NoisyBench {
             LoadPlans.atRate(2_000, TenantLoad.PUTS_AND_GETS, QUIET_CONNECTIONS, warmUp));
     Tenants tenants = new Tenants(quiet, noisy, slow);
     // What only noise and slow clients run through wants to be compiled too.
-    for (int round = 0; round < (isQuick ? 1 : 3); round++) {
+    for (int round = 0; round < timing.rounds(); round++) {
       round(cluster, tenants, slice);
     }
     forget();
-    JvmMemory before = JvmMemory.of(cluster.gateway().pid());
-    JvmMemory during = before;
-    for (int round = 0; round < (isQuick ? 2 : 6); round++) {
-      during = larger(during, round(cluster, tenants, slice));
+    long heapBefore = JvmMemory.of(cluster.gateway().pid()).heapBytes();
+    long mostHeap = heapBefore;
+    for (int round = 0; round < 2 * timing.rounds(); round++) {
+      mostHeap = Math.max(mostHeap, round(cluster, tenants, slice).heapBytes());
     }
-    report(cluster, before, during);
+    if (!cluster.processes().stream().allMatch(ServerProcess::isAlive)) {
+      throw new AssertionError("a server has exited");
+    }
+    page.publish("noisy", table(mostHeap - heapBefore));
   }
 
   private record Tenants(TenantLoad quiet, TenantLoad noisy, TenantLoad slow) {}
@@ -157,10 +147,6 @@ public final class NoisyBench {
     }
   }
 
-  private static JvmMemory larger(JvmMemory one, JvmMemory other) {
-    return one.heapBytes() > other.heapBytes() ? one : other;
-  }
-
   private void quiet(DevCluster cluster, TenantLoad quiet, Duration length, Histogram latencies)
       throws IOException, InterruptedException {
     count(quiet.run(cluster.url(), quietly(length)), latencies);
@@ -177,48 +163,21 @@ public final class NoisyBench {
     noisySeconds += noise.nanos() / 1e9;
   }
 
-  private void report(DevCluster cluster, JvmMemory before, JvmMemory during) {
-    table.add("none", latencies(alone), "", "gateway: " + before.text());
-    table.add("come, all at once: the first 5 seconds", latencies(arrival), "", "");
-    table.add(
-        "a tenant at 20 × its quota of %s requests/s, and 1,000 slow clients".formatted(QUOTA),
-        latencies(beside),
-        String.format(
-            Locale.ROOT,
-            "%,.0f/s served, %,.0f/s refused",
-            served / noisySeconds,
-            refused / noisySeconds),
-        "gateway: " + during.text());
-    table.add("gone for 5 seconds", latencies(after), "", "");
-    double ratio = p99(beside) / p99(alone);
-    double afterwards = p99(after) / p99(alone);
-    long growth = during.heapBytes() - before.heapBytes();
-    boolean isWhole = cluster.processes().stream().allMatch(ServerProcess::isAlive);
-    boolean isMet =
-        ratio <= MOST_RATIO
-            && afterwards <= MOST_RATIO
-            && growth <= MOST_HEAP_GROWTH
-            && failures.isEmpty()
-            && isWhole;
-    table.add(
-        "**with by without**",
-        String.format(
-            Locale.ROOT,
-            "p99 %.2f ×, then %.2f ×; %s requests failed",
-            ratio,
-            afterwards,
-            failures.isEmpty() ? "no" : failures),
-        "",
-        "%s MB of heap more; p99 ≤ 2 ×, ≤ 192 MB, none failed: %s"
-            .formatted(growth >> 20, isMet ? "met" : "not met"));
-  }
-
-  private static double p99(Histogram nanos) {
-    return nanos.getValueAtPercentile(99) / 1e6;
-  }
-
-  private static String latencies(Histogram nanos) {
-    return String.format(
-        Locale.ROOT, "p50 %.1f ms, p99 %.1f ms", nanos.getValueAtPercentile(50) / 1e6, p99(nanos));
+  private ResultTable table(long heapGrowth) {
+    ResultTable table = new ResultTable("Phase", "Quiet tenant's p50 / p99, ms");
+    table.note(
+        cell(
+            "The gateway served %,.0f requests a second of the noisy tenant and rejected %,.0f.",
+            served / noisySeconds, refused / noisySeconds));
+    table.note("Its heap grew by " + (heapGrowth >> 20) + " MB.");
+    table.note(
+        failures.isEmpty()
+            ? "No request of the quiet tenant failed."
+            : "Failed requests of the quiet tenant: " + failures + ".");
+    table.add("Alone", Figures.latency(alone));
+    table.add("First 5 seconds after the others arrive", Figures.latency(arrival));
+    table.add("Beside the noisy tenant and the slow clients", Figures.latency(beside));
+    table.add("5 seconds after the others have left", Figures.latency(after));
+    return table;
   }
 }

@@ -20,23 +20,14 @@ public final class ProcessUsage {
     return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * MICROS_PER_TICK;
   }
 
-  public static long residentBytes(long pid) throws IOException {
-    return bytes(pid, "VmRSS:");
-  }
-
-  /** Without what is mapped from files, which the kernel can drop. */
-  public static long anonymousBytes(long pid) throws IOException {
-    return bytes(pid, "RssAnon:");
-  }
-
-  private static long bytes(long pid, String name) throws IOException {
+  static long residentBytes(long pid) throws IOException {
     List<String> lines = Files.readAllLines(Path.of("/proc", Long.toString(pid), "status"));
     for (String line : lines) {
-      if (line.startsWith(name)) {
+      if (line.startsWith("VmRSS:")) {
         return Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024;
       }
     }
-    throw new IOException("no " + name + " of " + pid);
+    throw new IOException("no VmRSS of " + pid);
   }
 
   /** Whether a JIT compiler thread of a JVM runs, or waits for a core. */
@@ -49,13 +40,6 @@ public final class ProcessUsage {
         }
       }
       return false;
-    }
-  }
-
-  /** Threads that it has now. */
-  static int threads(long pid) throws IOException {
-    try (var tasks = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
-      return (int) tasks.count();
     }
   }
 }

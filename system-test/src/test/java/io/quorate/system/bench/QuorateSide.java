@@ -13,7 +13,6 @@ import io.quorate.cli.bench.workload.Workload;
 import io.quorate.cli.dev.DevCommand;
 import io.quorate.client.QuorateClient;
 import io.quorate.system.harness.DevCluster;
-import io.quorate.system.harness.ServerProcess;
 import io.quorate.system.workload.LoadSpec;
 import java.io.IOException;
 import java.net.URI;
@@ -26,24 +25,13 @@ public final class QuorateSide implements Side {
   private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(30);
 
   private final DevCluster cluster;
-  private final ServerProcess gateway;
   private final URI url;
   private final QuorateClient client;
   private final RenewedToken credentials;
 
   public QuorateSide(DevCluster cluster) throws IOException {
-    this(cluster, cluster.gateway(), cluster.url());
-  }
-
-  /** The same cluster through another gateway; either side's end is the cluster's. */
-  public QuorateSide(DevCluster cluster, DevCluster.AnotherGateway gateway) throws IOException {
-    this(cluster, gateway.process(), gateway.url());
-  }
-
-  private QuorateSide(DevCluster cluster, ServerProcess gateway, URI url) throws IOException {
     this.cluster = cluster;
-    this.gateway = gateway;
-    this.url = url;
+    this.url = cluster.url();
     this.client = QuorateClient.builder(url).timeout(BATCH_TIMEOUT).build();
     var unused = client.auth().login("default", "admin", cluster.password());
     this.credentials = new RenewedToken(client.auth()::accessToken, System.err::println);
@@ -87,16 +75,12 @@ public final class QuorateSide implements Side {
 
   @Override
   public Map<String, Long> pids() {
-    return pids(cluster, gateway);
+    return pids(cluster);
   }
 
   public static Map<String, Long> pids(DevCluster cluster) {
-    return pids(cluster, cluster.gateway());
-  }
-
-  private static Map<String, Long> pids(DevCluster cluster, ServerProcess gateway) {
     Map<String, Long> pids = new LinkedHashMap<>();
-    pids.put("gateway", gateway.pid());
+    pids.put("gateway", cluster.gateway().pid());
     for (String node : cluster.nodeIds()) {
       pids.put(node, cluster.node(node).pid());
     }

@@ -1,55 +1,48 @@
 package io.quorate.system.bench;
 
+import static io.quorate.system.harness.ResultTable.cell;
+
 import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.ResultTable;
 import io.quorate.system.harness.ServerProcess;
 import io.quorate.system.harness.http.Response;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
+import picocli.CommandLine;
 
 /**
- * What writers notice while a node restarts, and in its first seconds. Started by {@code
- * system-test/restart}. The node has a core of its own, as it would have a machine, so that what is
- * measured is not the start of a JVM beside the others.
+ * Restarts a node beside writes. The node has a core of its own, as it would have a machine, so
+ * that the start of its JVM does not slow the others.
  */
-public final class RestartBench {
+@CommandLine.Command(
+    name = "restart",
+    description = "Measure the restart of a node, and its effect on writes (5 minutes).")
+final class RestartBench extends Benchmark {
   private static final int WRITES_PER_SECOND = 500;
 
   /** Alike, since each run begins with new connections. */
   private static final Duration RUN = Duration.ofSeconds(10);
 
   private static final int STEADY_RUNS = 3;
-  private static final double MOST_RATIO = 3;
 
   private static final String ITS_CORE = "1";
   private static final String CORE_OF_OTHERS = "0";
 
-  private RestartBench() {}
-
-  /**
-   * Measures.
-   *
-   * @param arguments {@code --write} to update the document
-   */
-  public static void main(String[] arguments) throws Exception {
+  @Override
+  void measure() throws Exception {
     DevCluster.Options options = new DevCluster.Options(3, 4, Map.of(), false);
     try (DevCluster cluster = DevCluster.start("restart", options)) {
-      DocumentTable table = run(cluster);
-      if (Arrays.asList(arguments).contains("--write")) {
-        table.write();
-      }
+      page.publish("restart", run(cluster));
     }
   }
 
-  private static DocumentTable run(DevCluster cluster) throws Exception {
-    DocumentTable table = new DocumentTable("restart", "The node", "Writes", "");
+  private static ResultTable run(DevCluster cluster) throws Exception {
     for (ServerProcess other : List.of(cluster.node("n1"), cluster.node("n3"), cluster.gateway())) {
       pin(other.pid(), CORE_OF_OTHERS);
     }
@@ -62,7 +55,6 @@ public final class RestartBench {
     for (int i = 0; i < STEADY_RUNS; i++) {
       steady.add(writes.run(RUN));
     }
-    table.add("serves", BackgroundWrites.latencies(steady), "");
     long start = System.nanoTime();
     cluster.node("n2").terminate();
     cluster.node("n2").restart();
@@ -71,22 +63,14 @@ public final class RestartBench {
     do {
       starting.add(writes.run(Duration.ofSeconds(2)));
     } while (!isUp(cluster));
-    table.add(
-        "stops and starts",
-        BackgroundWrites.latencies(starting),
-        String.format(Locale.ROOT, "%.0f s", (System.nanoTime() - start) / 1e9));
+    double seconds = (System.nanoTime() - start) / 1e9;
     Histogram first = writes.run(RUN);
-    double ratio = BackgroundWrites.p99(first) / BackgroundWrites.p99(steady);
+
+    ResultTable table = writes.table();
+    table.add("Writes alone", "", Figures.latency(steady));
     table.add(
-        "serves again: the first 10 seconds",
-        BackgroundWrites.latencies(first),
-        String.format(
-            Locale.ROOT,
-            "p99 %.2f ×, at most %.0f ×: %s; failed writes, without retries: %s",
-            ratio,
-            MOST_RATIO,
-            ratio <= MOST_RATIO ? "met" : "not met",
-            writes.errors()));
+        "While the node stops and starts", cell("%.0f s", seconds), Figures.latency(starting));
+    table.add("First 10 seconds after its start", "", Figures.latency(first));
     return table;
   }
 

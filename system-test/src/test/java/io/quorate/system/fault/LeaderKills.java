@@ -1,41 +1,40 @@
 package io.quorate.system.fault;
 
 import io.quorate.system.fault.inject.FaultKind;
-import io.quorate.system.harness.Arguments;
-import io.quorate.system.harness.Distribution;
-import io.quorate.system.harness.MarkedText;
+import io.quorate.system.harness.ResultPage;
 import io.quorate.system.harness.net.NetworkedCluster;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/** How long clients go without a successful write when a leader is killed, many times. */
-public final class LeaderKills {
-  private LeaderKills() {}
+/** Measures how long clients go without a successful write when a leader is killed. */
+@CommandLine.Command(
+    name = "leader-kills",
+    description = "Kill a group's leader many times (15 minutes).")
+final class LeaderKills extends FaultCommand {
+  @Mixin final ResultPage page = new ResultPage("RELIABILITY.md");
+  @Mixin final LoadRate rate = new LoadRate();
 
-  /**
-   * Runs and reports; exits with 1 when anything was wrong.
-   *
-   * @param arguments {@code --kills}, {@code --seed}, {@code --write} to update the document
-   */
-  public static void main(String[] arguments) throws Exception {
-    Arguments given = new Arguments(arguments, Set.of("--kills", "--seed"), Set.of("--write"));
-    RunResult outcome =
+  @Option(names = "--kills", paramLabel = "N", description = "Leaders to kill (${DEFAULT-VALUE}).")
+  int kills = 30;
+
+  @Override
+  protected boolean passes() throws IOException, InterruptedException {
+    rate.apply();
+    RunResult result =
         FaultRun.run(
             new FaultRun.Options(
                 "leader-kills",
-                given.number("--seed", System.nanoTime()),
+                seed,
                 List.of(FaultKind.KILL_LEADER),
                 Duration.ofHours(2),
-                (int) given.number("--kills", 30),
+                kills,
                 0,
                 NetworkedCluster.Options.DEFAULT));
-    String report = new Report(outcome).leaderKills();
-    System.out.println(report);
-    if (given.has("--write")) {
-      new MarkedText(Distribution.find().root().resolve("docs/RELIABILITY.md"), "leader-kills")
-          .replace(report);
-    }
-    System.exit(outcome.passes() ? 0 : 1);
+    page.publish("leader-kills", new FaultReport(result).leaderKills(page.caption()));
+    return result.passes();
   }
 }

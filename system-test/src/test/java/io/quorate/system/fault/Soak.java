@@ -1,65 +1,59 @@
 package io.quorate.system.fault;
 
 import io.quorate.system.fault.inject.FaultKind;
-import io.quorate.system.harness.Arguments;
-import io.quorate.system.harness.Distribution;
-import io.quorate.system.harness.MarkedText;
-import io.quorate.system.harness.net.FaultTools;
+import io.quorate.system.harness.ResultPage;
 import io.quorate.system.harness.net.NetworkedCluster;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/** All kinds of faults, for long, a quarter of them two at a time. */
-public final class Soak {
+/** All kinds of faults for a long time. A quarter of the rounds have two faults at once. */
+@CommandLine.Command(name = "soak", description = "Inject random faults of all kinds.")
+final class Soak extends FaultCommand {
   private static final double OVERLAPPING_SLOTS = 0.25;
 
-  private Soak() {}
+  @Mixin final ResultPage page = new ResultPage("RELIABILITY.md");
+  @Mixin final LoadRate rate = new LoadRate();
 
-  /**
-   * Runs and reports; exits with 1 when anything was wrong.
-   *
-   * @param arguments {@code --minutes}, {@code --seed}, {@code --faults} (at most so many), {@code
-   *     --kinds A,B}, {@code --nodes} (5 for kinds that change members), {@code --write} to update
-   *     the document
-   */
-  public static void main(String[] arguments) throws Exception {
-    Arguments given =
-        new Arguments(
-            arguments,
-            Set.of("--minutes", "--seed", "--faults", "--kinds", "--nodes"),
-            Set.of("--write"));
-    List<String> missing = FaultTools.missing();
-    if (!missing.isEmpty()) {
-      System.err.println("faults want " + String.join(", ", missing));
-      System.exit(2);
-    }
-    String kinds = given.text("--kinds", "");
-    FaultRun.Options options =
-        new FaultRun.Options(
-            "soak",
-            given.number("--seed", System.nanoTime()),
-            kinds.isEmpty()
-                ? List.of(FaultKind.values())
-                : Arrays.stream(kinds.split(",", -1)).map(FaultKind::valueOf).toList(),
-            Duration.ofMinutes(given.number("--minutes", 30)),
-            (int) given.number("--faults", Integer.MAX_VALUE),
-            OVERLAPPING_SLOTS,
-            NetworkedCluster.Options.DEFAULT
-                .withNodes((int) given.number("--nodes", 3))
-                .withSmallDisk("n3"));
-    RunResult outcome = FaultRun.run(options);
-    String report = new Report(outcome).soak();
-    Path root = Distribution.find().root();
-    Path file = root.resolve("system-test/target/faults/soak-" + outcome.seed() + ".md");
-    Files.writeString(file, report + "\n");
-    System.out.println(report + "\n\nwritten to " + file);
-    if (given.has("--write")) {
-      new MarkedText(root.resolve("docs/RELIABILITY.md"), "soak").replace(report);
-    }
-    System.exit(outcome.passes() ? 0 : 1);
+  @Option(
+      names = "--minutes",
+      paramLabel = "N",
+      description = "How long to run (${DEFAULT-VALUE}).")
+  int minutes = 30;
+
+  @Option(names = "--faults", paramLabel = "N", description = "Stop after this many faults.")
+  int faults = Integer.MAX_VALUE;
+
+  @Option(
+      names = "--kinds",
+      paramLabel = "KIND",
+      split = ",",
+      description = "Inject only these of ${COMPLETION-CANDIDATES}.")
+  List<FaultKind> kinds = List.of(FaultKind.values());
+
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = "Storage nodes (${DEFAULT-VALUE}). Membership changes need 5.")
+  int nodes = 3;
+
+  @Override
+  protected boolean passes() throws IOException, InterruptedException {
+    rate.apply();
+    RunResult result =
+        FaultRun.run(
+            new FaultRun.Options(
+                "soak",
+                seed,
+                kinds,
+                Duration.ofMinutes(minutes),
+                faults,
+                OVERLAPPING_SLOTS,
+                NetworkedCluster.Options.DEFAULT.withNodes(nodes).withSmallDisk("n3")));
+    page.publish("soak", new FaultReport(result).soak(page.caption()));
+    return result.passes();
   }
 }

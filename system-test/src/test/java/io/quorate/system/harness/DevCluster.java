@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -236,21 +235,10 @@ public final class DevCluster implements AutoCloseable {
    */
   public AnotherGateway startGateway(Map<String, String> settings)
       throws IOException, InterruptedException {
-    return startGateway(settings, UnaryOperator.identity());
-  }
-
-  /**
-   * The same with a program of its own.
-   *
-   * @param program makes its command line from the first gateway's
-   */
-  public AnotherGateway startGateway(
-      Map<String, String> settings, UnaryOperator<List<String>> program)
-      throws IOException, InterruptedException {
     Map<String, String> all = new HashMap<>(settings);
     all.put("QUORATE_GATEWAY_LISTEN", "127.0.0.1:0");
     all.put("QUORATE_GATEWAY_METRICS_LISTEN", "127.0.0.1:0");
-    ServerProcess another = gateway.beside("gateway-" + (moreGateways.size() + 2), all, program);
+    ServerProcess another = gateway.beside("gateway-" + (moreGateways.size() + 2), all);
     moreGateways.add(another);
     another.restart();
     String port =

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 
 /**
  * One process of a test cluster: a restart is the same command in the same environment and
@@ -86,14 +85,12 @@ public final class ServerProcess {
    * One more beside this one, which does not run yet, with some settings of its own.
    *
    * @param settings of the environment
-   * @param program makes its command line from this one's
    */
-  ServerProcess beside(
-      String newId, Map<String, String> settings, UnaryOperator<List<String>> program) {
+  ServerProcess beside(String newId, Map<String, String> settings) {
     Map<String, String> all = new LinkedHashMap<>(environment);
     all.putAll(settings);
     return new ServerProcess(
-        newId, cluster, program.apply(command), all, directory, cluster.resolve(newId + ".log"));
+        newId, cluster, command, all, directory, cluster.resolve(newId + ".log"));
   }
 
   private static List<String> words(Path file) throws IOException {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A tenant that asks two gateways for as much as it can gets its quota once; another one notices
- * nothing but that the machine is busy. How busy is measured by {@code system-test/noisy-tenant}.
+ * nothing but that the machine is busy. How busy is measured by {@code system-test/bench noisy}.
  */
 @LongTest(seconds = 60)
 @Order(41)

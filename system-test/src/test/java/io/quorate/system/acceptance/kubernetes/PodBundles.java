@@ -13,8 +13,8 @@ import java.util.TreeMap;
 
 /**
  * Makes the chart's pods into containers that an OCI runtime starts without Kubernetes: for {@code
- * system-test/kubernetes}. Arguments are a directory with {@code secrets}, in which {@code pods}
- * are written, and the chart's values.
+ * system-test/package kubernetes}. Arguments are a directory with {@code secrets}, in which {@code
+ * pods} are written, and the chart's values.
  */
 final class PodBundles {
   private static final ObjectMapper JSON = new ObjectMapper();

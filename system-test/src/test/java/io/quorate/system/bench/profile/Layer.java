@@ -9,25 +9,25 @@ import java.util.Arrays;
  * is the state machine's. Their order is the order of reports.
  */
 enum Layer {
-  HTTP("HTTP and gRPC", "io/netty/ io/vertx/"),
-  GATEWAY("gateway", "io/quorate/gateway/"),
-  RPC("storage node: gRPC, frames", "io/quorate/storage/rpc/ io/quorate/storage/group/"),
-  LOG("log", "io/quorate/storage/raft/log/"),
+  HTTP("HTTP and gRPC libraries", "io/netty/ io/vertx/"),
+  GATEWAY("Gateway", "io/quorate/gateway/"),
+  RPC("Request handling on storage nodes", "io/quorate/storage/rpc/ io/quorate/storage/group/"),
+  LOG("Log", "io/quorate/storage/raft/log/"),
   RAFT("Raft", "com/alipay/ io/quorate/storage/raft/ com/lmax/"),
   APPLY(
-      "state machine",
+      "State machine and store",
       "io/quorate/storage/apply/ io/quorate/storage/mvcc/ io/quorate/storage/command/ org/mapdb/"),
   FILES(
-      "snapshots and backups",
+      "Snapshots and backups",
       "io/quorate/storage/snapshot/ io/quorate/storage/throttle/ io/quorate/storage/backup/"
           + " net/jpountz/lz4/"),
-  CODECS("codecs", "io/quorate/proto/ com/google/protobuf/ io/quorate/v1/"),
-  NODE("rest of the storage node", "io/quorate/storage/"),
+  CODECS("Codecs", "io/quorate/proto/ com/google/protobuf/ io/quorate/v1/"),
+  NODE("Rest of the storage node", "io/quorate/storage/"),
   JIT(
-      "JIT and GC",
+      "JIT compiler and garbage collector",
       "CompileBroker Compiler:: C2Compiler VM_Gen DefNewGeneration GenMarkSweep TenuredGeneration"),
-  KERNEL("kernel: network, disk, wake-ups", "_[k]"),
-  OTHER("other", "");
+  KERNEL("Kernel: network, disk, thread wake-ups", "_[k]"),
+  OTHER("Other", "");
 
   private final String title;
 

@@ -1,9 +1,12 @@
 package io.quorate.system.bench.profile;
 
+import static io.quorate.system.harness.ResultTable.cell;
+
 import io.quorate.system.bench.CpuMeter;
-import io.quorate.system.bench.DocumentTable;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.Distribution;
+import io.quorate.system.harness.ResultPage;
+import io.quorate.system.harness.ResultTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +14,6 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -32,7 +34,7 @@ public final class LayerProfile {
     T run() throws IOException, InterruptedException;
   }
 
-  public static boolean isAvailable() {
+  private static boolean isAvailable() {
     return profiler().isPresent();
   }
 
@@ -59,6 +61,7 @@ public final class LayerProfile {
   public <T> T add(String title, Map<String, Long> pids, Work<T> work, ToLongFunction<T> operations)
       throws IOException, InterruptedException {
     if (!isAvailable()) {
+      System.out.println("no CPU time by layer: ASYNC_PROFILER names no async-profiler");
       return work.run();
     }
     Path profiler = profiler().orElseThrow();
@@ -72,7 +75,8 @@ public final class LayerProfile {
         Files.createDirectories(Distribution.find().root().resolve("system-test/target/profiles"));
     Map<Layer, Double> micros = new EnumMap<>(Layer.class);
     for (Map.Entry<String, Long> process : pids.entrySet()) {
-      Path file = directory.resolve(title + "-" + process.getKey() + ".collapsed");
+      Path file =
+          directory.resolve(title.replace(' ', '-') + "-" + process.getKey() + ".collapsed");
       command(profiler, process.getValue(), "stop,collapsed,file=" + file);
       Layers layers = Layers.of(Files.readAllLines(file));
       double each =
@@ -85,33 +89,24 @@ public final class LayerProfile {
     return result;
   }
 
-  /**
-   * Prints the table.
-   *
-   * @param mark of its place in docs/BENCHMARKS.md
-   * @param isWritten whether it is put there too
-   */
-  public void report(String mark, boolean isWritten) throws IOException {
+  /** Publishes the table between the marks of that name, if anything was profiled. */
+  public void publish(ResultPage page, String mark) throws IOException {
     if (columns.isEmpty()) {
-      System.out.println(
-          "no CPU by layer: set ASYNC_PROFILER to the directory of an async-profiler");
       return;
     }
-    DocumentTable table =
-        new DocumentTable(mark, row("µs of CPU, all servers", columns.keySet().stream()));
+    ResultTable table =
+        new ResultTable(row("Layer", columns.keySet().stream().map(title -> title + ", µs")));
     for (Layer layer : Layer.values()) {
       table.add(row(layer.title(), sums(layer::equals)));
     }
-    table.add(row("**all**", sums(layer -> true)));
-    if (isWritten) {
-      table.write();
-    }
+    table.add(row("**Total**", sums(layer -> true)));
+    page.publish(mark, table.text(page.caption()));
   }
 
   private Stream<String> sums(Predicate<Layer> layers) {
     return columns.values().stream()
         .map(micros -> micros.keySet().stream().filter(layers).mapToDouble(micros::get).sum())
-        .map(sum -> String.format(Locale.ROOT, "%.1f", sum));
+        .map(sum -> cell("%.1f", sum));
   }
 
   private static String[] row(String title, Stream<String> cells) {

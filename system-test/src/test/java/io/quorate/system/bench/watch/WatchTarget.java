@@ -26,7 +26,7 @@ record WatchTarget(
   /** As browsers and most libraries read events, from servers that speak it. */
   static WatchTarget eventsByHttp2(QuorateSide side) {
     return quorate(
-        "Quorate, server-sent events by HTTP/2",
+        "Quorate, server-sent events over HTTP/2",
         side,
         (loop, count, prefix, arrivals) ->
             new Http2Watchers(
@@ -41,7 +41,7 @@ record WatchTarget(
   /** A connection for each watch. */
   static WatchTarget events(QuorateSide side) {
     return quorate(
-        "Quorate, server-sent events by HTTP/1.1",
+        "Quorate, server-sent events over HTTP/1.1",
         side,
         (loop, count, prefix, arrivals) ->
             new SseWatchers(

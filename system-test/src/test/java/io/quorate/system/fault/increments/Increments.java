@@ -1,60 +1,58 @@
 package io.quorate.system.fault.increments;
 
-import io.quorate.system.harness.Arguments;
-import io.quorate.system.harness.Distribution;
-import io.quorate.system.harness.MarkedText;
-import io.quorate.system.harness.net.FaultTools;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.LocalDate;
-import java.time.ZoneOffset;
-import java.util.List;
-import java.util.Set;
+import static io.quorate.system.harness.ResultTable.cell;
 
-/** Ten thousand increments while leaders, gateways and clients are killed. */
-public final class Increments {
-  private Increments() {}
+import io.quorate.system.fault.FaultCommand;
+import io.quorate.system.harness.ResultPage;
+import io.quorate.system.harness.ResultTable;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-  /**
-   * Runs and reports; exits with 1 when anything was wrong.
-   *
-   * @param arguments {@code --increments}, {@code --kills} (of servers; as many slots), {@code
-   *     --client-kills} (in each slot), {@code --seed}, {@code --write} to update the document
-   */
-  public static void main(String[] arguments) throws Exception {
-    Arguments given =
-        new Arguments(
-            arguments,
-            Set.of("--increments", "--kills", "--client-kills", "--seed"),
-            Set.of("--write"));
-    List<String> missing = FaultTools.missing();
-    if (!missing.isEmpty()) {
-      System.err.println("faults want " + String.join(", ", missing));
-      System.exit(2);
-    }
+/** Increments with idempotency keys, which must each count once whoever is killed. */
+@CommandLine.Command(
+    name = "increments",
+    description = "Retry increments while leaders, gateways and clients are killed (8 minutes).")
+public final class Increments extends FaultCommand {
+  @Mixin final ResultPage page = new ResultPage("RELIABILITY.md");
+
+  @Option(
+      names = "--increments",
+      paramLabel = "N",
+      description = "Increments to send (${DEFAULT-VALUE}).")
+  int increments = 10_000;
+
+  @Option(names = "--kills", paramLabel = "N", description = "Servers to kill (${DEFAULT-VALUE}).")
+  int kills = 40;
+
+  @Option(
+      names = "--client-kills",
+      paramLabel = "N",
+      description = "Clients to kill for each server (${DEFAULT-VALUE}).")
+  int clientKills = 2;
+
+  @Override
+  protected boolean passes() throws Exception {
+    System.out.println("seed " + seed);
     IncrementOutcome outcome =
         IncrementRun.run(
-            new IncrementRun.Options(
-                "increments",
-                given.number("--seed", System.nanoTime()),
-                (int) given.number("--increments", 10_000),
-                (int) given.number("--kills", 40),
-                (int) given.number("--client-kills", 2)));
-    String conditions =
-        String.format(
-            "%s; seed %s; %s s; %s cores shared by servers and clients; load average %s at the"
-                + " end.",
-            LocalDate.now(ZoneOffset.UTC),
-            outcome.seed(),
-            outcome.seconds(),
-            Runtime.getRuntime().availableProcessors(),
-            Files.readString(Path.of("/proc/loadavg")).split(" ", 2)[0]);
-    String report = IncrementReport.of(outcome, conditions);
-    System.out.println(report);
-    if (given.has("--write")) {
-      new MarkedText(Distribution.find().root().resolve("docs/RELIABILITY.md"), "increments")
-          .replace(report);
+            new IncrementRun.Options("increments", seed, increments, kills, clientKills));
+    System.out.println("killed " + outcome.kills() + ", retried after " + outcome.resends());
+    page.publish("increments", table(outcome).text(page.caption()));
+    return outcome.problems().isEmpty();
+  }
+
+  static ResultTable table(IncrementOutcome outcome) {
+    ResultTable table = new ResultTable("Measure", "Result");
+    table.note("The run took " + Math.round(outcome.seconds() / 60.0) + " minutes.");
+    int killed = outcome.kills().values().stream().mapToInt(Integer::intValue).sum();
+    table.add("Processes killed", cell("%,d", killed));
+    table.add("Retries", cell("%,d", outcome.resent()));
+    table.add("Increments acknowledged", cell("%,d of %,d", outcome.answered(), outcome.wanted()));
+    table.add("Sum of the counters", cell("%,d", outcome.sum()));
+    if (!outcome.problems().isEmpty()) {
+      table.add("Problems", String.join("; ", outcome.problems()));
     }
-    System.exit(outcome.problems().isEmpty() ? 0 : 1);
+    return table;
   }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /**
- * Increments count once, whoever is killed: the short form of {@code system-test/increments}.
+ * Increments count once, whoever is killed: the short form of {@code system-test/fault increments}.
  *
  * <p>{@code -Dincrements.seed=N} makes the same choices again.
  */

@@ -1,0 +1,25 @@
+package io.quorate.system.bench;
+
+import io.quorate.system.harness.CommandGroup;
+import picocli.CommandLine;
+
+/** The main class of {@code system-test/bench}. */
+@CommandLine.Command(
+    name = "system-test/bench",
+    description = "Run a benchmark. The results are in docs/BENCHMARKS.md.",
+    subcommands = {
+      EtcdBench.class,
+      CommitBench.class,
+      CpuBench.class,
+      ScalingBench.class,
+      WatchBench.class,
+      NoisyBench.class,
+      BackupBench.class,
+      ReplacementBench.class,
+      RestartBench.class,
+    })
+public final class Benchmarks extends CommandGroup {
+  public static void main(String[] arguments) {
+    new Benchmarks().run(arguments);
+  }
+}

@@ -1,0 +1,61 @@
+package io.quorate.system.bench;
+
+import io.quorate.cli.bench.workload.Distribution;
+import io.quorate.cli.bench.workload.KeySpace;
+import io.quorate.cli.bench.workload.Mix;
+import io.quorate.cli.bench.workload.Workload;
+import io.quorate.system.workload.LoadSpec;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/** The loads under which Quorate is compared with etcd and with another commit. */
+enum ComparedLoad {
+  HTTP_PUT_64("HTTP put, 64 connections", LoadSpec.http(Mix.PUTS, 64)),
+  HTTP_PUT_256("HTTP put, 256 connections", LoadSpec.http(Mix.PUTS, 256)),
+  HTTP_GET_64("HTTP get, 64 connections", LoadSpec.http(Mix.GETS, 64)),
+  GRPC_PUT("gRPC put, 8 connections × 32 streams", LoadSpec.grpc(Mix.PUTS, 8, 32)),
+  GRPC_GET("gRPC get, 8 connections × 32 streams", LoadSpec.grpc(Mix.GETS, 8, 32)),
+  SCAN_100("HTTP scan of 100 keys, 16 connections", LoadSpec.http(Mix.SCANS, 16)),
+  PUT_1("HTTP put, 1 connection", LoadSpec.http(Mix.PUTS, 1)),
+  OPEN_4000(
+      "HTTP put at a fixed 4,000/s, 64 connections", LoadSpec.http(Mix.PUTS, 64).atRate(4_000)),
+  PUT_64K("HTTP put of 64 KiB, 16 connections", largeValues(1_000, 64 << 10)),
+  PUT_1M("HTTP put of 1 MiB, 16 connections", largeValues(100, 1 << 20));
+
+  static final String HELP = "Measure only these of ${COMPLETION-CANDIDATES}.";
+
+  final String title;
+
+  @SuppressWarnings("ImmutableEnumChecker") // a record of immutable values
+  final LoadSpec spec;
+
+  ComparedLoad(String title, LoadSpec spec) {
+    this.title = title;
+    this.spec = spec;
+  }
+
+  private static LoadSpec largeValues(long keys, int valueBytes) {
+    KeySpace own = new KeySpace("large/", 0);
+    return LoadSpec.http(Mix.PUTS, 16)
+        .of(new Workload(Mix.PUTS, Distribution.UNIFORM, keys, own, valueBytes, 1));
+  }
+
+  /** Stores the keys of some loads, each key space once. */
+  static void fill(Side side, List<ComparedLoad> loads) throws IOException, InterruptedException {
+    Set<KeySpace> stored = new HashSet<>();
+    for (ComparedLoad load : loads) {
+      if (stored.add(load.spec.workload().keySpace())) {
+        side.fill(load.spec.workload());
+      }
+    }
+  }
+
+  /** Its name on the command line. */
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

@@ -1,0 +1,35 @@
+package io.quorate.system.bench;
+
+import io.quorate.system.bench.watch.FanOut;
+import io.quorate.system.bench.watch.IdleWatches;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** Each part has a table of its own, so that it can be measured without the other. */
+@CommandLine.Command(
+    name = "watch",
+    description = "Measure 1,000 busy watches beside etcd's, and 10,000 idle ones (20 minutes).")
+final class WatchBench extends Benchmark {
+  enum Part {
+    FANOUT,
+    IDLE
+  }
+
+  @Mixin final Timing timing = new Timing();
+
+  @Parameters(paramLabel = "PART", description = "Measure only one of fanout, idle.")
+  List<Part> parts = List.of(Part.values());
+
+  @Override
+  void measure() throws IOException, InterruptedException {
+    if (parts.contains(Part.FANOUT)) {
+      page.publish("watch-fanout", new FanOut(timing.isQuick).run());
+    }
+    if (parts.contains(Part.IDLE)) {
+      page.publish("watch-idle", IdleWatches.run(timing.warmUp()));
+    }
+  }
+}

@@ -1,0 +1,24 @@
+package io.quorate.system.harness;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** Builds of other commits, for comparisons and upgrades. */
+public final class OlderBuild {
+  private static final Duration DEADLINE = Duration.ofMinutes(20);
+
+  private OlderBuild() {}
+
+  /** Builds a commit unless that was done before, and returns the directory of its jars. */
+  public static String jars(String commit) throws IOException, InterruptedException {
+    System.out.println("building " + commit);
+    Path script = Distribution.find().root().resolve("system-test/scripts/older-build");
+    return Command.run(List.of(script.toString(), commit), Map.of(), DEADLINE)
+        .orFail()
+        .out()
+        .strip();
+  }
+}
