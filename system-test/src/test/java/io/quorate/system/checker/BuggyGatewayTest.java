@@ -30,10 +30,8 @@ final class BuggyGatewayTest {
       Session session = new Session(gateway.uri(), "default", "admin", "secret");
       RegisterLoad load = new RegisterLoad(gateway.uri(), session, KEYS, seed);
       try (load) {
-        while (load.recorder().size() < ENOUGH_OPERATIONS) {
-          Thread.sleep(20);
-        }
-      }
+        load.recorder().awaitMore(ENOUGH_OPERATIONS);
+}
       List<Operation> history = load.recorder().all();
       List<String> faults = new ArrayList<>();
       new LinearizabilityChecker()

@@ -15,7 +15,7 @@ import java.util.Optional;
 /** The administration routes that tests use, as staff. A new connection per call; thread-safe. */
 public final class AdminApi {
   private static final int TIMEOUT_MS = 10_000;
-  private static final byte[] NONE = {};
+  
 
   /** A replica as its group's listing shows it. */
   public record Member(
@@ -99,6 +99,11 @@ public final class AdminApi {
     return groups;
   }
 
+  /** All groups but the catalog's. */
+  public List<Group> dataGroups() throws IOException {
+    return groups().stream().filter(group -> !group.groupId().equals("meta")).toList();
+  }
+
   public Group group(String groupId) throws IOException {
     return groups().stream()
         .filter(group -> group.groupId().equals(groupId))
@@ -129,12 +134,29 @@ public final class AdminApi {
   /** Asks for the leadership to go to a node; true when it went there. */
   public boolean transferLeader(String groupId, String target) throws IOException {
     String body = Json.object().put("target", target).toString();
-    return post("/admin/v1/groups/" + groupId + "/leader:transfer", body).status() == 200;
+    return send("POST", "/admin/v1/groups/" + groupId + "/leader:transfer", body).status() == 200;
+  }
+
+  /** Requests a transfer until the node leads the group. */
+  public void makeLeader(String groupId, String nodeId) throws InterruptedException {
+    Await.untilTrue(nodeId + " leads " + groupId, () -> {
+          boolean leads = group(groupId).leader().equals(nodeId);
+          if (!leads) {
+            transferLeader(groupId, nodeId);
+          }
+          return leads;
+        });
+  }
+
+  public void makeLeaderOfAllGroups(String nodeId) throws IOException, InterruptedException {
+    for (Group group : groups()) {
+      makeLeader(group.groupId(), nodeId);
+    }
   }
 
   public void snapshot(String groupId, String nodeId) throws IOException {
     String body = Json.object().put("node", nodeId).toString();
-    Response answer = post("/admin/v1/groups/" + groupId + "/snapshots", body);
+    Response answer = send("POST", "/admin/v1/groups/" + groupId + "/snapshots", body);
     if (answer.status() != 201) {
       throw new IOException("no snapshot of " + groupId + " on " + nodeId + ": " + answer);
     }
@@ -143,25 +165,18 @@ public final class AdminApi {
   /** Gives up a group's history below a revision. */
   public void compact(String groupId, long revision) throws IOException {
     String body = Json.object().put("revision", revision).toString();
-    Response answer = post("/admin/v1/groups/" + groupId + "/compact", body);
+    Response answer = send("POST", "/admin/v1/groups/" + groupId + "/compact", body);
     if (answer.status() != 200) {
       throw new IOException("no compaction of " + groupId + " at " + revision + ": " + answer);
     }
   }
 
   public JsonNode get(String target) throws IOException {
-    try (HttpConnection connection = new HttpConnection(gateway, TIMEOUT_MS)) {
-      Response answer =
-          connection.send("GET", target, NONE, "Authorization", staff.authorization());
-      if (answer.status() != 200) {
-        throw new IOException(target + " answered " + answer);
-      }
-      return Json.parse(answer.text());
+    Response answer = send("GET", target, "");
+    if (answer.status() != 200) {
+      throw new IOException(target + " answered " + answer);
     }
-  }
-
-  private Response post(String target, String body) throws IOException {
-    return send("POST", target, body);
+    return answer.json();
   }
 
   /** Sends JSON as it is told; whatever is answered. */

@@ -1,5 +1,6 @@
 package io.quorate.system.harness;
 
+import java.util.function.Predicate;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -35,6 +36,25 @@ public final class Await {
     }
   }
 
+  /** Polls a value until it passes the test, and returns it. A failure shows the last value. */
+  public static <T> T until(String what, Duration deadline, Callable<T> probe, Predicate<T> test)
+      throws InterruptedException {
+    Holder<T> last = new Holder<>();
+    until(what, deadline, () -> {
+          last.value = probe.call();
+          return test.test(last.value) ? Optional.empty() : Optional.of("got " + last.value);
+        });
+    return last.value;
+  }
+
+  public static <T> T until(String what, Callable<T> probe, Predicate<T> test) throws InterruptedException {
+    return until(what, PATIENCE, probe, test);
+  }
+
+  public static void untilTrue(String what, Callable<Boolean> condition) throws InterruptedException {
+    until(what, condition, holds -> holds);
+  }
+
   private static Optional<String> problemOf(Condition condition) throws InterruptedException {
     try {
       return condition.problem();
@@ -48,15 +68,7 @@ public final class Await {
   /** The value, once it can be had without an exception. */
   public static <T> T value(String what, Duration deadline, Callable<T> supplier)
       throws InterruptedException {
-    Holder<T> holder = new Holder<>();
-    until(
-        what,
-        deadline,
-        () -> {
-          holder.value = supplier.call();
-          return Optional.empty();
-        });
-    return holder.value;
+    return until(what, deadline, supplier, value -> true);
   }
 
   private static final class Holder<T> {

@@ -41,6 +41,10 @@ public record Cli(DevCluster cluster, Session session) {
     return new Command.Ended(arguments, exitCode, out.toString(UTF_8), err.toString(UTF_8), millis);
   }
 
+  public Command.Ended runInProcess(String... arguments) throws IOException {
+    return runInProcess(environment(), new byte[0], List.of(arguments));
+  }
+
   /** For whoever starts it in another way, with {@link #environment()}. */
   public List<String> command(String... arguments) {
     return cluster.distribution().command(arguments);

@@ -5,6 +5,8 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.TokenStore;
 import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Session;
 import java.io.IOException;
@@ -13,6 +15,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -336,6 +339,14 @@ public final class DevCluster implements AutoCloseable {
   /** A session of its own for {@code admin} of a tenant; of staff it is {@code system}. */
   public Session signIn(String tenant) {
     return new Session(url, tenant, "admin", password);
+  }
+
+  /** A Java client that is signed in as {@code admin} of a tenant, and retries for two minutes. */
+  public QuorateClient client(String tenant) {
+    QuorateClient client =
+        QuorateClient.builder(url).timeout(Duration.ofMinutes(2)).build();
+    var unused = client.auth().login(tenant, "admin", password);
+    return client;
   }
 
   /** A user of tenant {@code default}. */

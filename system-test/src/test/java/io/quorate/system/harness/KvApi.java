@@ -41,11 +41,13 @@ public final class KvApi implements AutoCloseable {
   /** Sends as it is told, with the token. */
   public Response send(String method, String target, byte[] body, String... headers)
       throws IOException {
-    String[] all = new String[headers.length + 2];
-    System.arraycopy(headers, 0, all, 0, headers.length);
-    all[headers.length] = "Authorization";
-    all[headers.length + 1] = session.authorization();
-    return connection.send(method, target, body, all);
+    return session.send(connection, method, target, body, headers);
+  }
+
+  public Response postJson(String target, String body, String... headers) throws IOException {
+    List<String> all = new ArrayList<>(List.of("Content-Type", "application/json"));
+    all.addAll(List.of(headers));
+    return send("POST", target, body.getBytes(StandardCharsets.UTF_8), all.toArray(String[]::new));
   }
 
   /** Writes; returns the revision. */
@@ -66,12 +68,11 @@ public final class KvApi implements AutoCloseable {
       for (var row : entries.subList(from, Math.min(from + 1000, entries.size()))) {
         list.addObject().putObject("put").put("key", row.getKey()).put("value", row.getValue());
       }
-      byte[] body = operations.toString().getBytes(StandardCharsets.UTF_8);
-      Response answer = send("POST", "/v1/batch", body, "Content-Type", "application/json");
+      Response answer = postJson("/v1/batch", operations.toString());
       if (answer.status() != 200) {
         throw new IOException("batch answered " + answer);
       }
-      for (JsonNode result : Json.parse(answer.text()).required("results")) {
+      for (JsonNode result : answer.json().required("results")) {
         int status = result.required("status").asInt();
         if (status != 200 && status != 201) {
           throw new IOException("a put in a batch answered " + result);
@@ -80,25 +81,28 @@ public final class KvApi implements AutoCloseable {
     }
   }
 
-  /** All rows under a prefix, page by page; every value must be text. */
+  /** All rows under a prefix; every value must be text. */
   public Map<String, String> scan(String prefix) throws IOException {
     Map<String, String> rows = new LinkedHashMap<>();
-    String encoded = Targets.percentEncode(prefix);
-    String token = "";
-    do {
-      String target = "/v1/kv?prefix=" + encoded + "&limit=1000";
-      JsonNode page =
-          page(token.isEmpty() ? target : target + "&page_token=" + Targets.percentEncode(token));
-      for (JsonNode item : page.required("items")) {
-        String twice =
-            rows.put(item.required("key").textValue(), item.required("value").textValue());
-        if (twice != null) {
-          throw new AssertionError("a scan shows a key twice: " + item);
-        }
+    for (JsonNode item : items("/v1/kv?limit=1000&prefix=" + Targets.percentEncode(prefix))) {
+      if (rows.put(item.required("key").textValue(), item.required("value").textValue()) != null) {
+        throw new AssertionError("a scan shows a key twice: " + item);
       }
-      token = page.path("next_page_token").asText("");
-    } while (!token.isEmpty());
+    }
     return rows;
+  }
+
+  /** The items of all pages of a listing. The target must have a query. */
+  public List<JsonNode> items(String target) throws IOException {
+    List<JsonNode> items = new ArrayList<>();
+    String next = "";
+    do {
+      JsonNode page = page(target + next);
+      page.required("items").forEach(items::add);
+      String token = page.path("next_page_token").asText("");
+      next = token.isEmpty() ? "" : "&page_token=" + Targets.percentEncode(token);
+    } while (!next.isEmpty());
+    return items;
   }
 
   public JsonNode page(String target) throws IOException {
@@ -106,7 +110,7 @@ public final class KvApi implements AutoCloseable {
     if (answer.status() != 200) {
       throw new IOException(target + " answered " + answer);
     }
-    return Json.parse(answer.text());
+    return answer.json();
   }
 
   /**

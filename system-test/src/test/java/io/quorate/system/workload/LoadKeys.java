@@ -1,5 +1,8 @@
 package io.quorate.system.workload;
 
+import java.io.IOException;
+import io.quorate.system.harness.KvApi;
+import io.quorate.system.harness.DevCluster;
 import java.util.List;
 import java.util.Map;
 
@@ -14,6 +17,13 @@ public record LoadKeys(String run, Map<String, String> groupByTag) {
 
   public LoadKeys {
     groupByTag = Map.copyOf(groupByTag);
+  }
+
+  /** Finds tags for each data group. No other client may be writing. */
+  public static LoadKeys of(DevCluster cluster, String run, int tagsPerGroup) throws IOException {
+    try (KvApi kv = new KvApi(cluster)) {
+      return new LoadKeys(run, kv.tagsOfGroups(cluster.admin().dataGroups().size(), tagsPerGroup));
+    }
   }
 
   public List<String> tags() {

@@ -109,8 +109,7 @@ final class AuditIT {
   }
 
   private static Command.Ended quorate(Session session, String... arguments) throws IOException {
-    return Cli.runInProcess(
-        new Cli(cluster, session).environment(), new byte[0], List.of(arguments));
+    return new Cli(cluster, session).runInProcess(arguments);
   }
 
   /** The last one: this address has to wait for its next sign-in afterwards. */
@@ -131,13 +130,7 @@ final class AuditIT {
     threads.shutdown();
     assertThat(refused).isEqualTo(attempts);
 
-    Await.until(
-        "all refused sign-ins are counted",
-        PATIENCE,
-        () -> {
-          int counted = counted();
-          return counted == attempts ? Optional.empty() : Optional.of("so far " + counted);
-        });
+    Await.until("all refused sign-ins are counted", () -> counted(), counted -> counted == attempts);
     List<JsonNode> lines = refusals();
     // Every few seconds a line for each of the three most frequent kinds, and one for all others.
     assertThat(lines.stream().collect(groupingBy(line -> line.required("time"), counting())))

@@ -77,8 +77,7 @@ final class IdentityIT {
     strict = cluster.startGateway(Map.of("QUORATE_AUTH_WRONG_PASSWORDS", "3"));
     other = strict.url();
     everywhere = new TokenEndpoints(cluster, cluster.url(), other);
-    owner = client();
-    owner.auth().login("default", "admin", cluster.password());
+    owner = cluster.client("default");
     theft = Theft.commit();
   }
 
@@ -110,15 +109,7 @@ final class IdentityIT {
   }
 
   private static void awaitRefused(String what, String token) throws InterruptedException {
-    long millis =
-        Await.until(
-            what,
-            REVOKED_WITHIN,
-            () -> {
-              List<String> accepting = everywhere.accepting(token);
-              return accepting.isEmpty() ? Optional.empty() : Optional.of(accepting.toString());
-            });
-    System.out.println(what + ": refused everywhere after " + millis + " ms");
+    Await.until(what, REVOKED_WITHIN, () -> everywhere.accepting(token), List::isEmpty);
   }
 
   private static Response login(URI gateway, String user, String password) throws IOException {
@@ -231,15 +222,9 @@ final class IdentityIT {
     assertThat(refusal(() -> robot.kv().put("identity/robot", new byte[0])))
         .isEqualTo(ErrorCode.PERMISSION_DENIED);
     assertThat(everywhere.accepting(token)).hasSize(everywhere.size());
-    Await.until(
-        "its use is noted",
-        Duration.ofSeconds(10),
-        () ->
-            users().apiKeys().stream().anyMatch(known -> known.lastUsedAt() != null)
-                ? Optional.empty()
-                : Optional.of("never used"));
+    Await.until("its use is recorded", Duration.ofSeconds(10), users()::apiKeys, keys -> keys.stream().anyMatch(known -> known.lastUsedAt() != null));
 
-    users().deleteApiKey(key.id());
+users().deleteApiKey(key.id());
     awaitRefused("a revoked API key", token);
     assertThat(refusal(() -> client().auth().loginWithApiKey(secret)))
         .isEqualTo(ErrorCode.UNAUTHENTICATED);

@@ -35,25 +35,18 @@ final class TenantsIT {
   private static final String PASSWORD = "a long enough password";
   private static final byte[] NONE = {};
 
-  private static DevCluster cluster;
-
-  @BeforeAll
-  static void useSharedCluster() {
-    cluster = SharedCluster.get();
-  }
+  private final DevCluster cluster = SharedCluster.get();
 
   /** The next test begins without the tenant, and with nothing of it in any group. */
   @AfterEach
   void purge() throws IOException, InterruptedException {
     admin(200, "DELETE", GLOBEX + "?confirm=globex&grace=0s", "");
     nameIsFree();
-    Await.until("nothing is left in any group", PATIENCE, TenantsIT::remains);
+    Await.until("nothing is left in any group", PATIENCE, this::remains);
   }
 
   private JsonNode admin(int status, String method, String target, String body) throws IOException {
-    Response answer = cluster.admin().send(method, target, body);
-    assertThat(answer.status()).as("%s %s: %s", method, target, answer).isEqualTo(status);
-    return Json.parse(answer.text());
+    return cluster.admin().send(method, target, body).expect(status).json();
   }
 
   private KvApi create(String settings) throws IOException, InterruptedException {
@@ -105,27 +98,14 @@ final class TenantsIT {
     assertThat(written).isGreaterThanOrEqualTo(198);
     assertThat(last.text()).contains("\"storage_quota_exceeded\"");
     // Its group knows at once; what all have together is a second old.
-    Await.until(
-        "it is said that the quota is reached",
-        PATIENCE,
-        () -> {
-          JsonNode usage = usage();
-          boolean isSaid = usage.required("quota_state").asText().equals("exceeded");
-          return isSaid ? Optional.empty() : Optional.of(usage.toString());
-        });
+    Await.until("it is said that the quota is reached", this::usage, usage -> usage.required("quota_state").asText().equals("exceeded"));
 
     assertThat(status(globex, "k/1", 200)).isEmpty();
     assertThat(put(globex, "k/1", 1_000).status()).isEqualTo(200);
     assertThat(globex.scan("k/")).hasSize(written);
     Response deleted = globex.send("DELETE", "/v1/kv?prefix=k/&confirm=k/", NONE);
-    assertThat(Json.parse(deleted.text()).required("deleted").asInt()).isEqualTo(written);
-    Await.until(
-        "there is room again",
-        PATIENCE,
-        () -> {
-          Response again = put(globex, "again", 1_000);
-          return again.status() < 300 ? Optional.empty() : Optional.of(again.toString());
-        });
+    assertThat(deleted.json().required("deleted").asInt()).isEqualTo(written);
+    Await.until("there is room again", () -> put(globex, "again", 1_000), again -> again.status() < 300);
   }
 
   @Test
@@ -157,17 +137,7 @@ final class TenantsIT {
             .mapToLong(row -> row.getKey().length() + row.getValue().length())
             .sum();
     assertThat(rows).isNotEmpty();
-    Await.until(
-        "usage is that of a scan",
-        PATIENCE,
-        () -> {
-          JsonNode usage = usage();
-          boolean isIt =
-              usage.required("keys").asLong() == rows.size()
-                  && usage.required("bytes").asLong() == bytes
-                  && usage.required("complete").asBoolean();
-          return isIt ? Optional.empty() : Optional.of(usage + ", not " + bytes);
-        });
+    Await.until("usage is that of a scan", this::usage, usage -> usage.required("keys").asLong() == rows.size() && usage.required("bytes").asLong() == bytes && usage.required("complete").asBoolean());
   }
 
   @Test
@@ -190,13 +160,7 @@ final class TenantsIT {
         .hasMessageContaining("unauthenticated");
     admin(200, "POST", GLOBEX + ":undelete", "");
     // In all groups: a scan asks each.
-    Await.until(
-        "all is there again",
-        EVERYWHERE,
-        () -> {
-          Response page = globex.send("GET", "/v1/kv?prefix=k/&limit=1", NONE);
-          return page.status() == 200 ? Optional.empty() : Optional.of(page.toString());
-        });
+    Await.until("all is there again", EVERYWHERE, () -> globex.send("GET", "/v1/kv?prefix=k/&limit=1", NONE), page -> page.status() == 200);
     assertThat(globex.scan("k/")).hasSize(3_000);
 
     admin(200, "DELETE", GLOBEX + "?confirm=globex&grace=0s", "");
@@ -204,23 +168,17 @@ final class TenantsIT {
     KvApi namesake = create("");
     assertThat(namesake.scan("")).isEmpty();
     assertThat(namesake.page("/v1/leases").required("items")).isEmpty();
-    Await.until("nothing is left in any group", PATIENCE, TenantsIT::remains);
+    Await.until("nothing is left in any group", PATIENCE, this::remains);
   }
 
-  private static void nameIsFree() throws InterruptedException {
-    Await.until(
-        "its name is free",
-        PATIENCE,
-        () -> {
-          Response answer = cluster.admin().send("GET", GLOBEX, "");
-          return answer.status() == 404 ? Optional.empty() : Optional.of(answer.toString());
-        });
+  private void nameIsFree() throws InterruptedException {
+    Await.until("its name is free", () -> cluster.admin().send("GET", GLOBEX, ""), answer -> answer.status() == 404);
   }
 
   /**
    * Groups count the keys of all tenants: there must be none but those of the tenants that exist.
    */
-  private static Optional<String> remains() throws IOException {
+  private Optional<String> remains() throws IOException {
     long inGroups = 0;
     for (JsonNode group : cluster.admin().get("/admin/v1/groups").required("items")) {
       inGroups += group.required("keys").asLong();

@@ -2,6 +2,7 @@ package io.quorate.system.acceptance.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.AutoClose;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.system.harness.http.HttpConnection;
@@ -20,16 +21,11 @@ final class ConnectionIT {
   private static final String KEY = "/v1/kv/connection/a";
 
   private final DevCluster cluster;
-  private final HttpConnection connection;
+  @AutoClose private final HttpConnection connection;
 
   ConnectionIT(DevCluster cluster) {
     this.cluster = cluster;
     this.connection = HttpConnection.judged(cluster.url(), 10_000);
-  }
-
-  @AfterEach
-  void close() {
-    connection.close();
   }
 
   private String head(String requestLine, String... lines) throws IOException {

@@ -39,30 +39,22 @@ final class DirectIT {
   private static final int INCREMENTS = 400;
   private static final int KILLS = 2;
 
-  private static DevCluster cluster;
+  private final DevCluster cluster = SharedCluster.get();
 
-  @BeforeAll
-  static void useSharedCluster() {
-    cluster = SharedCluster.get();
-  }
-
-  private static QuorateClient signedIn(QuorateClient.Builder builder) throws IOException {
-    QuorateClient client = builder.timeout(Duration.ofSeconds(60)).build();
+  /** Returns a client that has received its first response from a node. */
+  private QuorateClient direct(URI url) throws InterruptedException {
+    QuorateClient client = QuorateClient.builder(url).direct().timeout(Duration.ofSeconds(60)).build();
     var unused = client.auth().login("default", "admin", cluster.password());
+    awaitDirectRead(client, bytes("direct/warm"));
     return client;
   }
 
-  /** A client that goes to nodes already. */
-  private static QuorateClient direct(URI url) throws IOException, InterruptedException {
-    QuorateClient client = signedIn(QuorateClient.builder(url).direct());
-    Await.until(
-        "a node's answer",
-        PATIENCE,
-        () -> {
-          var unused = client.kv().get("direct/warm");
-          return client.directAnswers() > 0 ? Optional.empty() : Optional.of("none yet");
+  private static void awaitDirectRead(QuorateClient client, byte[] key) throws InterruptedException {
+    Await.untilTrue("a response from a node", () -> {
+          long before = client.directAnswers();
+          var unused = client.kv().get(key);
+          return client.directAnswers() > before;
         });
-    return client;
   }
 
   private static byte[] bytes(String text) {
@@ -78,7 +70,7 @@ final class DirectIT {
   @Test
   void nodesAndGatewaysSayTheSame() throws Exception {
     try (QuorateClient direct = direct(cluster.url())) {
-      QuorateClient gateway = signedIn(QuorateClient.builder(cluster.url()));
+      QuorateClient gateway = cluster.client("default");
       long before = direct.directAnswers();
       everything(direct.kv(), "direct/a/");
       long answers = direct.directAnswers() - before;
@@ -150,7 +142,7 @@ final class DirectIT {
   void aWriteWhoseAnswerIsLostHappensOnceByBothWays() throws Exception {
     try (RelayedCluster relayed = new RelayedCluster(cluster.url());
         QuorateClient direct = direct(relayed.url())) {
-      Kv seen = signedIn(QuorateClient.builder(cluster.url())).kv();
+      Kv seen = cluster.client("default").kv();
       Losing losing = new Losing(relayed, direct, seen);
       var async = direct.async().kv();
       byte[] key = bytes("{direct}/lost");
@@ -182,22 +174,12 @@ final class DirectIT {
   private record Losing(RelayedCluster relayed, QuorateClient direct, Kv seen) {
     <T> T run(String what, byte[] key, Supplier<CompletableFuture<T>> call) throws Exception {
       // The first one after a cut finds out whom to ask.
-      Await.until(
-          what + ": a node's answer",
-          PATIENCE,
-          () -> {
-            long before = direct.directAnswers();
-            var unused = direct.kv().get(key);
-            return direct.directAnswers() > before ? Optional.empty() : Optional.of("none");
-          });
-      long answers = direct.directAnswers();
+      awaitDirectRead(direct, key);
+long answers = direct.directAnswers();
       long before = revision(key);
       relayed.swallowAnswers(true);
       CompletableFuture<T> pending = call.get();
-      Await.until(
-          what + " is applied",
-          PATIENCE,
-          () -> revision(key) == before ? Optional.of("not yet") : Optional.empty());
+      Await.untilTrue(what + " is applied", () -> revision(key) != before);
       relayed.cut();
       T result = pending.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
       assertThat(direct.directAnswers()).as(what + ": no node was heard").isEqualTo(answers);
@@ -221,21 +203,15 @@ final class DirectIT {
         lanes.add(count(direct, "direct/counter/" + i, INCREMENTS));
       }
       for (int kill = 0; kill < KILLS; kill++) {
-        Await.until(
-            "some increments",
-            PATIENCE,
-            () ->
-                direct.directAnswers() - before > 100
-                    ? Optional.empty()
-                    : Optional.of("only " + (direct.directAnswers() - before)));
-        String leader = cluster.admin().group("g" + (kill + 1)).leader();
+        Await.until("some increments", direct::directAnswers, answers -> answers - before > 100);
+String leader = cluster.admin().group("g" + (kill + 1)).leader();
         cluster.node(leader).kill();
         cluster.startAgain();
       }
       for (CompletableFuture<Void> lane : lanes) {
         lane.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
       }
-      Kv kv = signedIn(QuorateClient.builder(cluster.url())).kv();
+      Kv kv = cluster.client("default").kv();
       for (int i = 0; i < COUNTERS; i++) {
         assertThat(kv.get("direct/counter/" + i).orElseThrow().valueText())
             .isEqualTo(Integer.toString(INCREMENTS));

@@ -4,6 +4,7 @@ import static io.quorate.system.acceptance.api.ProblemAssertions.expectProblem;
 import static io.quorate.system.harness.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.AutoClose;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Cli;
@@ -34,7 +35,7 @@ final class HistoryIT {
   private static final byte[] NONE = {};
 
   private final DevCluster cluster;
-  private final KvApi http;
+  @AutoClose private final KvApi http;
   private String prefix = "";
   private String group = "";
 
@@ -52,11 +53,6 @@ final class HistoryIT {
     group = chosen.getValue();
   }
 
-  @AfterEach
-  void close() {
-    http.close();
-  }
-
   private Response compact(String body) throws IOException {
     return cluster.admin().send("POST", "/admin/v1/groups/" + group + "/compact", body);
   }
@@ -69,11 +65,6 @@ final class HistoryIT {
     return http.send("GET", Targets.kv(prefix + "a") + "?revision=" + revision, NONE);
   }
 
-  private static JsonNode ok(Response answer) {
-    assertThat(answer.status()).as("%s", answer).isEqualTo(200);
-    return Json.parse(answer.text());
-  }
-
   @Test
   void whatIsBelowACompactionIsGoneAndWhatIsAtItIsNot() throws IOException {
     long first = http.put(prefix + "a", "one");
@@ -81,7 +72,7 @@ final class HistoryIT {
     long last = http.put(prefix + "b", "other");
     assertThat(at(first).text()).isEqualTo("one");
 
-    JsonNode done = ok(compact(second));
+    JsonNode done = compact(second).expect(200).json();
     assertThat(done.required("group_id").asText()).isEqualTo(group);
     assertThat(done.required("compact_revision").asLong()).isEqualTo(second);
     assertThat(done.required("revision").asLong()).isGreaterThanOrEqualTo(last);
@@ -89,7 +80,7 @@ final class HistoryIT {
     String detail = expectProblem(at(first), 410, "revision_compacted");
     assertThat(detail).contains(Long.toString(second));
     assertThat(at(second).text()).isEqualTo("two");
-    assertThat(ok(compact(first)).required("compact_revision").asLong()).isEqualTo(second);
+    assertThat(compact(first).expect(200).json().required("compact_revision").asLong()).isEqualTo(second);
   }
 
   @Test
@@ -101,7 +92,7 @@ final class HistoryIT {
     String token = http.page(scan).required("next_page_token").asText();
     long present = http.put(prefix + "a", "three");
 
-    assertThat(ok(compact("{}")).required("compact_revision").asLong())
+    assertThat(compact("{}").expect(200).json().required("compact_revision").asLong())
         .isGreaterThanOrEqualTo(present);
     expectProblem(at(past), 410, "revision_compacted");
     expectProblem(
@@ -117,27 +108,15 @@ final class HistoryIT {
     http.put(prefix + "a", "one");
     http.put(prefix + "b", "two");
     String then = "/v1/kv?before=1s&prefix=" + Targets.percentEncode(prefix);
-    Await.until(
-        "the group knows its revision of a second ago",
-        Duration.ofSeconds(60),
-        () -> {
-          Response page = http.send("GET", then, NONE);
-          return page.status() == 200 && Json.parse(page.text()).required("items").size() == 2
-              ? Optional.empty()
-              : Optional.of(page.toString());
-        });
+    Await.until("the group knows its revision of a second ago", Duration.ofSeconds(60), () -> http.send("GET", then, NONE), page -> page.status() == 200 && page.json().required("items").size() == 2);
     long seenNanos = System.nanoTime();
     http.put(prefix + "a", "changed");
     http.put(prefix + "c", "new");
     assertThat(http.send("DELETE", Targets.kv(prefix + "b"), NONE).status()).isEqualTo(204);
 
     long agoMs = 1_000 + (System.nanoTime() - seenNanos) / 1_000_000;
-    Command.Ended reverted =
-        Cli.runInProcess(
-            new Cli(cluster, cluster.session()).environment(),
-            new byte[0],
-            List.of("kv", "revert", "--prefix", prefix, "--before", agoMs + "ms", "--yes"));
-    assertThat(reverted.orFail().out())
+    Command.Ended reverted = new Cli(cluster, cluster.session()).runInProcess("kv", "revert", "--prefix", prefix, "--before", agoMs + "ms", "--yes");
+assertThat(reverted.orFail().out())
         .contains("2 restored, 1 deleted that were created since, 0 left alone; as of ");
     assertThat(http.scan(prefix)).isEqualTo(Map.of(prefix + "a", "one", prefix + "b", "two"));
   }
@@ -151,17 +130,10 @@ final class HistoryIT {
   @Test
   void aTenantCanHaveLessHistoryThanTheCluster() throws Exception {
     long past = http.put(prefix + "a", "one");
-    assertThat(ok(window("\"10s\"")).required("history_window").asText()).isEqualTo("10s");
+    assertThat(window("\"10s\"").expect(200).json().required("history_window").asText()).isEqualTo("10s");
     try {
-      Await.until(
-          "the window is known",
-          PATIENCE,
-          () -> {
-            JsonNode tenant = cluster.admin().get("/admin/v1/tenants/default");
-            String shown = tenant.path("history_window").asText("");
-            return shown.equals("10s") ? Optional.empty() : Optional.of(tenant.toString());
-          });
-      // A little more than the window: replicas look at the time every ten seconds.
+      Await.until("the window is known", () -> cluster.admin().get("/admin/v1/tenants/default"), tenant -> tenant.path("history_window").asText().equals("10s"));
+// A little more than the window: replicas look at the time every ten seconds.
       Await.until(
           "the past is closed",
           PATIENCE,
@@ -173,15 +145,9 @@ final class HistoryIT {
           });
       expectProblem(at(past), 410, "revision_compacted");
     } finally {
-      ok(window("null"));
+      window("null").expect(200);
     }
-    Await.until(
-        "what is still there can be read again",
-        PATIENCE,
-        () -> {
-          Response again = at(past);
-          return again.status() == 200 ? Optional.empty() : Optional.of(again.toString());
-        });
+    Await.until("what is still there can be read again", () -> at(past), again -> again.status() == 200);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.quorate.system.acceptance.api;
 import static io.quorate.system.acceptance.api.ProblemAssertions.expectProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.AutoClose;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.SharedCluster;
@@ -24,16 +25,11 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class HttpContractIT {
   private static final byte[] NONE = {};
 
-  private final KvApi http;
+  @AutoClose private final KvApi http;
   private final String prefix = "/v1/kv/contract/" + UUID.randomUUID() + "/";
 
   HttpContractIT(DevCluster cluster) {
     http = new KvApi(cluster);
-  }
-
-  @AfterEach
-  void close() {
-    http.close();
   }
 
   private static byte[] utf8(String text) {
@@ -125,7 +121,7 @@ final class HttpContractIT {
     String key = prefix + "c";
     Response refused = http.send("PUT", key, utf8("v"), "If-Match", "\"1\"");
     expectProblem(refused, 412, "precondition_failed");
-    assertThat(Json.parse(refused.text()).required("current_revision").asLong()).isZero();
+    assertThat(refused.json().required("current_revision").asLong()).isZero();
     expectProblem(http.send("PUT", key, utf8("v"), "If-Match", "*"), 412, "precondition_failed");
 
     Response created = http.send("PUT", key, utf8("v"), "If-None-Match", "*");
@@ -133,7 +129,7 @@ final class HttpContractIT {
     String etag = created.header("etag").orElseThrow();
     Response again = http.send("PUT", key, utf8("w"), "If-None-Match", "*");
     expectProblem(again, 412, "precondition_failed");
-    assertThat(Json.parse(again.text()).required("current_revision").asLong())
+    assertThat(again.json().required("current_revision").asLong())
         .isEqualTo(created.etagRevision());
 
     expectProblem(

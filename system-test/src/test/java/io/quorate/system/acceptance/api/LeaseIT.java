@@ -4,6 +4,7 @@ import static io.quorate.system.acceptance.api.ProblemAssertions.expectProblem;
 import static io.quorate.system.harness.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.AutoClose;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
@@ -28,18 +29,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class LeaseIT {
   private static final byte[] NONE = {};
 
-  private final KvApi http;
+  @AutoClose private final KvApi http;
 
   /** Keys without tags: they are of many shards, and of all groups. */
   private final String prefix = "lease-" + UUID.randomUUID() + "-";
 
   LeaseIT(DevCluster cluster) {
     http = new KvApi(cluster);
-  }
-
-  @AfterEach
-  void close() {
-    http.close();
   }
 
   private Response put(String key, String query) throws IOException {
@@ -52,19 +48,11 @@ final class LeaseIT {
 
   /** Single quotes stand for double ones, {@code @} for the prefix. */
   private Response post(String path, String body, String... headers) throws IOException {
-    List<String> all = new ArrayList<>(List.of("Content-Type", "application/json"));
-    all.addAll(List.of(headers));
-    return http.send(
-        "POST",
-        path,
-        body.replace('\'', '"').replace("@", prefix).getBytes(StandardCharsets.UTF_8),
-        all.toArray(String[]::new));
+    return http.postJson(path, body.replace('\'', '"').replace("@", prefix), headers);
   }
 
   private String granted(String body) throws IOException {
-    Response answer = post("/v1/leases", body);
-    assertThat(answer.status()).as("%s", answer).isEqualTo(201);
-    return Json.parse(answer.text()).required("id").textValue();
+    return post("/v1/leases", body).expect(201).json().required("id").textValue();
   }
 
   private Response lease(String method, String id) throws IOException {
@@ -72,10 +60,7 @@ final class LeaseIT {
   }
 
   private void awaitGone(String key) throws InterruptedException {
-    Await.until(
-        "the end of " + key,
-        PATIENCE,
-        () -> get(key).status() == 404 ? Optional.empty() : Optional.of("it is there"));
+    Await.untilTrue("the end of " + key, () -> get(key).status() == 404);
   }
 
   @Test
@@ -151,7 +136,7 @@ final class LeaseIT {
 
     Response kept = lease("PUT", id);
     assertThat(kept.status()).isEqualTo(200);
-    assertThat(Json.parse(kept.text()).required("ttl_ms").asLong()).isEqualTo(3_600_000);
+    assertThat(kept.json().required("ttl_ms").asLong()).isEqualTo(3_600_000);
     assertThat(lease("DELETE", id).status()).isEqualTo(204);
     for (int i = 1; i < 8; i++) {
       assertThat(get("e" + i).status()).as("e%d", i).isEqualTo(404);
@@ -162,15 +147,7 @@ final class LeaseIT {
   }
 
   private List<String> listed() throws IOException {
-    List<String> ids = new ArrayList<>();
-    String token = "";
-    do {
-      JsonNode page = http.page("/v1/leases?limit=2" + token);
-      page.required("items").forEach(lease -> ids.add(lease.required("id").textValue()));
-      token =
-          page.has("next_page_token") ? "&page_token=" + page.get("next_page_token").asText() : "";
-    } while (!token.isEmpty());
-    return ids;
+    return http.items("/v1/leases?limit=2").stream().map(l -> l.required("id").textValue()).toList();
   }
 
   @Test
@@ -183,10 +160,7 @@ final class LeaseIT {
       awaitGone("f" + i);
     }
     expectProblem(lease("PUT", id), 404, "lease_not_found");
-    Await.until(
-        "the end of the lease in all groups",
-        PATIENCE,
-        () -> listed().contains(id) ? Optional.of("it is listed") : Optional.empty());
+    Await.untilTrue("the end of the lease in all groups", () -> !listed().contains(id));
   }
 
   @Test
@@ -206,7 +180,7 @@ final class LeaseIT {
     Response again = post("/v1/leases", "{'ttl':'1h'}", "Idempotency-Key", key);
     assertThat(again.status()).isEqualTo(201);
     assertThat(again.text()).isEqualTo(first.text());
-    String id = Json.parse(first.text()).required("id").textValue();
+    String id = first.json().required("id").textValue();
     assertThat(lease("DELETE", id).status()).isEqualTo(204);
   }
 
@@ -229,14 +203,12 @@ final class LeaseIT {
   void batchesAndTransactionsWriteKeysThatEnd() throws IOException {
     String id = granted("{'ttl':'1h'}");
     JsonNode results =
-        Json.parse(
-                post(
+        post(
                         "/v1/batch",
                         "{'operations':[{'put':{'key':'@h','value':'1','ttl':'1h'}},"
                             + "{'put':{'key':'@i','value':'1','lease':'"
                             + id
-                            + "'}},{'put':{'key':'@j','value':'1','lease':'12345'}}]}")
-                    .text())
+                            + "'}},{'put':{'key':'@j','value':'1','lease':'12345'}}]}").json()
             .required("results");
     assertThat(results.get(0).required("status").asInt()).isEqualTo(201);
     assertThat(results.get(1).required("status").asInt()).isEqualTo(201);
@@ -245,14 +217,12 @@ final class LeaseIT {
     assertThat(get("i").header("quorate-lease")).contains(id);
 
     JsonNode got =
-        Json.parse(
-                post(
+        post(
                         "/v1/txn",
                         "{'compare':[{'key':'@{t}','exists':false}],'success':["
                             + "{'put':{'key':'@{t}','value':'1','ttl':90,'lease':'"
                             + id
-                            + "'}},{'get':{'key':'@{t}'}}]}")
-                    .text())
+                            + "'}},{'get':{'key':'@{t}'}}]}").json()
             .required("results")
             .get(1)
             .required("get");

@@ -32,10 +32,7 @@ final class PastReadsIT {
       long pausedMs = count(cluster, 12_000);
       cluster.node(first).resume();
       long resumedMs = count(cluster, 7_000);
-      Await.until(
-          first + " leads again",
-          Await.PATIENCE,
-          () -> cluster.admin().transferLeader("g1", first) ? Optional.empty() : Optional.of("no"));
+      Await.untilTrue(first + " leads again", () -> cluster.admin().transferLeader("g1", first));
       assertExact(cluster, resumedMs - 6_000);
       assertExact(cluster, pausedMs - 6_000);
 

@@ -15,7 +15,7 @@ final class ProblemAssertions {
     assertThat(answer.status()).as("%s", answer).isEqualTo(status);
     assertThat(answer.header("content-type"))
         .hasValueSatisfying(type -> assertThat(type).startsWith("application/problem+json"));
-    JsonNode problem = Json.parse(answer.text());
+    JsonNode problem = answer.json();
     assertThat(problem.required("code").asText()).isEqualTo(code);
     assertThat(problem.required("status").asInt()).isEqualTo(status);
     assertThat(problem.required("type").asText()).isEqualTo("https://quorate.dev/problems/" + code);

@@ -3,8 +3,8 @@ package io.quorate.system.acceptance.api;
 import static io.quorate.system.acceptance.api.ProblemAssertions.expectProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.AutoClose;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
@@ -21,7 +21,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
@@ -42,17 +41,12 @@ final class ScanIT {
   private static final byte[] NONE = {};
 
   private final DevCluster cluster;
-  private final KvApi http;
+  @AutoClose private final KvApi http;
   private final String prefix = "scan/" + UUID.randomUUID() + "/";
 
   ScanIT(DevCluster cluster) {
     this.cluster = cluster;
     this.http = new KvApi(cluster);
-  }
-
-  @AfterEach
-  void close() {
-    http.close();
   }
 
   private Map<String, String> fill(int count) throws IOException {
@@ -64,74 +58,29 @@ final class ScanIT {
     return rows;
   }
 
-  private List<JsonNode> pages(String parameters) throws IOException {
-    List<JsonNode> pages = new ArrayList<>();
-    String token = "";
-    do {
-      String target = "/v1/kv?" + parameters;
-      JsonNode page =
-          http.page(
-              token.isEmpty() ? target : target + "&page_token=" + Targets.percentEncode(token));
-      pages.add(page);
-      token = page.path("next_page_token").asText("");
-    } while (!token.isEmpty());
-    return pages;
-  }
-
-  private static List<String> keys(List<JsonNode> pages) {
-    List<String> keys = new ArrayList<>();
-    for (JsonNode page : pages) {
-      page.required("items").forEach(item -> keys.add(item.required("key").textValue()));
-    }
-    return keys;
+  private List<String> keys(String query) throws IOException {
+    return http.items("/v1/kv?" + query).stream().map(i -> i.required("key").textValue()).toList();
   }
 
   @Test
   void pagesAreOfOneRevisionWhileOthersWrite() throws Exception {
     Map<String, String> rows = fill(KEYS);
-    AtomicBoolean isStopped = new AtomicBoolean();
-    AtomicLong written = new AtomicLong();
-    List<Throwable> errors = Collections.synchronizedList(new ArrayList<>());
-    Thread writer =
-        new Thread(
-            () -> {
-              try (KvApi other = new KvApi(cluster)) {
-                for (int i = 0; !isStopped.get(); i++) {
-                  other.put(
-                      prefix + String.format(Locale.ROOT, "%05d", i * 7 % KEYS), "changed " + i);
-                  other.put(prefix + String.format(Locale.ROOT, "%05d+new", i * 11 % KEYS), "new");
-                  written.addAndGet(2);
-                }
-              } catch (Throwable e) {
-                errors.add(e);
-              }
-            });
-    JsonNode first = http.page("/v1/kv?prefix=" + prefix + "&limit=50");
+    String scan = "/v1/kv?limit=50&prefix=" + prefix;
+    JsonNode first = http.page(scan);
     Map<String, String> seen = new TreeMap<>();
     collect(first, seen);
-    writer.start();
-    try {
-      Await.until(
-          "200 writes",
-          Await.PATIENCE,
-          () ->
-              written.get() >= 200 || !errors.isEmpty()
-                  ? Optional.empty()
-                  : Optional.of("only " + written));
-      String token = first.required("next_page_token").asText();
-      while (!token.isEmpty()) {
-        JsonNode page =
-            http.page(
-                "/v1/kv?prefix=" + prefix + "&limit=50&page_token=" + Targets.percentEncode(token));
-        assertThat(page.required("revisions")).isEqualTo(first.required("revisions"));
-        collect(page, seen);
-        token = page.path("next_page_token").asText("");
-      }
-    } finally {
-      isStopped.set(true);
-      writer.join();
+
+    JsonNode page = first;
+    for (int i = 0; page.has("next_page_token"); i++) {
+      // Both keys belong to a page that has not been read yet.
+      String ahead = prefix + String.format(Locale.ROOT, "%05d", Math.min(i * 70 + 60, KEYS - 1));
+      http.put(ahead, "changed");
+      http.put(ahead + "+new", "new");
+      page = http.page(scan + "&page_token=" + Targets.percentEncode(page.get("next_page_token").asText()));
+      assertThat(page.required("revisions")).isEqualTo(first.required("revisions"));
+      collect(page, seen);
     }
-    assertThat(errors).isEmpty();
+
     assertThat(seen).isEqualTo(rows);
   }
 
@@ -158,13 +107,11 @@ final class ScanIT {
     new Thread(writer).start();
     try {
       for (int scan = 0; scan < 100; scan++) {
-        List<JsonNode> pages = pages("consistency=snapshot&limit=9&prefix=" + prefix);
-        Map<String, String> rows = new TreeMap<>();
-        pages.forEach(page -> collect(page, rows));
-        List<Long> counts = rows.values().stream().map(Long::valueOf).toList();
-        assertThat(counts).hasSameSizeAs(keys).isSortedAccordingTo(Comparator.reverseOrder());
+        List<Long> counts = http.items("/v1/kv?consistency=snapshot&limit=9&prefix=" + prefix).stream().map(item -> Long.valueOf(item.required("value").textValue())).toList();
+
+assertThat(counts).hasSameSizeAs(keys).isSortedAccordingTo(Comparator.reverseOrder());
         assertThat(counts.get(0) - counts.get(keys.size() - 1)).isLessThanOrEqualTo(1);
-        assertThat(pages.get(0).has("as_of")).isTrue();
+        
       }
     } finally {
       isStopped.set(true);
@@ -180,13 +127,10 @@ final class ScanIT {
     String token = Targets.percentEncode(http.page(scan).required("next_page_token").asText());
 
     Response lines = http.send("GET", snapshot, NONE, "Accept", "application/x-ndjson");
-    Command.Ended exported =
-        Cli.runInProcess(
-            new Cli(cluster, cluster.session()).environment(),
-            NONE,
-            List.of("kv", "export", "--prefix", prefix, "--consistency", "snapshot"));
+    Command.Ended exported = new Cli(cluster, cluster.session()).runInProcess("kv", "export", "--prefix", prefix, "--consistency", "snapshot");
 
-    assertThat(lines.header("Quorate-As-Of")).isNotNull();
+assertThat(http.page(snapshot).has("as_of")).isTrue();
+assertThat(lines.header("Quorate-As-Of")).isPresent();
     assertThat(exported.orFail().out().lines()).hasSize(3);
     expectProblem(
         http.send("GET", snapshot + "&page_token=" + token, NONE), 400, "page_token_invalid");
@@ -204,19 +148,19 @@ final class ScanIT {
   @Test
   void keysAscendOverAllShardsAndDescendInReverse() throws IOException {
     List<String> expected = new ArrayList<>(fill(700).keySet());
-    assertThat(keys(pages("prefix=" + prefix + "&limit=64"))).isEqualTo(expected);
-    assertThat(keys(pages("prefix=" + prefix + "&limit=10000&keys_only=true"))).isEqualTo(expected);
+    assertThat(keys("prefix=" + prefix + "&limit=64")).isEqualTo(expected);
+    assertThat(keys("prefix=" + prefix + "&limit=10000&keys_only=true")).isEqualTo(expected);
     Collections.reverse(expected);
-    assertThat(keys(pages("prefix=" + prefix + "&limit=64&reverse=true"))).isEqualTo(expected);
+    assertThat(keys("prefix=" + prefix + "&limit=64&reverse=true")).isEqualTo(expected);
   }
 
   @Test
   void rangesIncludeTheirStartAndExcludeTheirEnd() throws IOException {
     fill(20);
     String range = "start=" + prefix + "00005&end=" + prefix + "00009";
-    assertThat(keys(pages(range)))
+    assertThat(keys(range))
         .containsExactly(prefix + "00005", prefix + "00006", prefix + "00007", prefix + "00008");
-    JsonNode keysOnly = pages(range + "&keys_only=true").get(0).required("items").get(0);
+    JsonNode keysOnly = http.items("/v1/kv?keys_only=true&" + range).get(0);
     assertThat(keysOnly.has("value")).isFalse();
     assertThat(keysOnly.required("mod_revision").asLong()).isPositive();
     assertThat(keysOnly.required("version").asLong()).isEqualTo(1);
@@ -266,7 +210,7 @@ final class ScanIT {
     assertThat(unconfirmed.text()).contains("confirmation_needed");
     Response deleted = http.send("DELETE", "/v1/kv?prefix=" + prefix + "&confirm=" + prefix, NONE);
     assertThat(deleted.status()).as("%s", deleted).isEqualTo(200);
-    assertThat(Json.parse(deleted.text()).required("deleted").asInt()).isEqualTo(300);
+    assertThat(deleted.json().required("deleted").asInt()).isEqualTo(300);
     assertThat(http.scan(prefix)).isEmpty();
   }
 
@@ -294,7 +238,7 @@ final class ScanIT {
             "Content-Type",
             "application/json");
     assertThat(answer.status()).as("%s", answer).isEqualTo(200);
-    JsonNode results = Json.parse(answer.text()).required("results");
+    JsonNode results = answer.json().required("results");
     List<Integer> statuses = new ArrayList<>();
     results.forEach(result -> statuses.add(result.required("status").asInt()));
     // The get and the delete of one key are concurrent, so the get may find it or not.

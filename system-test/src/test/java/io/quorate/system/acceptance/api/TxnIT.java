@@ -3,6 +3,7 @@ package io.quorate.system.acceptance.api;
 import static io.quorate.system.acceptance.api.ProblemAssertions.expectProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.AutoClose;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class TxnIT {
   private static final byte[] NONE = {};
 
-  private final KvApi http;
+  @AutoClose private final KvApi http;
 
   /** Keys with one tag are of one shard. */
   private final String tag = "{txn-" + UUID.randomUUID() + "}";
@@ -36,27 +37,17 @@ final class TxnIT {
     http = new KvApi(cluster);
   }
 
-  @AfterEach
-  void close() {
-    http.close();
-  }
-
   /** Single quotes stand for double ones, {@code @} for the tag. */
   private Response txn(String body) throws IOException {
     return post("/v1/txn", body);
   }
 
   private Response post(String path, String body, String... headers) throws IOException {
-    byte[] json = body.replace('\'', '"').replace("@", tag).getBytes(StandardCharsets.UTF_8);
-    List<String> all = new ArrayList<>(List.of("Content-Type", "application/json"));
-    all.addAll(List.of(headers));
-    return http.send("POST", path, json, all.toArray(String[]::new));
+    return http.postJson(path, body.replace('\'', '"').replace("@", tag), headers);
   }
 
   private JsonNode committed(String body) throws IOException {
-    Response answer = txn(body);
-    assertThat(answer.status()).as("%s", answer).isEqualTo(200);
-    return Json.parse(answer.text());
+    return txn(body).expect(200).json();
   }
 
   private Response key(String method, String name, String query, String body, String... headers)
@@ -186,7 +177,7 @@ final class TxnIT {
         .isEqualTo(200);
     Response stale = key("POST", "log", "?op=append", ".", "If-Match", tagOfSecond);
     expectProblem(stale, 412, "precondition_failed");
-    assertThat(Json.parse(stale.text()).required("current_revision").asLong())
+    assertThat(stale.json().required("current_revision").asLong())
         .isGreaterThan(second.etagRevision());
     assertThat(key("GET", "log", "", "").text()).isEqualTo("one,two.");
   }
@@ -228,7 +219,7 @@ final class TxnIT {
             + "{'put':{'key':'@c','value':'1','if_absent':true}}]}";
     for (int i = 0; i < 2; i++) {
       Response answer = post("/v1/batch", body, "Idempotency-Key", id);
-      for (JsonNode result : Json.parse(answer.text()).required("results")) {
+      for (JsonNode result : answer.json().required("results")) {
         assertThat(result.required("status").asInt()).as("attempt %d", i).isEqualTo(201);
       }
     }

@@ -50,7 +50,7 @@ final class FencedLog {
               "Idempotency-Key",
               id);
       if (answer.status() == 200) {
-        return Json.parse(answer.text()).required("succeeded").asBoolean();
+        return answer.json().required("succeeded").asBoolean();
       }
     }
     throw new IOException("a transaction was answered " + answer);

@@ -24,7 +24,7 @@ final class HttpLockClient implements LockClient {
     if (answer.status() != 200) {
       return Optional.empty();
     }
-    JsonNode taken = Json.parse(answer.text());
+    JsonNode taken = answer.json();
     String lease = taken.required("lease").textValue();
     return Optional.of(
         new HeldLock(

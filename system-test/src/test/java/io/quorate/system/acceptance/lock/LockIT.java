@@ -51,8 +51,7 @@ final class LockIT {
 
   LockIT(DevCluster cluster) {
     this.cluster = cluster;
-    client = QuorateClient.builder(cluster.url()).build();
-    client.auth().login("default", "admin", cluster.password());
+    client = cluster.client("default");
   }
 
   @AfterEach
@@ -61,13 +60,7 @@ final class LockIT {
   }
 
   private void awaitQueue(int places) throws InterruptedException {
-    Await.until(
-        "a queue of " + places,
-        PATIENCE,
-        () -> {
-          List<LockHolder> queue = client.locks().queue(lock);
-          return queue.size() == places ? Optional.empty() : Optional.of(queue.toString());
-        });
+    Await.until("a queue of " + places, () -> client.locks().queue(lock), queue -> queue.size() == places);
   }
 
   private static <T> T result(Future<T> future) throws Exception {
@@ -173,12 +166,8 @@ final class LockIT {
   private int transferLeaders(CountDownLatch isOver) throws Exception {
     int done = 0;
     AdminApi admin = cluster.admin();
-    List<String> groups =
-        admin.groups().stream()
-            .map(AdminApi.Group::groupId)
-            .filter(group -> !group.equals("meta"))
-            .toList();
-    for (int i = 0; !isOver.await(1, TimeUnit.SECONDS); i++) {
+    List<String> groups = admin.dataGroups().stream().map(AdminApi.Group::groupId).toList();
+for (int i = 0; !isOver.await(1, TimeUnit.SECONDS); i++) {
       String target = cluster.nodeIds().get(done % cluster.nodeIds().size());
       done += admin.transferLeader(groups.get(i % groups.size()), target) ? 1 : 0;
     }
@@ -307,21 +296,10 @@ final class LockIT {
       Leadership one = campaign("one");
       assertThat(heard(observed)).isEqualTo(one.fencingToken() + " one");
       Future<Leadership> next = threads.submit(() -> campaign("two"));
-      Await.until(
-          "a second candidate",
-          PATIENCE,
-          () ->
-              client
-                          .kv()
-                          .scan(
-                              ScanRequest.prefix(
-                                  ("elections/{" + lock + "}/").getBytes(StandardCharsets.UTF_8)))
-                          .stream()
-                          .count()
-                      == 2
-                  ? Optional.empty()
-                  : Optional.of("one"));
-      one.proclaim("uno".getBytes(StandardCharsets.UTF_8));
+      byte[] candidates = ("elections/{" + lock + "}/").getBytes(StandardCharsets.UTF_8);
+      Await.untilTrue("a second candidate", () -> client.kv().scan(ScanRequest.prefix(candidates)).stream().count() == 2);
+
+one.proclaim("uno".getBytes(StandardCharsets.UTF_8));
       assertThat(heard(observed)).isEqualTo(one.fencingToken() + " uno");
       one.close();
       Leadership two = result(next);

@@ -185,13 +185,7 @@ final class AlertsIT {
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("log").toFile())
             .start();
-    Await.until(
-        "Prometheus reads all processes",
-        PATIENCE,
-        () -> {
-          JsonNode up = get("/api/v1/query?query=sum(up)").at("/data/result/0/value/1");
-          return up.asText().equals("4") ? Optional.empty() : Optional.of("up: " + up);
-        });
+    Await.until("Prometheus reads all processes", () -> get("/api/v1/query?query=sum(up)").at("/data/result/0/value/1"), up -> up.asText().equals("4"));
     return server;
   }
 }

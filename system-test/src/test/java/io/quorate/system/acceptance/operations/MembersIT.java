@@ -58,7 +58,7 @@ final class MembersIT {
     ended.set(true);
     int count = writes.get();
     assertThat(count).isPositive();
-    assertThat(client().kv().get("members/" + (count - 1))).isPresent();
+    assertThat(cluster.client("default").kv().get("members/" + (count - 1))).isPresent();
 
     cluster.startAgain();
     String one = "/admin/v1/groups/g1/members/" + killed;
@@ -80,18 +80,8 @@ final class MembersIT {
     assertThat(cancelled.required("state").asText()).isEqualTo("ok");
   }
 
-  private static QuorateClient client() {
-    QuorateClient client =
-        QuorateClient.builder(cluster.url())
-            .tokens(TokenStore.inMemory())
-            .timeout(Duration.ofMinutes(2))
-            .build();
-    var unused = client.auth().login("default", "admin", cluster.password());
-    return client;
-  }
-
   private static int write(AtomicBoolean ended) {
-    QuorateClient client = client();
+    QuorateClient client = cluster.client("default");
     int count = 0;
     while (!ended.get()) {
       var unused = client.kv().put("members/" + count++, new byte[100]);
@@ -100,9 +90,7 @@ final class MembersIT {
   }
 
   private static void quorate(String... arguments) throws IOException {
-    Cli staff = new Cli(cluster, cluster.signIn("system"));
-    var unused =
-        Cli.runInProcess(staff.environment(), new byte[0], Arrays.asList(arguments)).orFail();
+    new Cli(cluster, cluster.signIn("system")).runInProcess(arguments).orFail();
   }
 
   private static List<String> membersOf(String group) throws IOException {
@@ -118,8 +106,6 @@ final class MembersIT {
 
   private static JsonNode answer(String method, String target, String body, int status)
       throws IOException {
-    Response answer = cluster.admin().send(method, target, body);
-    assertThat(answer.status()).as(target + ": " + answer).isEqualTo(status);
-    return Json.parse(answer.text());
+    return cluster.admin().send(method, target, body).expect(status).json();
   }
 }

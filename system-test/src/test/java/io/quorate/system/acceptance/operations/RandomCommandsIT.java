@@ -102,7 +102,7 @@ final class RandomCommandsIT {
           default -> admin.send("POST", member + ":replace", "{}");
         };
     if (response.status() == 200) {
-      accepted(Json.parse(response.text()));
+      accepted(response.json());
     } else {
       assertThat(response.status()).as(response.toString()).isIn(404, 409, 503);
     }

@@ -48,14 +48,7 @@ final class ReturningNodeIT {
       cluster.awaitServingWithout("n2");
       cluster.startAgain();
 
-      Await.until(
-          "n2 leads a group",
-          Duration.ofMinutes(7),
-          () -> {
-            List<String> leaders =
-                cluster.admin().groups().stream().map(AdminApi.Group::leader).toList();
-            return leaders.contains("n2") ? Optional.empty() : Optional.of("leaders " + leaders);
-          });
+      Await.until("n2 leads a group", Duration.ofMinutes(7), () -> cluster.admin().groups().stream().map(AdminApi.Group::leader).toList(), leaders -> leaders.contains("n2"));
     }
   }
 }

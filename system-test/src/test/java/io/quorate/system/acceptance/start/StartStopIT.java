@@ -2,6 +2,7 @@ package io.quorate.system.acceptance.start;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
@@ -72,14 +73,9 @@ final class StartStopIT {
     for (String nodeId : cluster.nodeIds()) {
       cluster.node(nodeId).restart();
     }
-    Await.until(
-        "n1 opens its replicas",
-        Duration.ofSeconds(60),
-        () ->
-            Files.readString(cluster.node("n1").log()).indexOf("replica opened", before) > 0
-                ? Optional.empty()
-                : Optional.of("none yet"));
-    for (String nodeId : cluster.nodeIds()) {
+    Path log = cluster.node("n1").log();
+Await.untilTrue("n1 opens its replicas", () -> Files.readString(log).indexOf("replica opened", before) > 0);
+for (String nodeId : cluster.nodeIds()) {
       cluster.node(nodeId).terminate();
       assertThat(Files.readString(cluster.node(nodeId).log()))
           .doesNotContain("SIGSEGV")

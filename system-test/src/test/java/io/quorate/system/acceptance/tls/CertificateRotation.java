@@ -85,21 +85,12 @@ final class CertificateRotation {
     }
     issue(authority, CertificateKind.CLIENT, "client");
     for (Map.Entry<String, Port> port : ports.entrySet()) {
-      Await.until(
-          port.getKey() + " shows its new certificate",
-          PATIENCE,
-          () ->
-              port.getValue().issuer(newClient).equals(oldIssuer)
-                  ? Optional.of("still the old one")
-                  : Optional.empty());
+      Await.untilTrue(port.getKey() + " shows its new certificate", () -> !port.getValue().issuer(newClient).equals(oldIssuer));
     }
 
     authority.retire();
     for (String node : cluster.nodeIds()) {
-      Await.until(
-          node + " sends away who the old authority signed",
-          PATIENCE,
-          () -> isLetIn(ports.get(node), oldClient) ? Optional.of("let in") : Optional.empty());
+      Await.untilTrue(node + " sends away who the old authority signed", () -> !isLetIn(ports.get(node), oldClient));
     }
   }
 
@@ -143,8 +134,7 @@ final class CertificateRotation {
 
   private static void awaitAnswer(String what, Port port, SSLContext client)
       throws InterruptedException {
-    Await.until(
-        what, PATIENCE, () -> isLetIn(port, client) ? Optional.empty() : Optional.of("sent away"));
+    Await.untilTrue(what, () -> isLetIn(port, client));
   }
 
   /** A node answers this request with a refusal, but it does answer. */

@@ -54,10 +54,7 @@ final class KeyRotation {
         admin("POST", "/admin/v1/signing-keys:rotate", "{\"publish_for\":\"3s\"}", 201)
             .required("key_id")
             .asText();
-    Await.until(
-        "the new key signs",
-        PATIENCE,
-        () -> keyOf(newToken()).equals(next) ? Optional.empty() : Optional.of("not yet"));
+    Await.untilTrue("the new key signs", () -> keyOf(newToken()).equals(next));
     assertThat(keys()).hasSize(before + 1);
   }
 
@@ -69,13 +66,7 @@ final class KeyRotation {
     String idBefore = keys().get(0).required("master_key").asText();
     replace(file, old + "\n" + next);
     replace(file, next + "\n" + old);
-    Await.until(
-        "the signing key is encrypted anew",
-        PATIENCE,
-        () ->
-            keys().get(0).required("master_key").asText().equals(idBefore)
-                ? Optional.of("still the old master key")
-                : Optional.empty());
+    Await.untilTrue("the signing key is encrypted anew", () -> !keys().get(0).required("master_key").asText().equals(idBefore));
     replace(file, next);
   }
 
@@ -111,7 +102,7 @@ final class KeyRotation {
               "Content-Type",
               "application/json");
       assertThat(answer.status()).as(answer.toString()).isEqualTo(status);
-      return Json.parse(answer.text());
+      return answer.json();
     }
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.system.fault.damage;
 
 import static io.quorate.system.harness.Await.PATIENCE;
 
+import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
@@ -51,10 +52,6 @@ final class DamagedNode {
     process.restart();
   }
 
-  boolean isRunning() {
-    return process.isAlive();
-  }
-
   /** What it logged since it was started last. */
   String logged() throws IOException {
     byte[] log = Files.readAllBytes(process.log());
@@ -70,18 +67,7 @@ final class DamagedNode {
 
   /** Makes it answer for every group, so that what is read comes from its files. */
   void leadEverything() throws InterruptedException, IOException {
-    for (AdminApi.Group group : cluster.admin().groups()) {
-      Await.until(
-          nodeId + " leads " + group.groupId(),
-          PATIENCE,
-          () -> {
-            if (cluster.admin().group(group.groupId()).leader().equals(nodeId)) {
-              return Optional.empty();
-            }
-            cluster.admin().transferLeader(group.groupId(), nodeId);
-            return Optional.of("another leads");
-          });
-    }
+    cluster.admin().makeLeaderOfAllGroups(nodeId);
   }
 
   /**
@@ -129,9 +115,7 @@ final class DamagedNode {
 
   Path copyTo(String name) throws IOException {
     Path copy = cluster.data().resolve(nodeId).resolve(name);
-    if (Files.exists(copy)) {
-      NodeFiles.delete(copy);
-    }
+    Distribution.deleteTree(copy);
     NodeFiles.copy(files().data(), copy);
     return copy;
   }
@@ -142,7 +126,7 @@ final class DamagedNode {
    * committed, so neither its votes nor its acknowledgements of that time are needed.
    */
   void restore(Path copy) throws IOException {
-    NodeFiles.delete(files().data());
+    Distribution.deleteTree(files().data());
     Files.move(copy, files().data());
   }
 }

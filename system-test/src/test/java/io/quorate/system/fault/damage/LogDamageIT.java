@@ -2,6 +2,7 @@ package io.quorate.system.fault.damage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.LongTest;
@@ -86,7 +87,7 @@ final class LogDamageIT {
     isRefusedAfter(
         files -> {
           Path log = files.logDirectory();
-          NodeFiles.delete(log);
+          Distribution.deleteTree(log);
           return "removed " + log;
         });
   }
@@ -128,7 +129,7 @@ final class LogDamageIT {
     victim.awaitWhole();
     isRefusedAfter(
         files -> {
-          NodeFiles.delete(log);
+          Distribution.deleteTree(log);
           Files.move(old, log);
           return "put an old copy of " + log + " back";
         });

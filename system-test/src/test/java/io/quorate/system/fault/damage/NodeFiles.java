@@ -1,5 +1,6 @@
 package io.quorate.system.fault.damage;
 
+import io.quorate.system.harness.Distribution;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ public record NodeFiles(Path data) {
     return newestSegment().getParent();
   }
 
-  Path watermark() throws IOException {
+  public Path watermark() throws IOException {
     List<Path> found = files(path -> path.getFileName().toString().contains("watermark"));
     if (found.size() != 1) {
       throw new IOException("not one watermark under " + data + ": " + found);
@@ -57,16 +58,8 @@ public record NodeFiles(Path data) {
 
   /** Removes everything in the directory. */
   void wipe() throws IOException {
-    delete(data);
+    Distribution.deleteTree(data);
     Files.createDirectories(data);
-  }
-
-  static void delete(Path directory) throws IOException {
-    try (Stream<Path> tree = Files.walk(directory)) {
-      for (Path path : tree.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
-    }
   }
 
   static void copy(Path from, Path to) throws IOException {

@@ -3,6 +3,7 @@ package io.quorate.system.fault.damage;
 import static io.quorate.system.harness.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.AutoClose;
 import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
@@ -38,16 +39,11 @@ final class RebuildIT {
   private static final long LARGE_BYTES = 100L << 20;
 
   private final DevCluster cluster;
-  private final KvApi http;
+  @AutoClose private final KvApi http;
 
   RebuildIT(DevCluster cluster) {
     this.cluster = cluster;
     this.http = new KvApi(cluster);
-  }
-
-  @AfterEach
-  void close() {
-    http.close();
   }
 
   /** The bytes of a group's tree on each node; a rebuild has two files for a while. */
@@ -73,14 +69,7 @@ final class RebuildIT {
       Response written = http.send("PUT", Targets.kv(prefix + "large/" + i), value);
       assertThat(written.status()).as("%s", written).isEqualTo(201);
     }
-    Await.until(
-        "all replicas have large files",
-        PATIENCE,
-        () -> {
-          List<Long> sizes = treeBytes(group);
-          boolean areLarge = sizes.size() == 3 && sizes.stream().allMatch(b -> b > LARGE_BYTES);
-          return areLarge ? Optional.empty() : Optional.of(sizes.toString());
-        });
+    Await.until("all replicas have large files", () -> treeBytes(group), sizes -> sizes.size() == 3 && sizes.stream().allMatch(b -> b > LARGE_BYTES));
     String target = Targets.percentEncode(prefix + "large/");
     Response deleted =
         http.send("DELETE", "/v1/kv?prefix=" + target + "&confirm=" + target, new byte[0]);

@@ -115,7 +115,7 @@ final class MembershipFault implements Fault {
             return "not again";
           }
           Response begun = by.admin().send("POST", "/admin/v1/rolling-restarts", "{}");
-          by.awaitEnd(Json.parse(begun.text()).required("job_id").asText());
+          by.awaitEnd(begun.json().required("job_id").asText());
           return "all nodes";
         });
   }
@@ -181,7 +181,7 @@ final class MembershipFault implements Fault {
               if (response.status() != 200) {
                 throw new IOException(response.toString());
               }
-              return Json.parse(response.text()).required("job").required("job_id").asText();
+              return response.json().required("job").required("job_id").asText();
             });
     if (killsRunner) {
       killRunner();

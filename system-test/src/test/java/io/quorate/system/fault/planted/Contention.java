@@ -33,24 +33,15 @@ final class Contention implements Scenario {
   @Override
   public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random) throws Exception {
     DevCluster cluster = planted.cluster();
-    LoadKeys keys;
-    try (KvApi kv = new KvApi(cluster)) {
-      keys = new LoadKeys(run, kv.tagsOfGroups(cluster.admin().groups().size() - 1, 1));
-    }
+    LoadKeys keys = LoadKeys.of(cluster, run, 1);
     Set<Plant> armed = EnumSet.noneOf(Plant.class);
     armed.addAll(faults);
     armed.addAll(bugs);
     planted.arm(armed);
     RegisterLoad load = new RegisterLoad(cluster.url(), cluster.session(), keys, random.nextLong());
     try (load) {
-      Await.until(
-          OPERATIONS + " operations",
-          PATIENCE,
-          () -> {
-            int done = load.recorder().size();
-            return done < OPERATIONS ? Optional.of("only " + done) : Optional.empty();
-          });
-    }
+      load.recorder().awaitMore(OPERATIONS);
+}
     List<Operation> history = load.recorder().all();
     awaitAppliedEverywhere(cluster);
     planted.disarm();
@@ -65,14 +56,7 @@ final class Contention implements Scenario {
 
   /** What one replica applies with a bug and another without it would make them differ. */
   static void awaitAppliedEverywhere(DevCluster cluster) throws InterruptedException {
-    Await.until(
-        "all replicas have applied everything",
-        PATIENCE,
-        () ->
-            cluster.admin().groups().stream()
-                .filter(group -> !isAppliedEverywhere(group))
-                .findFirst()
-                .map(AdminApi.Group::toString));
+    Await.until("all replicas have applied everything", cluster.admin()::groups, groups -> groups.stream().allMatch(Contention::isAppliedEverywhere));
   }
 
   private static boolean isAppliedEverywhere(AdminApi.Group group) {

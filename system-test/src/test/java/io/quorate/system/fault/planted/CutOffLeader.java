@@ -24,22 +24,19 @@ final class CutOffLeader implements Scenario {
   @Override
   public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random) throws Exception {
     DevCluster cluster = planted.cluster();
-    List<String> nodes = cluster.nodeIds();
-    ServerProcess old = cluster.node(nodes.get(random.nextInt(nodes.size())));
-    Leaders.everything(cluster, old);
+    ServerProcess old = Leaders.leader(cluster, random);
     Set<Plant> armed = EnumSet.of(Plant.CUT_OFF);
     armed.addAll(bugs);
     Findings found = new Findings();
-    String address =
-        cluster.admin().get("/admin/v1/nodes/" + old.id()).required("address").asText();
     try (Ledger ledger = new Ledger(cluster, run);
         NodeReader reader =
-            new NodeReader(1, address, cluster.session().authorization(), ledger.recorder())) {
+            new NodeReader(1, cluster.address(old.id()), cluster.session().authorization(), ledger.recorder())) {
       String key = ledger.keys("register").get(0);
       Result unused = ledger.write(key);
-      awaitAnswer(reader, key);
+      // From now on, the connection is open and the node knows the token.
+Await.until("the leader serves a read", () -> reader.read(key).result(), Result.Found.class::isInstance);
       planted.armOnly(old, armed);
-      writeByOthers(ledger, key);
+      Await.until("a new leader writes", () -> ledger.write(key), Result.Written.class::isInstance);
       for (int i = 0; i < READS; i++) {
         Operation unusedRead = reader.read(key);
       }
@@ -49,28 +46,5 @@ final class CutOffLeader implements Scenario {
     }
     ReplicaComparison.judge(cluster, found);
     return found;
-  }
-
-  /** From then on the connection is open and the token is known. */
-  private static void awaitAnswer(NodeReader reader, String key) throws InterruptedException {
-    Await.until(
-        "the leader answers",
-        PATIENCE,
-        () -> {
-          Result result = reader.read(key).result();
-          return result instanceof Result.Found ? Optional.empty() : Optional.of(result.toString());
-        });
-  }
-
-  private static void writeByOthers(Ledger ledger, String key) throws InterruptedException {
-    Await.until(
-        key + " is written by others",
-        PATIENCE,
-        () -> {
-          Result result = ledger.write(key);
-          return result instanceof Result.Written
-              ? Optional.empty()
-              : Optional.of(result.toString());
-        });
   }
 }

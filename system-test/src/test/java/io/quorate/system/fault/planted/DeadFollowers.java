@@ -17,10 +17,8 @@ final class DeadFollowers implements Scenario {
   @Override
   public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random) throws Exception {
     DevCluster cluster = planted.cluster();
-    List<String> nodes = cluster.nodeIds();
-    ServerProcess leader = cluster.node(nodes.get(random.nextInt(nodes.size())));
+    ServerProcess leader = Leaders.leader(cluster, random);
     List<ServerProcess> followers = Leaders.others(cluster, leader);
-    Leaders.everything(cluster, leader);
     Findings found = new Findings();
     try (Ledger ledger = new Ledger(cluster, run)) {
       ledger.write("before", 2);

@@ -29,10 +29,7 @@ final class ExpiringKeys implements Scenario {
   @Override
   public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random) throws Exception {
     DevCluster cluster = planted.cluster();
-    LoadKeys keys;
-    try (KvApi kv = new KvApi(cluster)) {
-      keys = new LoadKeys(run, kv.tagsOfGroups(cluster.admin().groups().size() - 1, 1));
-    }
+    LoadKeys keys = LoadKeys.of(cluster, run, 1);
     planted.arm(bugs);
     SignedInGateway door = new SignedInGateway(cluster.url(), cluster.session());
     long seed = random.nextLong();
@@ -41,10 +38,10 @@ final class ExpiringKeys implements Scenario {
       ExpiryLoad endings = new ExpiryLoad(List.of(door), keys, seed);
       Recorder operations = endings.recorder().operations();
       try (endings) {
-        awaitMore(operations);
+        operations.awaitMore(OPERATIONS);
         // Where a new leader takes time up is part of what is tried.
         Leaders.everything(cluster, Leaders.follower(cluster, random));
-        awaitMore(operations);
+        operations.awaitMore(OPERATIONS);
       }
       endings.awaitEnds(door);
       Contention.awaitAppliedEverywhere(cluster);
@@ -62,16 +59,5 @@ final class ExpiringKeys implements Scenario {
       }
     }
     return found;
-  }
-
-  private static void awaitMore(Recorder operations) throws InterruptedException {
-    int before = operations.size();
-    Await.until(
-        OPERATIONS + " operations",
-        PATIENCE,
-        () -> {
-          int done = operations.size() - before;
-          return done < OPERATIONS ? Optional.of("only " + done) : Optional.empty();
-        });
   }
 }

@@ -61,12 +61,10 @@ final class FullRestart implements Scenario {
   }
 
   private static void changeLeaders(DevCluster cluster) throws Exception {
-    for (AdminApi.Group group : cluster.admin().groups()) {
-      if (!group.groupId().equals("meta")) {
+    for (AdminApi.Group group : cluster.admin().dataGroups()) {
         ServerProcess leader = cluster.node(group.leader());
         ServerProcess next = Leaders.others(cluster, leader).get(0);
-        Leaders.only(cluster, next, group.groupId());
-      }
+        cluster.admin().makeLeader(group.groupId(), next.id());
     }
   }
 

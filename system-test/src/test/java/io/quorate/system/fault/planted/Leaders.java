@@ -17,30 +17,21 @@ final class Leaders {
   /** Returns when one node leads every group. */
   static void everything(DevCluster cluster, ServerProcess node) throws Exception {
     cluster.awaitServing();
-    for (AdminApi.Group group : cluster.admin().groups()) {
-      only(cluster, node, group.groupId());
-    }
+    cluster.admin().makeLeaderOfAllGroups(node.id());
   }
 
-  /** A node at random, once another one leads every group. */
-  static ServerProcess follower(DevCluster cluster, Random random) throws Exception {
+  /** Makes a random node the leader of every group, and returns it. */
+  static ServerProcess leader(DevCluster cluster, Random random) throws Exception {
     List<String> nodes = cluster.nodeIds();
-    ServerProcess follower = cluster.node(nodes.get(random.nextInt(nodes.size())));
-    everything(cluster, others(cluster, follower).get(0));
-    return follower;
+    ServerProcess leader = cluster.node(nodes.get(random.nextInt(nodes.size())));
+    everything(cluster, leader);
+    return leader;
   }
 
-  static void only(DevCluster cluster, ServerProcess node, String groupId) throws Exception {
-    Await.until(
-        node + " leads " + groupId,
-        PATIENCE,
-        () -> {
-          if (cluster.admin().group(groupId).leader().equals(node.id())) {
-            return Optional.empty();
-          }
-          cluster.admin().transferLeader(groupId, node.id());
-          return Optional.of("another leads");
-        });
+  /** Returns a random node, after making another one the leader of every group. */
+  static ServerProcess follower(DevCluster cluster, Random random) throws Exception {
+    List<ServerProcess> followers = others(cluster, leader(cluster, random));
+    return followers.get(random.nextInt(followers.size()));
   }
 
   static List<ServerProcess> others(DevCluster cluster, ServerProcess node) {

@@ -1,5 +1,6 @@
 package io.quorate.system.fault.planted;
 
+import io.quorate.system.workload.LoadKeys;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.workload.history.Action;
@@ -31,10 +32,7 @@ final class Ledger implements AutoCloseable {
     this.cluster = cluster;
     this.run = run + "/";
     this.client = new RecordedClient(0, cluster.url(), cluster.session(), recorder, TIMEOUT_MS);
-    try (KvApi kv = new KvApi(cluster)) {
-      int groups = cluster.admin().groups().size() - 1;
-      this.tags = new ArrayList<>(kv.tagsOfGroups(groups, 1).keySet());
-    }
+    this.tags = LoadKeys.of(cluster, run, 1).tags();
   }
 
   Recorder recorder() {

@@ -24,19 +24,15 @@ final class OneFollower implements Scenario {
   @Override
   public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random) throws Exception {
     DevCluster cluster = planted.cluster();
-    List<String> nodes = cluster.nodeIds();
-    ServerProcess leader = cluster.node(nodes.get(random.nextInt(nodes.size())));
+    ServerProcess leader = Leaders.leader(cluster, random);
     ServerProcess follower = Leaders.others(cluster, leader).get(0);
-    Leaders.everything(cluster, leader);
     Findings found = new Findings();
     try (Ledger ledger = new Ledger(cluster, run)) {
       planted.armOnly(follower, bugs);
       // The listing may be half a second old: what was written is added to what nobody changes now.
       Map<String, Long> written = new HashMap<>();
-      for (Group group : cluster.admin().groups()) {
-        if (!group.groupId().equals("meta")) {
+      for (Group group : cluster.admin().dataGroups()) {
           written.put(group.groupId(), group.revision() + WRITES);
-        }
       }
       ledger.write("during", WRITES);
       Await.until("replicas compare their states", PATIENCE, () -> uncompared(cluster, written));

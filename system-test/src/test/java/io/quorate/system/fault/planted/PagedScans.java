@@ -51,10 +51,7 @@ final class PagedScans implements Scenario {
       writers.add(threads.submit(() -> write(cluster, run, client, choice, recorder, isDone)));
     }
     try (KvApi kv = new KvApi(cluster)) {
-      Await.until(
-          "keys are written",
-          PATIENCE,
-          () -> recorder.size() > KEYS * 5 ? Optional.empty() : Optional.of("only some"));
+      recorder.awaitMore(KEYS * 5);
       for (int i = 0; i < SCANS; i++) {
         scans.add(scan(kv, run + "/"));
       }
@@ -97,19 +94,12 @@ final class PagedScans implements Scenario {
   private static Map<String, ScanValidity.Row> scan(KvApi kv, String prefix) throws IOException {
     Map<String, ScanValidity.Row> rows = new LinkedHashMap<>();
     String target = "/v1/kv?prefix=" + Targets.percentEncode(prefix) + "&limit=" + PAGE;
-    String token = "";
-    do {
-      JsonNode page =
-          kv.page(
-              token.isEmpty() ? target : target + "&page_token=" + Targets.percentEncode(token));
-      for (JsonNode item : page.required("items")) {
-        rows.put(
+    for (JsonNode item : kv.items(target)) {
+rows.put(
             item.required("key").textValue(),
             new ScanValidity.Row(
                 item.required("value").textValue(), item.required("mod_revision").asLong()));
       }
-      token = page.path("next_page_token").asText("");
-    } while (!token.isEmpty());
-    return rows;
+      return rows;
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.system.fault.planted;
 
+import io.quorate.system.fault.damage.NodeFiles;
 import io.quorate.system.fault.planted.agent.Plant;
 import io.quorate.system.fault.planted.agent.UnsyncedWrites;
 import io.quorate.system.harness.DevCluster;
@@ -33,7 +34,7 @@ final class PowerLoss implements Scenario {
       ledger.write("before", 2);
       Map<Path, byte[]> watermarks = new LinkedHashMap<>();
       for (ServerProcess node : nodes) {
-        Path file = watermark(cluster.data().resolve(node.id()));
+        Path file = new NodeFiles(cluster.data().resolve(node.id())).watermark();
         watermarks.put(file, Files.readAllBytes(file));
       }
       planted.arm(bugs);
@@ -58,14 +59,5 @@ final class PowerLoss implements Scenario {
     }
     ReplicaComparison.judge(cluster, found);
     return found;
-  }
-
-  private static Path watermark(Path home) throws IOException {
-    try (Stream<Path> files = Files.walk(home)) {
-      return files
-          .filter(file -> file.getFileName().toString().contains("watermark"))
-          .findFirst()
-          .orElseThrow(() -> new IOException("no watermark under " + home));
-    }
   }
 }

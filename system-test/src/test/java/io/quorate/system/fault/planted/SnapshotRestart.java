@@ -29,10 +29,8 @@ final class SnapshotRestart implements Scenario {
     try (Ledger ledger = new Ledger(cluster, run)) {
       ledger.write("before", 20);
       planted.arm(bugs);
-      for (AdminApi.Group group : cluster.admin().groups()) {
-        if (!group.groupId().equals("meta")) {
+      for (AdminApi.Group group : cluster.admin().dataGroups()) {
           cluster.admin().snapshot(group.groupId(), node.id());
-        }
       }
       node.kill();
       planted.restart(node);

@@ -30,10 +30,7 @@ final class TransactionContention implements Scenario {
   @Override
   public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random) throws Exception {
     DevCluster cluster = planted.cluster();
-    LoadKeys keys;
-    try (KvApi kv = new KvApi(cluster)) {
-      keys = new LoadKeys(run, kv.tagsOfGroups(cluster.admin().groups().size() - 1, 1));
-    }
+    LoadKeys keys = LoadKeys.of(cluster, run, 1);
     Set<Plant> armed = EnumSet.of(Plant.LOST_ANSWER);
     armed.addAll(bugs);
     planted.arm(armed);
@@ -41,17 +38,9 @@ final class TransactionContention implements Scenario {
     TransactionLoad load = new TransactionLoad(doors, keys, random.nextLong());
     TransactionRecorder recorder = load.recorder();
     try (load) {
-      Await.until(
-          TRANSACTIONS + " transactions and " + INCREMENTS + " increments",
-          PATIENCE,
-          () -> {
-            int transactions = recorder.transactions().size();
-            int increments = recorder.increments().size();
-            return transactions < TRANSACTIONS || increments < INCREMENTS
-                ? Optional.of("only " + transactions + " and " + increments)
-                : Optional.empty();
-          });
-    }
+      Await.until("transactions", () -> recorder.transactions().size(), n -> n >= TRANSACTIONS);
+      Await.until("increments", () -> recorder.increments().size(), n -> n >= INCREMENTS);
+}
     Contention.awaitAppliedEverywhere(cluster);
     planted.disarm();
     Findings found = new Findings();

@@ -50,10 +50,7 @@ final class WatchedLoad implements Scenario {
   @Override
   public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random) throws Exception {
     DevCluster cluster = planted.cluster();
-    LoadKeys keys;
-    try (KvApi kv = new KvApi(cluster)) {
-      keys = new LoadKeys(run, kv.tagsOfGroups(cluster.admin().groups().size() - 1, 1));
-    }
+    LoadKeys keys = LoadKeys.of(cluster, run, 1);
     planted.arm(bugs);
     List<SignedInGateway> doors = List.of(new SignedInGateway(cluster.url(), cluster.session()));
     Findings found = new Findings();
@@ -90,24 +87,14 @@ final class WatchedLoad implements Scenario {
       DevCluster cluster, WatchLoad watchers, Recorder recorder, long seed)
       throws InterruptedException {
     if (history == History.KEPT) {
-      awaitOperations(recorder, OPERATIONS);
+      recorder.awaitMore(OPERATIONS);
       return Map.of();
     }
     Compactions compactions = new Compactions(watchers, List.of(cluster.admin()), seed);
     try (compactions) {
-      awaitOperations(recorder, OPERATIONS_GIVEN_UP);
+      recorder.awaitMore(OPERATIONS_GIVEN_UP);
     }
     return compactions.givenUp();
-  }
-
-  private static void awaitOperations(Recorder recorder, int wanted) throws InterruptedException {
-    Await.until(
-        wanted + " operations",
-        PATIENCE,
-        () -> {
-          int done = recorder.size();
-          return done < wanted ? Optional.of("only " + done) : Optional.empty();
-        });
   }
 
   /** Under the watched prefix, and apart from the load's keys. */

@@ -152,7 +152,7 @@ final class BackupActions {
           if (page.status() != 200) {
             throw new IOException(page.text());
           }
-          return HistoryActions.state(Json.parse(page.text()));
+          return HistoryActions.state(page.json());
         });
   }
 

@@ -159,7 +159,7 @@ final class ChainWriter implements AutoCloseable {
     String target = "/v1/locks/" + lock;
     Response response = gateway.send(gateway.user, "POST", target + "?ttl=2s", "");
     if (response.status() == 200) {
-      JsonNode held = Json.parse(response.text());
+      JsonNode held = response.json();
       numbers.issued("the fencing token of " + lock, held.required("fencing_token").asLong());
       judge.succeeded(Success.LOCK);
       gateway.send(

@@ -75,7 +75,7 @@ final class JudgedGateway {
           what + " is rejected: " + response.text().replaceFirst(".*\"detail\":", ""));
       return Optional.empty();
     }
-    return Optional.of(Json.parse(response.text()));
+    return Optional.of(response.json());
   }
 
   /** Calls a route below {@code /admin/v1/} as staff. */
@@ -99,7 +99,7 @@ final class JudgedGateway {
             Thread.sleep(POLL_MS);
             throw new IOException(response.text());
           }
-          return Json.parse(response.text());
+          return response.json();
         });
   }
 

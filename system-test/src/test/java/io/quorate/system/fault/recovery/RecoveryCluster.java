@@ -29,9 +29,6 @@ final class RecoveryCluster implements AutoCloseable {
   private static final List<String> NODES = List.of("n1", "n2", "n3");
   private static final String MOUNT = "mnt";
 
-  /** Longer than the gateway caches the state of the groups. */
-  private static final long STATUS_AGE_MS = 600;
-
   /** What outlives a cluster: the backup store, its key, and a bug that all nodes have. */
   record Site(String name, Path store, Path key, Optional<Plant> bug) {}
 
@@ -168,7 +165,9 @@ final class RecoveryCluster implements AutoCloseable {
 
   /** Waits until each group has a leader, and each node has all that the groups have committed. */
   void awaitReplicated() throws InterruptedException {
-    Thread.sleep(STATUS_AGE_MS);
+    // The gateway caches the status of the groups. The round after the current one starts after now.
+    String current = statusTime();
+    Await.until("a new status round", JudgedGateway.PATIENCE, this::statusTime, time -> !time.equals(current));
     Map<String, Long> committed = new HashMap<>();
     Await.until(
         "all replicas have caught up",
@@ -194,6 +193,10 @@ final class RecoveryCluster implements AutoCloseable {
           }
           return Optional.empty();
         });
+  }
+
+  private String statusTime() throws InterruptedException {
+    return gateway.insist("GET", "health", "").required("checked_at").asText();
   }
 
   /** Ends the processes and deletes the disks; the logs stay. */

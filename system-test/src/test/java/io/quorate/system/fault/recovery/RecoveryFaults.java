@@ -69,6 +69,7 @@ final class RecoveryFaults {
         random.nextBoolean()
             ? backups.startBackup("default")
             : backups.startRestore(sequence.anyTarget(), sequence.history);
+    // The fault hits the job at a random point, or after its end.
     Thread.sleep(random.nextInt(500));
     return job;
   }
@@ -167,13 +168,7 @@ final class RecoveryFaults {
 
   /** Waits until the schedule has started this many backups. */
   private void awaitScheduledBackups(int count) throws InterruptedException {
-    Await.until(
-        "the schedule runs",
-        JudgedGateway.PATIENCE,
-        () -> {
-          Thread.sleep(500);
-          return scheduledJobs() >= count ? Optional.empty() : Optional.of("not yet");
-        });
+    Await.until("the schedule runs", JudgedGateway.PATIENCE, this::scheduledJobs, n -> n >= count);
     writer.awaitWrites(SOME_WRITES);
   }
 

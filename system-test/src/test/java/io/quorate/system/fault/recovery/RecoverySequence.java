@@ -144,6 +144,7 @@ final class RecoverySequence implements AutoCloseable {
       if (judge.count(kind) > before) {
         return;
       }
+      // The archive may lag by one interval, so an earlier retry would be rejected again.
       Thread.sleep(RecoveryCluster.ARCHIVE_INTERVAL_MS);
     }
     judge.violated("a healthy cluster rejects " + kind + " for a time after the last fault");

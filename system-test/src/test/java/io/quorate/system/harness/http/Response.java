@@ -1,5 +1,6 @@
 package io.quorate.system.harness.http;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -17,6 +18,18 @@ public record Response(int status, Map<String, List<String>> headers, byte[] bod
 
   public String text() {
     return new String(body, StandardCharsets.UTF_8);
+  }
+
+  public JsonNode json() {
+    return Json.parse(text());
+  }
+
+  /** Returns this response, and fails the test if it has another status. */
+  public Response expect(int wanted) {
+    if (status != wanted) {
+      throw new AssertionError("expected status " + wanted + ", but got " + this);
+    }
+    return this;
   }
 
   /** The revision of a strong ETag such as {@code "41"}. */

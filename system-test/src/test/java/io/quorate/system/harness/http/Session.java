@@ -1,5 +1,6 @@
 package io.quorate.system.harness.http;
 
+import java.util.Arrays;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.URI;
@@ -48,7 +49,7 @@ public final class Session {
       if (answer.status() != 200) {
         throw new IOException("login refused: " + answer);
       }
-      JsonNode granted = Json.parse(answer.text());
+      JsonNode granted = answer.json();
       token = granted.required("access_token").asText();
       long lifeSeconds = granted.required("expires_in").asLong();
       renewAtNanos = System.nanoTime() + lifeSeconds * 500_000_000L;
@@ -56,7 +57,31 @@ public final class Session {
     return "Bearer " + token;
   }
 
-  /** The next call signs in anew, if this is still the token that was refused. */
+  /**
+   * Sends a request with this session's token. After a 401, which a clock jump can cause, the next
+   * request signs in again.
+   *
+   * @throws NotSentException also if the sign-in failed
+   */
+  public Response send(HttpConnection connection, String method, String target, byte[] body, String... headers)
+      throws IOException {
+    String authorization;
+    try {
+      authorization = authorization();
+    } catch (IOException e) {
+      throw new NotSentException(e);
+    }
+    String[] all = Arrays.copyOf(headers, headers.length + 2);
+    all[headers.length] = "Authorization";
+    all[headers.length + 1] = authorization;
+    Response response = connection.send(method, target, body, all);
+    if (response.status() == 401) {
+      refused(authorization);
+    }
+    return response;
+  }
+
+  /** Makes the next call sign in again, unless the rejected token was already replaced. */
   public synchronized void refused(String authorization) {
     if (authorization.equals("Bearer " + token)) {
       token = "";

@@ -89,7 +89,7 @@ final class LeaseOwner implements AutoCloseable {
     if (answer.status() != 201) {
       throw new IllegalStateException("a grant was answered " + answer);
     }
-    String leaseId = Json.parse(answer.text()).required("id").textValue();
+    String leaseId = answer.json().required("id").textValue();
     // An attempt without an answer may have been the one that took effect: so from the first on.
     know(LeaseLifetime.granted(leaseId, ttlMs, called));
     plannedEndNanos = called + TimeUnit.MILLISECONDS.toNanos(300 + random.nextInt(2_700));
@@ -103,13 +103,11 @@ final class LeaseOwner implements AutoCloseable {
   private void keep(LeaseLifetime present) {
     long called = System.nanoTime();
     try {
-      String authorization = door.session().authorization();
-      Response answer = keeping.send("PUT", target(present), NONE, "Authorization", authorization);
+      Response answer = door.session().send(keeping, "PUT", target(present), NONE);
       switch (answer.status()) {
         case 200 -> know(present.kept(called));
         case 404 -> lease = null;
-        case 401 -> door.session().refused(authorization);
-        case 429, 500, 503, 504 -> {}
+        case 401, 429, 500, 503, 504 -> {}
         default -> throw new IllegalStateException("a keep-alive was answered " + answer);
       }
     } catch (IOException e) {

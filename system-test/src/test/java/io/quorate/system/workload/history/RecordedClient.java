@@ -25,7 +25,7 @@ import java.util.List;
  * <p>For one thread.
  */
 public final class RecordedClient implements AutoCloseable {
-  private static final byte[] NONE = {};
+  
 
   private final int id;
   private final HttpConnection connection;
@@ -41,17 +41,14 @@ public final class RecordedClient implements AutoCloseable {
 
   /** Runs and records one operation; what can't be sent for want of a token is not recorded. */
   public Operation perform(String key, Action action) {
-    String authorization;
-    try {
-      authorization = session.authorization();
-    } catch (IOException e) {
+    if (!isSignedIn()) {
       long now = System.nanoTime();
-      return new Operation(id, key, action, now, now, new Result.NotApplied("no token: " + e));
+      return new Operation(id, key, action, now, now, new Result.NotApplied("no token"));
     }
     long called = System.nanoTime();
     Result result;
     try {
-      result = result(action, send(key, action, authorization), authorization);
+      result = result(action, send(key, action));
     } catch (NotSentException e) {
       result = new Result.NotApplied(e.toString());
     } catch (IOException e) {
@@ -67,16 +64,13 @@ public final class RecordedClient implements AutoCloseable {
    * when there is no token to send it with.
    */
   public List<Operation> perform(List<Request> requests) {
-    String authorization;
-    try {
-      authorization = session.authorization();
-    } catch (IOException e) {
+    if (!isSignedIn()) {
       return List.of();
     }
     long called = System.nanoTime();
     List<Result> results;
     try {
-      results = results(requests, sendBatch(requests, authorization), authorization);
+      results = results(requests, send("POST", "/v1/batch", BatchCodec.body(requests), "Content-Type", "application/json"));
     } catch (NotSentException e) {
       results = all(requests, new Result.NotApplied(e.toString()));
     } catch (IOException e) {
@@ -93,24 +87,22 @@ public final class RecordedClient implements AutoCloseable {
     return done;
   }
 
-  private Response sendBatch(List<Request> requests, String authorization) throws IOException {
-    return connection.send(
-        "POST",
-        "/v1/batch",
-        utf8(BatchCodec.body(requests)),
-        "Authorization",
-        authorization,
-        "Content-Type",
-        "application/json");
+  /** Signs in first if necessary, so that the recorded period of an operation stays short. */
+  private boolean isSignedIn() {
+    try {
+      return !session.authorization().isEmpty();
+    } catch (IOException e) {
+      return false;
+    }
   }
 
-  private List<Result> results(List<Request> requests, Response answer, String authorization) {
+  private List<Result> results(List<Request> requests, Response answer) {
     if (answer.status() != 200) {
       // What a whole request is answered is what each single one would be.
-      Result same = result(new Action.Put(""), answer, authorization);
+      Result same = result(new Action.Put(""), answer);
       return all(requests, same);
     }
-    JsonNode given = Json.parse(answer.text()).required("results");
+    JsonNode given = answer.json().required("results");
     List<Result> results = new ArrayList<>();
     for (int i = 0; i < requests.size(); i++) {
       results.add(BatchCodec.result(requests.get(i).action(), given.required(i)));
@@ -127,17 +119,19 @@ public final class RecordedClient implements AutoCloseable {
    * Nothing is recorded when it fails: that says nothing.
    */
   public boolean scan(String prefix, String group) {
-    try {
-      String authorization = session.authorization();
-      long called = System.nanoTime();
+    if (!isSignedIn()) {
+return false;
+}
+try {
+long called = System.nanoTime();
       String target = "/v1/kv?limit=1000&prefix=" + Targets.percentEncode(prefix);
-      Response answer = connection.send("GET", target, NONE, "Authorization", authorization);
-      long returned = System.nanoTime();
+      Response answer = send("GET", target, "");
+long returned = System.nanoTime();
       if (answer.status() != 200) {
-        Result unused = result(new Action.Read(), answer, authorization);
+        Result unused = result(new Action.Read(), answer);
         return false;
       }
-      JsonNode page = Json.parse(answer.text());
+      JsonNode page = answer.json();
       if (page.has("next_page_token")) {
         return false;
       }
@@ -157,34 +151,26 @@ public final class RecordedClient implements AutoCloseable {
     }
   }
 
-  private Response send(String key, Action action, String authorization) throws IOException {
+  private Response send(String key, Action action) throws IOException {
     String target = Targets.kv(key);
     if (action instanceof Action.Read) {
-      return connection.send("GET", target, NONE, "Authorization", authorization);
+      return send("GET", target, "");
+    } else if (action instanceof Action.Delete) {
+      return send("DELETE", target, "");
+    } else if (action instanceof Action.DeleteIfMatch delete) {
+      return send("DELETE", target, "", "If-Match", "\"" + delete.revision() + "\"");
+    } else if (action instanceof Action.PutIfMatch put) {
+      return send("PUT", target, put.value(), "If-Match", "\"" + put.revision() + "\"");
+    } else if (action instanceof Action.PutIfAbsent put) {
+      return send("PUT", target, put.value(), "If-None-Match", "*");
+    } else if (action instanceof Action.PutEnding put) {
+      return send("PUT", target + query(put), put.value());
     }
-    if (action instanceof Action.Delete) {
-      return connection.send("DELETE", target, NONE, "Authorization", authorization);
-    }
-    if (action instanceof Action.DeleteIfMatch delete) {
-      String condition = "\"" + delete.revision() + "\"";
-      return connection.send(
-          "DELETE", target, NONE, "Authorization", authorization, "If-Match", condition);
-    }
-    if (action instanceof Action.PutIfMatch put) {
-      String condition = "\"" + put.revision() + "\"";
-      return connection.send(
-          "PUT", target, utf8(put.value()), "Authorization", authorization, "If-Match", condition);
-    }
-    if (action instanceof Action.PutIfAbsent put) {
-      return connection.send(
-          "PUT", target, utf8(put.value()), "Authorization", authorization, "If-None-Match", "*");
-    }
-    if (action instanceof Action.PutEnding put) {
-      return connection.send(
-          "PUT", target + query(put), utf8(put.value()), "Authorization", authorization);
-    }
-    byte[] value = utf8(((Action.Put) action).value());
-    return connection.send("PUT", target, value, "Authorization", authorization);
+    return send("PUT", target, ((Action.Put) action).value());
+  }
+
+  private Response send(String method, String target, String body, String... headers) throws IOException {
+    return session.send(connection, method, target, body.getBytes(StandardCharsets.UTF_8), headers);
   }
 
   private static String query(Action.PutEnding put) {
@@ -193,11 +179,7 @@ public final class RecordedClient implements AutoCloseable {
     return (ttl + lease).replaceFirst("&", "?");
   }
 
-  private static byte[] utf8(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
-  }
-
-  private Result result(Action action, Response answer, String authorization) {
+  private Result result(Action action, Response answer) {
     boolean isDelete = action.isDelete();
     return switch (answer.status()) {
       case 200, 201 ->
@@ -216,13 +198,8 @@ public final class RecordedClient implements AutoCloseable {
       }
       case 412 ->
           new Result.ConditionFailed(
-              Json.parse(answer.text()).required("current_revision").asLong());
-      case 401 -> {
-        // The token ended before its time: a clock has jumped.
-        session.refused(authorization);
-        yield new Result.NotApplied(answer.toString());
-      }
-      case 429, 503 -> new Result.NotApplied(answer.toString());
+              answer.json().required("current_revision").asLong());
+      case 401, 429, 503 -> new Result.NotApplied(answer.toString());
       case 500, 504 -> new Result.Unknown(answer.toString());
       default -> throw new IllegalStateException(action + " answered " + answer);
     };

@@ -1,5 +1,6 @@
 package io.quorate.system.workload.history;
 
+import io.quorate.system.harness.Await;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -30,6 +31,12 @@ public final class Recorder {
 
   public synchronized int size() {
     return operations.size();
+  }
+
+  /** Waits until this many further operations have been recorded. */
+  public void awaitMore(int count) throws InterruptedException {
+    int wanted = size() + count;
+    Await.until(wanted + " operations", this::size, size -> size >= wanted);
   }
 
   public List<Operation> all() {

@@ -88,23 +88,21 @@ public final class IdempotentClient implements AutoCloseable {
   }
 
   private Attempt attempt(String method, String target, byte[] body, String idempotencyKey) {
-    String authorization;
-    try {
-      authorization = door.session().authorization();
-    } catch (IOException e) {
-      return new Attempt(null, "not signed in");
-    }
     if (random.nextInt(GIVEN_UP_ONE_IN) == 0) {
       startAgain(GIVEN_UP_MS);
     }
     List<String> headers =
-        new ArrayList<>(List.of("Authorization", authorization, "Idempotency-Key", idempotencyKey));
+        new ArrayList<>(List.of("Idempotency-Key", idempotencyKey));
     if (body.length > 0) {
       headers.addAll(List.of("Content-Type", "application/json"));
     }
     try {
-      return judged(
-          connection.send(method, target, body, headers.toArray(String[]::new)), authorization);
+      Response answer = door.session().send(connection, method, target, body, headers.toArray(String[]::new));
+      return switch (answer.status()) {
+        case 200, 201, 204, 404 -> new Attempt(answer, "");
+        case 401, 429, 500, 503, 504 -> new Attempt(null, "answered " + answer.status());
+        default -> throw new IllegalStateException("answered for good: " + answer);
+      };
     } catch (NotSentException e) {
       return new Attempt(null, "not connected");
     } catch (SocketTimeoutException e) {
@@ -112,19 +110,6 @@ public final class IdempotentClient implements AutoCloseable {
     } catch (IOException e) {
       return new Attempt(null, "answer lost");
     }
-  }
-
-  private Attempt judged(Response answer, String authorization) {
-    return switch (answer.status()) {
-      case 200, 201, 204, 404 -> new Attempt(answer, "");
-      case 401 -> {
-        // The token ended before its time: a clock has jumped.
-        door.session().refused(authorization);
-        yield new Attempt(null, "answered 401");
-      }
-      case 429, 500, 503, 504 -> new Attempt(null, "answered " + answer.status());
-      default -> throw new IllegalStateException("answered for good: " + answer);
-    };
   }
 
   private void startAgain(int timeoutMs) {

@@ -41,8 +41,8 @@ final class TransactionClient implements AutoCloseable {
    */
   record Guard(String key, int writes) {}
 
-  /** What a request came to; null answers are in the fate. */
-  private record Told(Completion fate, @Nullable Response answer, long calledNanos) {}
+  /** The response is null unless the request has committed. */
+  private record Reply(Completion fate, @Nullable Response answer, long calledNanos) {}
 
   /** Runs and records a transaction of appends and reads; false when it was refused. */
   boolean transact(int transactionId, List<Step> steps, @Nullable Guard guard) {
@@ -57,10 +57,10 @@ final class TransactionClient implements AutoCloseable {
           .put("version", guard.writes());
       body.putArray("failure").addObject().putObject("get").put("key", guard.key());
     }
-    Told told = send("/v1/txn", utf8(body.toString()), "Content-Type", "application/json");
+    Reply reply = send("/v1/txn", utf8(body.toString()), "Content-Type", "application/json");
     List<Step> happened = steps;
-    if (told.answer() != null) {
-      JsonNode answer = Json.parse(told.answer().text());
+    if (reply.answer() != null) {
+      JsonNode answer = reply.answer().json();
       boolean succeeded = answer.required("succeeded").asBoolean();
       List<Step> branch =
           succeeded || guard == null ? steps : List.of(new Step.Read(guard.key(), List.of()));
@@ -68,16 +68,16 @@ final class TransactionClient implements AutoCloseable {
     }
     recorder.add(
         new Transaction(
-            transactionId, id, happened, told.calledNanos(), System.nanoTime(), told.fate()));
-    return told.fate() != Completion.ABORTED;
+            transactionId, id, happened, reply.calledNanos(), System.nanoTime(), reply.fate()));
+    return reply.fate() != Completion.ABORTED;
   }
 
   /** Runs and records an increment; false when it was refused. */
   boolean increment(String key) {
-    Told told = send(Targets.kv(key) + "?op=increment", NONE);
-    Long value = told.answer() == null ? null : Long.valueOf(told.answer().text());
-    recorder.add(new Increment(id, key, told.calledNanos(), System.nanoTime(), told.fate(), value));
-    return told.fate() != Completion.ABORTED;
+    Reply reply = send(Targets.kv(key) + "?op=increment", NONE);
+    Long value = reply.answer() == null ? null : Long.valueOf(reply.answer().text());
+    recorder.add(new Increment(id, key, reply.calledNanos(), System.nanoTime(), reply.fate(), value));
+    return reply.fate() != Completion.ABORTED;
   }
 
   private static void add(Step step, ArrayNode operations) {
@@ -107,40 +107,20 @@ final class TransactionClient implements AutoCloseable {
     return found;
   }
 
-  private Told send(String target, byte[] body, String... headers) {
-    String authorization;
+  private Reply send(String target, byte[] body, String... headers) {
     long called = System.nanoTime();
     try {
-      authorization = door.session().authorization();
-    } catch (IOException e) {
-      return new Told(Completion.ABORTED, null, called);
-    }
-    List<String> all = new ArrayList<>(List.of("Authorization", authorization));
-    all.addAll(List.of(headers));
-    Response answer;
-    try {
-      answer = connection.send("POST", target, body, all.toArray(String[]::new));
+      Response answer = door.session().send(connection, "POST", target, body, headers);
+      return switch (answer.status()) {
+        case 200, 201 -> new Reply(Completion.COMMITTED, answer, called);
+        case 401, 429, 503 -> new Reply(Completion.ABORTED, null, called);
+        case 500, 504 -> new Reply(Completion.UNKNOWN, null, called);
+        default -> throw new IllegalStateException(target + " answered " + answer);
+      };
     } catch (NotSentException e) {
-      return new Told(Completion.ABORTED, null, called);
+      return new Reply(Completion.ABORTED, null, called);
     } catch (IOException e) {
-      return new Told(Completion.UNKNOWN, null, called);
-    }
-    switch (answer.status()) {
-      case 200, 201 -> {
-        return new Told(Completion.COMMITTED, answer, called);
-      }
-      case 401 -> {
-        // The token ended before its time: a clock has jumped.
-        door.session().refused(authorization);
-        return new Told(Completion.ABORTED, null, called);
-      }
-      case 429, 503 -> {
-        return new Told(Completion.ABORTED, null, called);
-      }
-      case 500, 504 -> {
-        return new Told(Completion.UNKNOWN, null, called);
-      }
-      default -> throw new IllegalStateException(target + " answered " + answer);
+      return new Reply(Completion.UNKNOWN, null, called);
     }
   }
 

@@ -26,28 +26,18 @@ record Resync(Map<String, Long> revisions, Map<String, Put> rows) {
    */
   static Resync of(SignedInGateway door, int timeoutMs, String prefix, WatchScope scope)
       throws IOException {
-    try (HttpConnection connection = new HttpConnection(door.gateway(), timeoutMs)) {
-      return of(connection, door, prefix, scope);
-    }
-  }
-
-  private static Resync of(HttpConnection connection, SignedInGateway door, String prefix, WatchScope scope)
-      throws IOException {
-    String authorization = door.session().authorization();
     Map<String, Long> revisions = new HashMap<>();
     Map<String, Put> rows = new HashMap<>();
     String first = "/v1/kv?limit=10000&prefix=" + Targets.percentEncode(prefix);
     String token = "";
+    try (HttpConnection connection = new HttpConnection(door.gateway(), timeoutMs)) {
     do {
       String target = first + (token.isEmpty() ? "" : "&page_token=" + token);
-      Response answer = connection.send("GET", target, NONE, "Authorization", authorization);
-      if (answer.status() == 401) {
-        door.session().refused(authorization);
-      }
+      Response answer = door.session().send(connection, "GET", target, NONE);
       if (answer.status() != 200) {
         throw new IOException(target + " answered " + answer);
       }
-      JsonNode page = Json.parse(answer.text());
+      JsonNode page = answer.json();
       page.required("revisions")
           .fields()
           .forEachRemaining(group -> revisions.put(group.getKey(), group.getValue().asLong()));
@@ -59,6 +49,7 @@ record Resync(Map<String, Long> revisions, Map<String, Put> rows) {
       }
       token = page.path("next_page_token").asText("");
     } while (!token.isEmpty());
+}
     return new Resync(revisions, rows);
   }
 }

@@ -126,7 +126,7 @@ final class WatchClient implements AutoCloseable {
     close();
     switch (head.status()) {
       case 401 -> door.session().refused(authorization);
-      case 410 -> compacted(Json.parse(head.text()));
+      case 410 -> compacted(head.json());
       case 429, 500, 503, 504 -> {}
       default -> throw new IllegalStateException("a watch was answered " + head);
     }

@@ -106,16 +106,11 @@ public final class WatchLoad implements AutoCloseable {
 
   private static String mark(RecordedClient marker, String key) throws InterruptedException {
     String[] value = new String[1];
-    Await.until(
-        "the last write of " + key,
-        PATIENCE,
+    Await.until("the last write of " + key,
         () -> {
           value[0] = "last-" + System.nanoTime();
-          Result result = marker.perform(key, new Action.Put(value[0])).result();
-          return result instanceof Result.Written
-              ? Optional.empty()
-              : Optional.of(result.toString());
-        });
+          return marker.perform(key, new Action.Put(value[0])).result();
+}, Result.Written.class::isInstance);
     return value[0];
   }
 
