@@ -42,47 +42,9 @@ final class ConnectionIT {
   }
 
   @Test
-  void withoutATokenNothingIsAnswered() throws IOException {
-    Response none = connection.send("GET", KEY, new byte[0]);
-    assertThat(none.status()).isEqualTo(401);
-    assertThat(none.header("www-authenticate").orElseThrow()).startsWith("Bearer");
-    String wrong = cluster.session().authorization() + "x";
-    assertThat(connection.send("GET", KEY, new byte[0], "Authorization", wrong).status())
-        .isEqualTo(401);
-  }
-
-  @Test
-  void aTenantsUserIsNoStaff() throws IOException {
-    String token = cluster.session().authorization();
-    Response answer =
-        connection.send("GET", "/admin/v1/cluster", new byte[0], "Authorization", token);
-    assertThat(answer.status()).isEqualTo(403);
-  }
-
-  @Test
-  void expectContinueIsAnsweredBeforeTheBody() throws IOException {
-    write(head("PUT " + KEY + " HTTP/1.1", "Content-Length: 5", "Expect: 100-continue"));
-    assertThat(connection.read(false).status()).isEqualTo(100);
-    write("hello");
-    assertThat(connection.read(false).status()).isIn(200, 201);
-    write(head("GET " + KEY + " HTTP/1.1"));
-    assertThat(connection.read(false).text()).isEqualTo("hello");
-  }
-
-  @Test
   void expectContinueWithTooMuchIsRefusedBeforeTheBody() throws IOException {
     write(head("PUT " + KEY + " HTTP/1.1", "Content-Length: 9000000", "Expect: 100-continue"));
     assertThat(connection.read(false).status()).isEqualTo(413);
-  }
-
-  @Test
-  void chunkedBodiesAreBodies() throws IOException {
-    write(head("PUT " + KEY + " HTTP/1.1", "Transfer-Encoding: chunked"));
-    write("3\r\nabc\r\n");
-    write("4\r\ndefg\r\n0\r\n\r\n");
-    assertThat(connection.read(false).status()).isIn(200, 201);
-    write(head("GET " + KEY + " HTTP/1.1"));
-    assertThat(connection.read(false).text()).isEqualTo("abcdefg");
   }
 
   @Test

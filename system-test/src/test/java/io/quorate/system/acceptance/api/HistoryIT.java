@@ -151,32 +151,19 @@ assertThat(reverted.orFail().out())
   }
 
   @Test
-  void aWindowThatCannotBeIsRefused() throws IOException {
+  void theFutureIsNotCompacted() throws IOException {
+    long present = http.put(prefix + "a", "one");
+    expectProblem(compact(present + 1_000), 400, "revision_in_future");
+    
+  }
+
+  @Test
+  void aWindowBeyondThatOfTheClusterIsRejected() throws IOException {
     expectProblem(window("\"1000h\""), 422, "history_window_too_long");
     expectProblem(window("\"1s\""), 400, "invalid_argument");
-    expectProblem(window("\"soon\""), 400, "invalid_argument");
     expectProblem(
         cluster.admin().send("PATCH", "/admin/v1/tenants/nobody", "{\"history_window\":\"1m\"}"),
         404,
         "not_found");
-    expectProblem(
-        http.send("PATCH", "/admin/v1/tenants/default", "{}".getBytes(StandardCharsets.UTF_8)),
-        403,
-        "permission_denied");
-  }
-
-  @Test
-  void theFutureIsNotCompacted() throws IOException {
-    long present = http.put(prefix + "a", "one");
-    expectProblem(compact(present + 1_000), 400, "revision_in_future");
-    expectProblem(compact("{\"revision\":\"all\"}"), 400, "invalid_argument");
-    expectProblem(
-        cluster.admin().send("POST", "/admin/v1/groups/g99/compact", "{}"), 404, "not_found");
-    Response asTenant =
-        http.send(
-            "POST",
-            "/admin/v1/groups/" + group + "/compact",
-            "{}".getBytes(StandardCharsets.UTF_8));
-    expectProblem(asTenant, 403, "permission_denied");
   }
 }

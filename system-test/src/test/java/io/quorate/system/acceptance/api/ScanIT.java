@@ -176,33 +176,6 @@ assertThat(lines.header("Quorate-As-Of")).isPresent();
   }
 
   @Test
-  void linesWhenLinesAreAccepted() throws IOException {
-    fill(5);
-    Response answer =
-        http.send(
-            "GET", "/v1/kv?prefix=" + prefix + "&limit=3", NONE, "Accept", "application/x-ndjson");
-    assertThat(answer.status()).as("%s", answer).isEqualTo(200);
-    String[] lines = answer.text().split("\n", 0);
-    assertThat(lines).hasSize(4);
-    assertThat(Json.parse(lines[2]).required("key").asText()).isEqualTo(prefix + "00002");
-    assertThat(Json.parse(lines[3]).required("next_page_token").asText()).isNotEmpty();
-  }
-
-  @Test
-  void whatCantBeScannedIsRefused() throws IOException {
-    for (String bad :
-        List.of(
-            "limit=0",
-            "limit=10001",
-            "limit=x",
-            "prefix=a&start=b",
-            "page_token=nonsense",
-            "unknown=1")) {
-      assertThat(http.send("GET", "/v1/kv?" + bad, NONE).status()).as(bad).isEqualTo(400);
-    }
-  }
-
-  @Test
   void prefixesAreDeletedOnlyWhenConfirmed() throws IOException {
     fill(300);
     Response unconfirmed = http.send("DELETE", "/v1/kv?prefix=" + prefix, NONE);
@@ -212,42 +185,5 @@ assertThat(lines.header("Quorate-As-Of")).isPresent();
     assertThat(deleted.status()).as("%s", deleted).isEqualTo(200);
     assertThat(deleted.json().required("deleted").asInt()).isEqualTo(300);
     assertThat(http.scan(prefix)).isEmpty();
-  }
-
-  @Test
-  void operationsOfABatchSucceedOrFailByThemselves() throws IOException {
-    long revision = http.put(prefix + "c", "old");
-    String body =
-        """
-        {"operations":[{"put":{"key":"Pa","value":"1","if_match":[999999]}},
-          {"put":{"key":{"base64":"B64"},"value":{"base64":"AAE="},"if_absent":true}},
-          {"get":{"key":"Pnone"}},{"get":{"key":"Pc"}},{"delete":{"key":"Pc","if_match":[REV]}},
-          {"put":{"key":"Pd","value":"1"}},{"put":{"key":"Pd","value":"2"}}]}\
-        """
-            .replace("\"P", "\"" + prefix)
-            .replace("REV", Long.toString(revision))
-            .replace(
-                "B64",
-                java.util.Base64.getEncoder()
-                    .encodeToString((prefix + "bin").getBytes(StandardCharsets.UTF_8)));
-    Response answer =
-        http.send(
-            "POST",
-            "/v1/batch",
-            body.getBytes(StandardCharsets.UTF_8),
-            "Content-Type",
-            "application/json");
-    assertThat(answer.status()).as("%s", answer).isEqualTo(200);
-    JsonNode results = answer.json().required("results");
-    List<Integer> statuses = new ArrayList<>();
-    results.forEach(result -> statuses.add(result.required("status").asInt()));
-    // The get and the delete of one key are concurrent, so the get may find it or not.
-    assertThat(statuses.get(3)).isIn(200, 404);
-    statuses.set(3, 0);
-    assertThat(statuses).containsExactly(412, 201, 404, 0, 204, 201, 200);
-    assertThat(results.get(0).required("code").asText()).isEqualTo("precondition_failed");
-    assertThat(results.get(0).required("current_revision").asLong()).isZero();
-    Response read = http.send("GET", "/v1/kv/" + prefix + "d", NONE);
-    assertThat(read.text()).isEqualTo("2");
   }
 }

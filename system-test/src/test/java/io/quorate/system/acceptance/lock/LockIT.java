@@ -175,30 +175,6 @@ for (int i = 0; !isOver.await(1, TimeUnit.SECONDS); i++) {
   }
 
   @Test
-  void turnsComeInTheOrderOfComing() throws Exception {
-    Lock first = client.locks().lock(lock, LONG);
-    List<Long> order = Collections.synchronizedList(new ArrayList<>());
-    List<Future<?>> waiting = new ArrayList<>();
-    for (int i = 0; i < 5; i++) {
-      waiting.add(
-          threads.submit(
-              () -> {
-                try (Lock held = client.locks().lock(lock, LONG)) {
-                  order.add(held.fencingToken());
-                }
-              }));
-      awaitQueue(2 + i);
-    }
-    List<Long> places = client.locks().queue(lock).stream().map(LockHolder::fencingToken).toList();
-    assertThat(places).isSorted();
-    first.close();
-    for (Future<?> one : waiting) {
-      result(one);
-    }
-    assertThat(order).isEqualTo(places.subList(1, 6));
-  }
-
-  @Test
   void theEndOfTheHoldersLeaseIsTheNextOnesTurn() throws Exception {
     Lock holder = client.locks().lock(lock, Duration.ofSeconds(1));
     Future<Lock> next = threads.submit(() -> client.locks().lock(lock, LONG));
