@@ -19,10 +19,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The single-key part of docs/API.md in memory, with one bug planted by request. Some answers are
- * lost on purpose (504 {@code outcome_unknown}), half of them after the write took effect: that is
- * allowed, and the judges must not take offence. One lock; the order of its holders is the order of
- * effects.
+ * An in-memory fake of the single-key API with one {@link PlantedBug}. It also returns 504 {@code
+ * outcome_unknown} for some writes, about half of which took effect. That is legal, so the checkers
+ * must accept it. One lock orders all effects.
  */
 public final class BuggyGateway implements AutoCloseable {
   private record Row(String value, long revision) {}

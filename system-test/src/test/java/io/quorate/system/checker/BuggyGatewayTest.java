@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs the load of the crash test against a store with a planted bug: the judges must find it. */
+/** Runs the register workload against a {@link BuggyGateway}. The checkers must find each bug. */
 final class BuggyGatewayTest {
   private static final LoadKeys KEYS = new LoadKeys("fake", Map.of("a", "g1", "b", "g2"));
   private static final int ENOUGH_OPERATIONS = 3_000;

@@ -8,9 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls and returns of a history that are not linearized yet, in the order of time, as linked
- * lists that give back what was taken out in constant time: one of answered operations, one of the
- * calls that never returned. What is taken out must be put back in the reverse order.
+ * The calls and returns of a history that are not linearized yet, in time order. Completed
+ * operations and calls that never returned are in two linked lists, which can restore a removed
+ * element in constant time. Elements must be restored in the reverse order of their removal.
  */
 final class EventList {
 

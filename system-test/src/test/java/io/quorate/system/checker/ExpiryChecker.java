@@ -10,13 +10,12 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Decides whether what clients were told of keys that end can have been: each key is a register
- * that may be deleted by the server itself, from the earliest moment on at which its value may end.
- * Pure. The history must hold a read of each key at the end, after all that does not last has
- * ended.
+ * Checks a history of keys with TTLs and leases. Each key is a register that the server may delete
+ * from the earliest time at which its value can expire. The history must end with a read of each
+ * key, after all expirations. Pure.
  *
- * <p>The simulation has the log, and its reference knows when each entry was made; here is only
- * what clients saw, so this is another judge of the same promises.
+ * <p>The simulation checks the same guarantees against the log. This checker uses only what clients
+ * observed.
  */
 public final class ExpiryChecker {
   private ExpiryChecker() {}

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Histories made by hand, right and wrong ones. Times are of seconds, called and answered. */
+/** Small valid and invalid histories. The times of calls and returns are in seconds. */
 final class ExpiryCheckerTest {
   private static final long SECOND = 1_000_000_000;
 

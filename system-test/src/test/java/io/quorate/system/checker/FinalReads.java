@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Holds what is stored at the end against what clients were told, without any search: a second
- * opinion that scales to any history and says in plain words what was lost.
+ * Compares the final contents of the store with the results that clients received. It needs no
+ * search, so it scales to any history, and it names each lost write.
  */
 public final class FinalReads {
   private FinalReads() {}

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Holds what clients were told against what may be: every check that there is. Pure. */
+/** Runs all checkers that apply to the history of a workload. Pure. */
 public final class HistoryJudge {
 
   /**

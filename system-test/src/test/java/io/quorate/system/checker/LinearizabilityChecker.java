@@ -11,12 +11,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Decides whether histories of registers are linearizable, key by key (linearizability is local:
- * Herlihy and Wing, 1990, section 3.3).
+ * Decides whether histories of registers are linearizable. It checks each key separately, because
+ * linearizability is local (Herlihy and Wing, 1990, section 3.3).
  *
- * <p>What was certainly not applied is taken out before the search, so a value of it that shows up
- * is a value that nobody wrote. Reads without an answer say nothing and are taken out too. Writes
- * without an answer may take effect at any time after their call, or never.
+ * <p>Writes that were certainly not applied are removed before the search, so reading their value
+ * is a violation. Reads without a response are removed too. A write without a response may take
+ * effect at any time after its call, or never.
  */
 public final class LinearizabilityChecker {
   private final long maxConfigurations;

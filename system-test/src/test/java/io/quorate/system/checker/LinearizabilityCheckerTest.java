@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Histories made by hand, right and wrong ones. Times are small numbers so that they read well. */
+/** Small valid and invalid histories. */
 final class LinearizabilityCheckerTest {
   private final List<Operation> history = new ArrayList<>();
   private final LinearizabilityChecker checker = new LinearizabilityChecker();

@@ -1,6 +1,6 @@
 package io.quorate.system.checker;
 
-/** Bugs that a store may have; each must be caught by the tools that judge the real one. */
+/** The bugs of a {@link BuggyGateway}. The checkers must find each of them. */
 public enum PlantedBug {
   NONE,
   /** Some reads answer the value before the current one. */

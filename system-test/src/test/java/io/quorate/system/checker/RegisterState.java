@@ -6,10 +6,10 @@ import io.quorate.system.workload.history.Result;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one key holds: the sequential model that a history is held against.
+ * The sequential model of one key.
  *
- * <p>A write whose answer was lost got a revision that nobody was told; it stays {@link
- * #UNKNOWN_REVISION} until an operation tells it, and every later one must then agree.
+ * <p>If the response to a write was lost, its revision is {@link #UNKNOWN_REVISION} until another
+ * operation reveals it. All later operations must agree with that revision.
  *
  * @param value null when the key is absent
  * @param revision of the value; 0 when absent

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * A group gives each change the next revision. So two writes never have the same one, and what is
- * called after an answer came has a higher one than that answer told, whatever the keys; a scan has
- * at least that one. Needs no search, and sees across keys, which the search does not.
+ * Checks the order of a group's revisions across keys, which the linearizability search does not
+ * see. No two writes have the same revision. A write that is called after a response has a higher
+ * revision than that response, and a scan has at least the same revision.
  */
 public final class RevisionOrder {
 

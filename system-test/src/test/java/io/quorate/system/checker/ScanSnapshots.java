@@ -13,9 +13,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scan of one shard is of one revision: it holds every write up to that revision and none above
- * it. And it is linearizable: for each key it counts as a read, which {@link #asReads} hands to the
- * search.
+ * Checks that a scan of one shard contains every write up to its revision and none above it. A scan
+ * must also be linearizable, so {@link #asReads} turns it into a read of each key for the search.
  */
 public final class ScanSnapshots {
   /** What a key's operations say of scans: its answered writes, and until when it may vanish. */

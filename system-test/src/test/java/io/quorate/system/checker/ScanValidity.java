@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Decides whether what a scan of one group's keys found, over all its pages, was there at one
- * moment: whether a revision exists at which every key had what was found.
+ * Checks that all pages of a scan of one group show one point in time: there must be a revision at
+ * which every key had the value that the scan returned.
  *
- * <p>It looks at the revisions of rows and of acknowledged writes, and not at the revision that the
- * scan says it is of. For keys that are not deleted.
+ * <p>The checker uses the revisions of rows and of acknowledged writes, and ignores the revision
+ * that the scan reports. The workload must not delete keys.
  */
 public final class ScanValidity {
 

@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The search prunes; this tries every order of small histories, most of them wrong, instead. */
+/**
+ * Compares the pruned search with trying every order, on small histories that are mostly invalid.
+ */
 final class SearchAgainstBruteForceTest {
   private static final int HISTORIES = 30_000;
 

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** A register that is right by construction; each operation takes effect at one instant. */
+/** Generates valid histories of a register, in which each operation takes effect at one instant. */
 final class SimulatedRegister {
   private final Random random;
   private String value;

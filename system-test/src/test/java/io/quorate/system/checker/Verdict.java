@@ -1,6 +1,9 @@
 package io.quorate.system.checker;
 
-/** What a checker found. Only {@link Linearizable} passes: not to know is to fail. */
+/**
+ * The result of a linearizability search. Only {@link Linearizable} passes; an undecided search
+ * fails.
+ */
 public sealed interface Verdict {
   record Linearizable(int operations) implements Verdict {}
 

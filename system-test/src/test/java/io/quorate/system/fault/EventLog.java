@@ -7,7 +7,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
-/** Who did what to whom and when: printed and kept as it happens. Thread-safe. */
+/** Prints the events of a fault run with their times, and appends them to a file. Thread-safe. */
 final class EventLog {
   private final Path file;
 

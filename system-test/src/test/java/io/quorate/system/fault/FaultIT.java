@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /**
- * A cluster in a network of its own meets one fault after the other under load: it must come back
- * by itself each time, and have told no client anything untrue.
+ * Injects one fault after the other into a loaded cluster in network namespaces. The cluster must
+ * recover by itself each time, and the clients' history must pass all checkers.
  *
  * <p>{@code -Dfault.seed=N} replays the choices, {@code -Dlimits=true} judges times.
  */

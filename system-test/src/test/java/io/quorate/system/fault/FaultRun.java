@@ -17,13 +17,12 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Runs a cluster under load through a schedule of faults, and judges everything that its clients
- * were told.
+ * Runs a loaded cluster through a schedule of faults, and checks the clients' history.
  *
- * <p>A run goes by stretches: each has fresh keys and a load of its own, takes the faults of one
- * slot, and ends in quiet, in which histories are judged and replicas compared. So a run of any
- * length needs the memory of one stretch. What was written is read once more some stretches later,
- * when more has gone wrong.
+ * <p>A run consists of stretches. Each stretch has fresh keys and its own workloads, suffers the
+ * faults of one {@link Slot}, and ends with a quiet period in which histories are checked and
+ * replicas compared. A run of any length therefore needs the memory of only one stretch. The keys
+ * are read once more some stretches later, after further faults.
  */
 public final class FaultRun {
   /**
@@ -106,23 +105,23 @@ public final class FaultRun {
 
   private void runOn(NetworkedCluster cluster) throws IOException, InterruptedException {
     FaultSchedule schedule = new FaultSchedule(options.kinds(), options.overlapping(), options.seed());
-    FaultContext scene = new FaultContext(cluster, new Random(options.seed()));
+    FaultContext context = new FaultContext(cluster, new Random(options.seed()));
     Map<String, String> tags;
-    List<RegisterLoad.SignedInGateway> doors = new ArrayList<>();
+    List<RegisterLoad.SignedInGateway> endpoints = new ArrayList<>();
     for (String gateway : cluster.gatewayIds()) {
-      doors.add(new RegisterLoad.SignedInGateway(cluster.url(gateway), cluster.session(gateway)));
+      endpoints.add(new RegisterLoad.SignedInGateway(cluster.url(gateway), cluster.session(gateway)));
     }
-    try (KvApi kv = new KvApi(doors.get(0).gateway(), doors.get(0).session())) {
+    try (KvApi kv = new KvApi(endpoints.get(0).gateway(), endpoints.get(0).session())) {
       tags = kv.tagsOfGroups(cluster.groups(), TAGS_PER_GROUP);
     }
-    LaterReads later = new LaterReads(doors.get(0));
+    LaterReads later = new LaterReads(endpoints.get(0));
     long end = System.nanoTime() + options.length().toNanos();
     for (int number = 1;
         System.nanoTime() - end < 0 && tally.faults() < options.maxFaults() && tally.goesOn();
         number++) {
       LoadKeys keys = new LoadKeys("f" + options.seed() + "/" + number, tags);
-      StretchRun stretch = new StretchRun(cluster, doors, keys, timeline, tally, directory);
-      stretch.run(number, schedule.next(), scene, options.seed() + number);
+      StretchRun stretch = new StretchRun(cluster, endpoints, keys, timeline, tally, directory);
+      stretch.run(number, schedule.next(), context, options.seed() + number);
       if (tally.goesOn()) {
         later.add(keys).forEach(tally::lost);
       }

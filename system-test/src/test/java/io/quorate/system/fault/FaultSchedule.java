@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Which faults come when. All choices come from the seed; kinds come in rounds of all of them in a
- * new order, so that none is left out by chance.
+ * Chooses the faults of a run from a seed. Each round contains all kinds in a new order, so that no
+ * kind is left out by chance.
  */
 final class FaultSchedule {
   private final List<FaultKind> kinds;

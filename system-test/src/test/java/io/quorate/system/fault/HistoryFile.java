@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.zip.GZIPOutputStream;
 
-/** Keeps a history: one line of JSON per operation and scan, compressed. */
+/** Saves a history as compressed JSON, with one line per operation and scan. */
 final class HistoryFile {
   private HistoryFile() {}
 

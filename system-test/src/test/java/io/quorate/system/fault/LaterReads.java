@@ -16,19 +16,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads again, some stretches later, what was there at the end of a stretch, and then removes it,
- * so that a long run's data stay bounded. Nobody writes these keys any more. For one thread.
+ * Reads the keys of a stretch again some stretches later, and then deletes them, so that the data
+ * of a long run stays bounded. For one thread.
  */
 final class LaterReads {
   private static final int KEPT = 3;
 
   private record Kept(String prefix, Map<String, String> rows) {}
 
-  private final RegisterLoad.SignedInGateway door;
+  private final RegisterLoad.SignedInGateway endpoint;
   private final Deque<Kept> kept = new ArrayDeque<>();
 
-  LaterReads(RegisterLoad.SignedInGateway door) {
-    this.door = door;
+  LaterReads(RegisterLoad.SignedInGateway endpoint) {
+    this.endpoint = endpoint;
   }
 
   /** Remembers what there is under these keys now; returns what is missing of the oldest. */
@@ -75,7 +75,7 @@ final class LaterReads {
         "a scan of " + prefix,
         PATIENCE,
         () -> {
-          try (KvApi kv = new KvApi(door.gateway(), door.session())) {
+          try (KvApi kv = new KvApi(endpoint.gateway(), endpoint.session())) {
             return kv.scan(prefix);
           }
         });
@@ -87,7 +87,7 @@ final class LaterReads {
         "the removal of " + prefix,
         PATIENCE,
         () -> {
-          try (KvApi kv = new KvApi(door.gateway(), door.session())) {
+          try (KvApi kv = new KvApi(endpoint.gateway(), endpoint.session())) {
             Response answer =
                 kv.send("DELETE", "/v1/kv?prefix=" + encoded + "&confirm=" + encoded, new byte[0]);
             if (answer.status() != 200) {

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /**
- * Replicas move between five nodes under load, also while the node that moves them is killed:
- * clients are told nothing untrue. {@code -Dfault.seed=N} replays the choices.
+ * Moves replicas between five nodes under load, also while the node that runs the job is killed.
+ * The clients' history must pass all checkers. {@code -Dfault.seed=N} replays the choices.
  */
 @LongTest(seconds = 240)
 @Order(81)

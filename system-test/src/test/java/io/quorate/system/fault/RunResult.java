@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a run came to.
+ * The result of a fault run.
  *
  * @param operations by kind and result, such as {@code Put Written}
  * @param slots one per stretch that was run, in order

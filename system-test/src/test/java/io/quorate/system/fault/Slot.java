@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What a stretch of a run is to hold: one fault, or two that overlap.
+ * The faults of one stretch: a single one, or two that overlap.
  *
  * @param offset from the first fault's start to the second's
  */

@@ -14,16 +14,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Judges a stretch in the quiet after it, when nobody writes. For one thread, used once. */
+/** Checks a stretch in the quiet period after it. For one thread, used once. */
 final class StretchJudge {
   private final NetworkedCluster cluster;
-  private final SignedInGateway door;
+  private final SignedInGateway endpoint;
   private final LoadKeys keys;
   private final Tally tally;
 
-  StretchJudge(NetworkedCluster cluster, SignedInGateway door, LoadKeys keys, Tally tally) {
+  StretchJudge(NetworkedCluster cluster, SignedInGateway endpoint, LoadKeys keys, Tally tally) {
     this.cluster = cluster;
-    this.door = door;
+    this.endpoint = endpoint;
     this.keys = keys;
     this.tally = tally;
   }
@@ -40,7 +40,7 @@ final class StretchJudge {
     tally.agreed(groups.size());
     List<WatchHistory> told = watchers.finish(histories.load());
     tally.count(told);
-    try (KvApi kv = new KvApi(door.gateway(), door.session())) {
+    try (KvApi kv = new KvApi(endpoint.gateway(), endpoint.session())) {
       Map<String, String> stored = kv.scan(keys.prefix());
       Map<String, String> ofTransactions = kv.scan(histories.transactions().prefix());
       Map<String, String> all = new HashMap<>(stored);

@@ -32,8 +32,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One stretch of a run: load, the faults of a slot, recovery, quiet, judgement. For one thread,
- * used once.
+ * Runs one stretch: it starts the workloads, injects and heals the faults of a slot, waits for the
+ * recovery, and checks the histories. For one thread, used once.
  */
 final class StretchRun {
   /**
@@ -48,7 +48,7 @@ final class StretchRun {
   private static final long RATE_WINDOW_MS = 2_000;
 
   private final NetworkedCluster cluster;
-  private final List<RegisterLoad.SignedInGateway> doors;
+  private final List<RegisterLoad.SignedInGateway> endpoints;
   private final LoadKeys keys;
   private final EventLog timeline;
   private final Tally tally;
@@ -57,42 +57,42 @@ final class StretchRun {
 
   StretchRun(
       NetworkedCluster cluster,
-      List<RegisterLoad.SignedInGateway> doors,
+      List<RegisterLoad.SignedInGateway> endpoints,
       LoadKeys keys,
       EventLog timeline,
       Tally tally,
       Path directory) {
     this.cluster = cluster;
-    this.doors = doors;
+    this.endpoints = endpoints;
     this.keys = keys;
     this.timeline = timeline;
     this.tally = tally;
     this.directory = directory;
   }
 
-  void run(int number, Slot slot, FaultContext scene, long seed) throws IOException, InterruptedException {
+  void run(int number, Slot slot, FaultContext context, long seed) throws IOException, InterruptedException {
     List<AdminApi> gateways = cluster.gatewayIds().stream().map(cluster::admin).toList();
-    try (WatchLoad watchers = new WatchLoad(doors, keys, seed);
+    try (WatchLoad watchers = new WatchLoad(endpoints, keys, seed);
         Compactions compactions = new Compactions(watchers, gateways, seed)) {
-      run(number, slot, scene, seed, watchers, compactions);
+      run(number, slot, context, seed, watchers, compactions);
     } catch (AssertionError e) {
       tally.problem(number + ": " + slot + ": watchers: " + e + ": " + e.getCause());
     }
   }
 
   private void run(
-      int number, Slot slot, FaultContext scene, long seed, WatchLoad watchers, Compactions compactions)
+      int number, Slot slot, FaultContext context, long seed, WatchLoad watchers, Compactions compactions)
       throws IOException, InterruptedException {
-    RegisterLoad load = new RegisterLoad(doors, keys, seed, RegisterLoad.Mix.ALL);
-    TransactionLoad transactions = new TransactionLoad(doors, keys, seed);
-    ExpiryLoad endings = new ExpiryLoad(doors, keys, seed);
+    RegisterLoad load = new RegisterLoad(endpoints, keys, seed, RegisterLoad.Mix.ALL);
+    TransactionLoad transactions = new TransactionLoad(endpoints, keys, seed);
+    ExpiryLoad endings = new ExpiryLoad(endpoints, keys, seed);
     WatchJudge.Histories histories =
         new WatchJudge.Histories(load.recorder(), transactions.recorder(), endings.recorder());
     try (load;
         transactions;
         endings) {
       try {
-        attack(number, slot, scene, histories, endings);
+        attack(number, slot, context, histories, endings);
       } catch (InterruptedException e) {
         throw e;
       } catch (Exception | AssertionError e) {
@@ -107,8 +107,8 @@ final class StretchRun {
     tally.count(histories.endings());
     if (tally.goesOn()) {
       try {
-        endings.awaitEnds(doors.get(0));
-        StretchJudge judge = new StretchJudge(cluster, doors.get(0), keys, tally);
+        endings.awaitEnds(endpoints.get(0));
+        StretchJudge judge = new StretchJudge(cluster, endpoints.get(0), keys, tally);
         timeline.add(number + ": " + judge.judge(histories, watchers, compactions.givenUp()));
       } catch (AssertionError | IOException e) {
         tally.problem(number + ": " + slot + ": after it: " + e);
@@ -120,13 +120,13 @@ final class StretchRun {
   }
 
   private void attack(
-      int number, Slot slot, FaultContext scene, WatchJudge.Histories histories, ExpiryLoad endings)
+      int number, Slot slot, FaultContext context, WatchJudge.Histories histories, ExpiryLoad endings)
       throws Exception {
     Recorder recorder = histories.load();
     long before = steady(histories);
     int start = recorder.size();
     long from = System.nanoTime();
-    long healed = inject(number, slot, scene);
+    long healed = inject(number, slot, context);
     cluster.health().awaitServing();
     writesOfEveryGroup(recorder, healed);
     long recoveryMs = (System.nanoTime() - healed) / 1_000_000;
@@ -154,13 +154,13 @@ final class StretchRun {
   private record Open(Fault fault, String label, long endNanos) {}
 
   /** Injects and heals; returns when the last was healed. */
-  private long inject(int number, Slot slot, FaultContext scene) throws Exception {
+  private long inject(int number, Slot slot, FaultContext context) throws Exception {
     List<Open> open = new ArrayList<>();
     try {
       long start = System.nanoTime();
       for (int i = 0; i < slot.faults().size(); i++) {
         sleepUntil(start + i * slot.offset().toNanos());
-        begin(number, slot.faults().get(i), scene).ifPresent(open::add);
+        begin(number, slot.faults().get(i), context).ifPresent(open::add);
       }
       open.sort(Comparator.comparingLong(Open::endNanos));
       while (!open.isEmpty()) {
@@ -175,11 +175,11 @@ final class StretchRun {
     return System.nanoTime();
   }
 
-  private Optional<Open> begin(int number, Slot.Planned planned, FaultContext scene) throws Exception {
+  private Optional<Open> begin(int number, Slot.Planned planned, FaultContext context) throws Exception {
     String label = planned.kind().label();
     long end = System.nanoTime() + planned.duration().toNanos();
     timeline.add(number + ": " + label + ", for " + planned.duration().toMillis() + " ms");
-    Fault fault = planned.kind().in(scene);
+    Fault fault = planned.kind().in(context);
     try {
       String done = fault.inject();
       injected.add(label);
@@ -224,7 +224,7 @@ final class StretchRun {
   /** Waits until every group was written through every gateway since a moment. */
   private void writesOfEveryGroup(Recorder recorder, long since) throws InterruptedException {
     Set<String> groups = new HashSet<>(keys.groupByTag().values());
-    int wanted = groups.size() * doors.size();
+    int wanted = groups.size() * endpoints.size();
     Set<String> seen = new HashSet<>();
     int[] read = {recorder.size()};
     Await.until(
@@ -236,7 +236,7 @@ final class StretchRun {
           for (Operation operation : fresh) {
             if (operation.calledNanos() - since > 0
                 && operation.result() instanceof Result.Written) {
-              seen.add(keys.groupOf(operation.key()) + " by " + operation.client() % doors.size());
+              seen.add(keys.groupOf(operation.key()) + " by " + operation.client() % endpoints.size());
             }
           }
           return seen.size() == wanted ? Optional.empty() : Optional.of("only " + seen);

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Adds up what stretches came to. The first problem ends a run: what follows it means little. */
+/**
+ * Sums up the results of the stretches. The first problem ends a run, because later results would
+ * mean little.
+ */
 final class Tally {
   private final long seed;
   private final long startNanos = System.nanoTime();

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The administration routes that tests use, as staff. A new connection per call; thread-safe. */
+/** Calls the admin routes as staff, with a new connection for each call. Thread-safe. */
 public final class AdminApi {
   private static final int TIMEOUT_MS = 10_000;
   

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** {@code --name value} and {@code --flag}; whatever else is given is an error. */
+/** Parses {@code --name value} and {@code --flag}, and rejects all other arguments. */
 public final class Arguments {
   private final Map<String, String> values = new HashMap<>();
 

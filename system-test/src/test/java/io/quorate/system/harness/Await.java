@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
-/** Polls a real condition until it holds or a deadline passes, and then says what was missing. */
+/** Polls a condition until it holds. At the deadline, it fails with the last observed state. */
 public final class Await {
   /** Bounds what hangs. How long something takes is judged where it is measured. */
   public static final Duration PATIENCE = Duration.ofMinutes(5);

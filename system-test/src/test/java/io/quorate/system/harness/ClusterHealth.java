@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Waits for a cluster to be as it should.
+ * Waits until a cluster serves, or until its replicas agree.
  *
  * @param gateways that must be ready
  * @param groups of data; the catalog's comes on top

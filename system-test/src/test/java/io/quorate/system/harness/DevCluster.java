@@ -26,11 +26,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster of real processes, started by {@code quorate dev --detach} with a data directory and
- * ports of its own, and the ways in which tests treat it badly.
+ * A cluster of real processes with its own data directory and ports, started by {@code quorate dev
+ * --detach}.
  *
- * <p>Nothing that it started outlives it: not {@link #close}, and not the JVM. For one thread, but
- * for its getters.
+ * <p>Its processes end at {@link #close}, or at the latest with this JVM. For one thread, except
+ * for the getters.
  */
 public final class DevCluster implements AutoCloseable {
   private static final Pattern SERVES = Pattern.compile("serves on port (\\d+)");

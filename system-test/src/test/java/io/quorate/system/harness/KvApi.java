@@ -15,7 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Plain use of the data API, for what tests prepare and look at. For one thread. */
+/** A simple client of the data API, for preparing and inspecting data. For one thread. */
 public final class KvApi implements AutoCloseable {
   private static final int TIMEOUT_MS = 15_000;
   private static final byte[] NONE = {};

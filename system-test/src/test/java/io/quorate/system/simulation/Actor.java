@@ -1,6 +1,6 @@
 package io.quorate.system.simulation;
 
-/** A running process, or an event loop of one: when it dies, what it had still to do dies too. */
+/** A simulated process or event loop. When it dies, its scheduled tasks are dropped. */
 final class Actor {
   private final World world;
   private final String id;

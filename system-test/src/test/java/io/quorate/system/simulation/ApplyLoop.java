@@ -13,8 +13,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drives a replica's state machine with what is committed, in runs of any length, and makes, sends
- * and takes snapshots. What is applied is shown to the {@link ReferenceGroup}, which judges it.
+ * Feeds committed entries to a replica's state machine in batches of random size, and creates,
+ * sends and installs snapshots. The {@link ReferenceGroup} checks every applied entry.
  */
 final class ApplyLoop {
   private static final int MAX_RUN = 12;
@@ -86,8 +86,8 @@ final class ApplyLoop {
       return;
     }
     running = true;
-    long nanos = site.world().between(site.weather().applyNanos / 4, site.weather().applyNanos);
-    if (site.world().chance(site.weather().slowApplyPerMille)) {
+    long nanos = site.world().between(site.rates().applyNanos / 4, site.rates().applyNanos);
+    if (site.world().chance(site.rates().slowApplyPerMille)) {
       nanos += site.world().between(MS, 150 * MS);
     }
     site.process().after(nanos, "apply", this::run);

@@ -12,7 +12,7 @@ import io.quorate.system.workload.history.Result;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A batch of operations on any keys, each for itself. */
+/** A batch of independent operations on random keys. */
 final class BatchCall {
   private record Part(String key, Action action) {}
 

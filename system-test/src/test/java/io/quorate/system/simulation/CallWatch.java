@@ -3,8 +3,8 @@ package io.quorate.system.simulation;
 import java.util.function.Consumer;
 
 /**
- * One call of a client to a gateway: ends once, by its answer or with the gateway, and is missed
- * when it does neither in time.
+ * Tracks one call to a gateway. The call must end exactly once and in time, by a response or by the
+ * gateway's death.
  */
 final class CallWatch {
   /** Overdue calls are looked for every 50 ms, by timers that may be a little late. */

@@ -13,7 +13,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Which group each shard is in, and since which epoch: the truth, of which gateways hold copies.
+ * The true assignment of shards to groups, with their epochs. Gateways hold copies that may be
+ * stale.
  */
 final class Catalog {
   static final List<Integer> TENANTS = List.of(1, 2);

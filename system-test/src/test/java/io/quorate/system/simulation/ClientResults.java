@@ -6,7 +6,7 @@ import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.system.workload.history.Result;
 
-/** What answers of gateways tell a client, in the words of histories. */
+/** Converts the gateway's results to those of a history. */
 final class ClientResults {
   private ClientResults() {}
 

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** All that a run has, and the way messages take between its nodes. */
+/** The nodes and gateways of a run, and the delivery of messages between the nodes. */
 final class Cluster {
   static final List<String> NODES = List.of("n1", "n2", "n3");
   static final List<String> GROUPS = List.of("g1", "g2");
 
   private final World world;
-  private final FaultRates weather;
+  private final FaultRates rates;
   private final SimulatedNetwork network;
   private final Mistake mistake;
   private final boolean movesShards;
@@ -26,9 +26,9 @@ final class Cluster {
 
   Cluster(World world, Mistake mistake, boolean usesMapDb, Path home) {
     this.world = world;
-    this.weather = FaultRates.drawn(world);
+    this.rates = FaultRates.drawn(world);
     this.movesShards = world.chance(500);
-    this.network = new SimulatedNetwork(world, weather);
+    this.network = new SimulatedNetwork(world, rates);
     this.mistake = mistake;
     this.usesMapDb = usesMapDb;
     GROUPS.forEach(group -> references.put(group, new ReferenceGroup(world, group)));
@@ -44,8 +44,8 @@ final class Cluster {
     return world;
   }
 
-  FaultRates weather() {
-    return weather;
+  FaultRates rates() {
+    return rates;
   }
 
   SimulatedNetwork network() {

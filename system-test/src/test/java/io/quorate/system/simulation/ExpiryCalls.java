@@ -9,9 +9,9 @@ import io.vertx.core.Future;
 import java.util.function.Consumer;
 
 /**
- * What a client does with keys that end by themselves, and with leases. The keys are not those of
- * the history, whose judges know of no end without a deletion: these are judged by the reference's
- * reading of the log alone, and all of them are gone when a run is over.
+ * A client's operations on keys with TTLs and on leases. These keys are not part of the history,
+ * whose checkers know no expiration. Only the reference model checks them, and all of them are gone
+ * at the end of a run.
  */
 final class ExpiryCalls {
   private static final int KEYS = 6;

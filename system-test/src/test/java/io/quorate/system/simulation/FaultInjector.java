@@ -5,7 +5,7 @@ import static io.quorate.system.simulation.World.MS;
 import io.quorate.system.simulation.ReferenceState.Place;
 import java.util.List;
 
-/** Brings what can happen to a cluster, one thing after the other and on top of each other. */
+/** Injects random faults into the simulated cluster. They may overlap. */
 final class FaultInjector {
   private static final long HOUR_MS = 3_600_000;
   private static final int KINDS = 20;
@@ -28,7 +28,7 @@ final class FaultInjector {
   }
 
   private void next() {
-    long every = cluster.weather().faultEveryNanos;
+    long every = cluster.rates().faultEveryNanos;
     if (every > 0) {
       process.after(
           world.between(every / 4, 2 * every),
@@ -43,7 +43,7 @@ final class FaultInjector {
   /** All faults end, and what is down starts again. */
   void relent() {
     process.kill();
-    cluster.weather().clearUp();
+    cluster.rates().clearUp();
     cluster.network().heal();
     for (SimulatedNode node : cluster.nodes()) {
       node.fillDisk(false);

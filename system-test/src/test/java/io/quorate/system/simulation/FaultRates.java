@@ -3,8 +3,8 @@ package io.quorate.system.simulation;
 import static io.quorate.system.simulation.World.MS;
 
 /**
- * How bad things are in a run. Each run draws its own, so that some are calm but for one fault that
- * then meets every state, and some are all faults at once.
+ * The fault rates of a run. Each run draws its own, so that some runs exercise one fault in every
+ * state, and others combine all faults.
  */
 final class FaultRates {
   int lossPerMille;
@@ -22,19 +22,19 @@ final class FaultRates {
   long faultEveryNanos;
 
   static FaultRates drawn(World world) {
-    FaultRates weather = new FaultRates();
-    weather.lossPerMille = world.chance(500) ? 0 : world.below(80);
-    weather.duplicatePerMille = world.chance(500) ? 0 : world.below(120);
-    weather.slowMessagePerMille = world.chance(400) ? 0 : world.below(60);
-    weather.messageNanos = world.between(50_000, 2 * MS);
-    weather.slowMessageNanos = world.between(5 * MS, 400 * MS);
-    weather.syncNanos = world.between(30_000, 3 * MS);
-    weather.slowSyncPerMille = world.chance(600) ? 0 : world.below(100);
-    weather.applyNanos = world.between(20_000, 2 * MS);
-    weather.slowApplyPerMille = world.chance(600) ? 0 : world.below(100);
-    weather.busyPerMille = world.chance(800) ? 0 : world.below(30);
-    weather.faultEveryNanos = world.chance(100) ? 0 : world.between(10 * MS, 150 * MS);
-    return weather;
+    FaultRates rates = new FaultRates();
+    rates.lossPerMille = world.chance(500) ? 0 : world.below(80);
+    rates.duplicatePerMille = world.chance(500) ? 0 : world.below(120);
+    rates.slowMessagePerMille = world.chance(400) ? 0 : world.below(60);
+    rates.messageNanos = world.between(50_000, 2 * MS);
+    rates.slowMessageNanos = world.between(5 * MS, 400 * MS);
+    rates.syncNanos = world.between(30_000, 3 * MS);
+    rates.slowSyncPerMille = world.chance(600) ? 0 : world.below(100);
+    rates.applyNanos = world.between(20_000, 2 * MS);
+    rates.slowApplyPerMille = world.chance(600) ? 0 : world.below(100);
+    rates.busyPerMille = world.chance(800) ? 0 : world.below(30);
+    rates.faultEveryNanos = world.chance(100) ? 0 : world.between(10 * MS, 150 * MS);
+    return rates;
   }
 
   void clearUp() {

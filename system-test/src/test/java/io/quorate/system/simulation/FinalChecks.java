@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What is looked at when a run is over: the history, the logs, and what replicas hold. */
+/** The checks at the end of a run, of the history, the logs and the replicas' contents. */
 final class FinalChecks {
   private static final ScanBudget ALL = new ScanBudget(1_000, 1 << 20, false, false);
 

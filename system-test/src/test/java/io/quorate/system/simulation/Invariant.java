@@ -1,6 +1,6 @@
 package io.quorate.system.simulation;
 
-/** What must hold in every run. The name is what a broken run prints. */
+/** The invariants of every run. A failed run prints the name of the one that it violated. */
 enum Invariant {
   /** Every key's history has an order that explains what all clients were told. */
   LINEARIZABLE("Linearizable"),

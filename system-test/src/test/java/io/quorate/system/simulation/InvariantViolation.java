@@ -4,7 +4,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Locale;
 
-/** A run that broke an invariant: what, where in its trace, and how to see it again. */
+/** The failure of a run, with the invariant, the end of the trace, and the way to replay it. */
 final class InvariantViolation extends AssertionError {
   private static final long serialVersionUID = 1L;
 

@@ -7,7 +7,7 @@ import io.quorate.storage.raft.RaftReplica.Proposal;
 import io.quorate.storage.raft.RaftReplica.Rejection;
 import java.util.List;
 
-/** A proposal on its way to its entry's results, which are held against the reference. */
+/** A pending proposal whose results are compared with the reference model. */
 record JudgedProposal(
     ReplicaSite site, ReferenceGroup reference, long index, AppliedProposal proposal)
     implements AppliedProposal {

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** One leader's time in office: replication, commits, read rounds, and what it owes answers to. */
+/** A leader's state during one term: replication, commits, read rounds and pending proposals. */
 final class LeaderState {
   private static final int MAX_RECORDS = 16;
 

@@ -1,6 +1,6 @@
 package io.quorate.system.simulation;
 
-/** Mistakes that a run can be given, to see that its invariants find them. */
+/** Bugs that can be planted into a run, to show that the invariants find them. */
 enum Mistake {
   NONE,
   /** The leader takes for committed what only it has. */

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A scan in pages, each at any gateway; what it brings is held against the logs' own story. */
+/** A scan whose pages go to random gateways. Its rows are compared with the reference model. */
 final class PagedScan {
   /** A page may take several fetches, one after the other. */
   private static final int FETCHES = 4;

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each mistake is found within so many seeds, by the invariants that it breaks. */
+/** The expected invariant finds each planted bug within a bounded number of seeds. */
 @LongTest(seconds = 70)
 final class PlantedMistakesTest {
   @TempDir(factory = MemoryDirectory.class)

@@ -8,9 +8,8 @@ import io.quorate.system.workload.history.Action;
 import io.quorate.system.workload.history.Result;
 
 /**
- * A prefix's deletion, shard by shard in small steps. Which keys a step took it does not tell: in
- * the history each of its keys was deleted then or never, but where nothing was left, none was
- * there.
+ * Deletes a prefix shard by shard, in small steps. A step does not report which keys it deleted, so
+ * the history records an unknown result for each key, or an absent key if the step deleted nothing.
  */
 final class RangeDeletion {
   private final SimulatedClient client;

@@ -16,9 +16,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a group's log says, by the plainest program that can read it. Replicas show it what they
- * apply; it remembers the first, applies it to its own {@link ReferenceState}, and holds everything
- * else against that: other replicas' entries, their positions, and what proposals were answered.
+ * The reference model of a group. It applies each entry to its {@link ReferenceState} when the
+ * first replica does. It then compares the other replicas' entries and indexes, and the results of
+ * proposals, with that.
  */
 final class ReferenceGroup {
   private final World world;

@@ -20,8 +20,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's state with all that it ever was. Keys and values are text here, as simulated clients
- * write them.
+ * The reference model's state of a group, with its whole history. Keys and values are strings, as
+ * the simulated clients write them.
  */
 final class ReferenceState {
   /** One tenant's shard. */

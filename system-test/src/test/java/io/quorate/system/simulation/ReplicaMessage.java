@@ -2,7 +2,7 @@ package io.quorate.system.simulation;
 
 import java.util.List;
 
-/** What replicas of a group say to each other. */
+/** The Raft messages between the replicas of a group. */
 sealed interface ReplicaMessage {
   String groupId();
 

@@ -5,7 +5,7 @@ import java.util.List;
 /** Where a replica runs, and what it shares with the others of its run. */
 record ReplicaSite(
     World world,
-    FaultRates weather,
+    FaultRates rates,
     Actor process,
     Post post,
     Mistake mistake,

@@ -4,7 +4,7 @@ import io.quorate.system.simulation.ReferenceState.Place;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The newest revision of each shard that some client has been told: no later read is older. */
+/** The newest revision of each shard that any client has seen. No later read may be older. */
 final class RevisionFloors {
   private final World world;
   private final Map<Place, Long> floors = new HashMap<>();

@@ -9,7 +9,7 @@ import io.quorate.storage.command.LogEntry;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Mistakes of state machines, made by giving them another entry than the log has. */
+/** Plants bugs into a state machine by giving it an entry that differs from the log's. */
 final class Sabotage {
   private static final long ANY_EPOCH = 1L << 40;
 

@@ -16,10 +16,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells groups in their logs which shards they own, and moves a shard now and then: it is taken
- * from its group as of a new epoch, the other group's revision is brought beyond the first one's,
- * the other group gets it, and gateways hear of it in their own time. The product can't copy a
- * shard's rows yet, so a moved shard is empty, which the history has as a deletion of all its keys.
+ * Writes shard assignments into the groups' logs, and sometimes moves a shard. A move takes the
+ * shard from its group at a new epoch, raises the target group's revision above the source's, and
+ * assigns the shard there. Gateways learn of it later. The product can't copy a shard's rows yet,
+ * so the history records a move as a deletion of all its keys.
  */
 final class ShardKeeper {
   private static final int MOVER = -1;

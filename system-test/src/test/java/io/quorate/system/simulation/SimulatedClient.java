@@ -19,8 +19,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A client of one tenant that does one thing after the other, at any gateway, and writes down what
- * it was told. Scans, batches and deletions of ranges are in classes of their own.
+ * A client of one tenant that sends operations in sequence to random gateways, and records the
+ * results. Scans, batches and range deletions have classes of their own.
  */
 final class SimulatedClient {
   private final Cluster cluster;

@@ -5,7 +5,10 @@ import io.quorate.system.simulation.ReferenceState.Place;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** The keys of a run: the same few for each tenant, so that clients meet and tenants could. */
+/**
+ * The keys of a run. All tenants use the same few keys, so that clients conflict and a breach of
+ * isolation would show.
+ */
 final class SimulatedKeys {
   static final List<String> ALL =
       List.of("a0", "a1", "a2", "a3", "a4", "b0", "b1", "b2", "b3", "b4");

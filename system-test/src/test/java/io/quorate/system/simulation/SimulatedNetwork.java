@@ -6,17 +6,17 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * What lies between processes: it delays, reorders, loses and duplicates, and is cut now and then,
- * each direction for itself.
+ * Delays, reorders, drops and duplicates messages, and partitions each direction of a link
+ * independently.
  */
 final class SimulatedNetwork {
   private final World world;
-  private final FaultRates weather;
+  private final FaultRates rates;
   private final Set<String> cuts = new HashSet<>();
 
-  SimulatedNetwork(World world, FaultRates weather) {
+  SimulatedNetwork(World world, FaultRates rates) {
     this.world = world;
-    this.weather = weather;
+    this.rates = rates;
   }
 
   void cut(String from, String to) {
@@ -33,17 +33,17 @@ final class SimulatedNetwork {
 
   /** Whether a message that leaves now never arrives. */
   boolean loses(String from, String to) {
-    return isCut(from, to) || world.chance(weather.lossPerMille);
+    return isCut(from, to) || world.chance(rates.lossPerMille);
   }
 
   long delayNanos() {
-    long nanos = world.between(weather.messageNanos / 4, weather.messageNanos);
-    return world.chance(weather.slowMessagePerMille)
-        ? nanos + world.between(MS, weather.slowMessageNanos)
+    long nanos = world.between(rates.messageNanos / 4, rates.messageNanos);
+    return world.chance(rates.slowMessagePerMille)
+        ? nanos + world.between(MS, rates.slowMessageNanos)
         : nanos;
   }
 
   boolean duplicates() {
-    return world.chance(weather.duplicatePerMille);
+    return world.chance(rates.duplicatePerMille);
   }
 }

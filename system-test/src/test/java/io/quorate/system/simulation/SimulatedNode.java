@@ -105,7 +105,7 @@ final class SimulatedNode {
       ReplicaSite site =
           new ReplicaSite(
               world,
-              cluster.weather(),
+              cluster.rates(),
               process,
               this::send,
               cluster.mistake(),

@@ -233,9 +233,9 @@ final class SimulatedRaft implements RaftReplica {
   void sync(Runnable done) {
     long upTo = disk.lastIndex();
     long termOfLast = disk.lastTerm();
-    FaultRates weather = site.weather();
-    long nanos = site.world().between(weather.syncNanos / 4, weather.syncNanos);
-    if (site.world().chance(weather.slowSyncPerMille)) {
+    FaultRates rates = site.rates();
+    long nanos = site.world().between(rates.syncNanos / 4, rates.syncNanos);
+    if (site.world().chance(rates.slowSyncPerMille)) {
       nanos += site.world().between(MS, 200 * MS);
     }
     site.process()
@@ -299,7 +299,7 @@ final class SimulatedRaft implements RaftReplica {
       proposal.rejected(Rejection.SHUTTING_DOWN, "closed");
     } else if (present == null || present.term() != term) {
       proposal.rejected(Rejection.NOT_LEADER, "simulated");
-    } else if (site.world().chance(site.weather().busyPerMille)) {
+    } else if (site.world().chance(site.rates().busyPerMille)) {
       proposal.rejected(Rejection.BUSY, "simulated");
     } else {
       present.propose(entry, proposal);

@@ -33,7 +33,7 @@ record SimulatedReplica(String nodeId, Group group, SimulatedRaft raft, Path sta
         task -> site.process().after(world.between(MS, 60 * MS), "background", task);
     Executor reads =
         task -> {
-          if (world.chance(site.weather().busyPerMille)) {
+          if (world.chance(site.rates().busyPerMille)) {
             throw new RejectedExecutionException("simulated");
           }
           site.process().after(world.between(10_000, MS), "read", task);

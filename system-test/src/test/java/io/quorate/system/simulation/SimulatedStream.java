@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection of a watcher to a gateway: brings things in order, late, and holds few of them. A
- * gateway hears some time later that its client has gone; what was under way then is lost.
+ * A watcher's connection to a gateway, which delivers events in order, with a delay and a small
+ * buffer. The gateway notices a disconnect late, and the events in flight are lost.
  */
 final class SimulatedStream implements WatchSink {
   private static final int MOST_UNREAD = 3;

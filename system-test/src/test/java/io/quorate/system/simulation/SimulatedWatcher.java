@@ -17,8 +17,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches a tenant's keys through any gateway, and goes on elsewhere by the last that it has read
- * when its stream ends, breaks, or is left. Writes down what it is told.
+ * Watches a tenant's keys through a random gateway, and records the events. When its stream ends,
+ * it resumes at another gateway after the last event that it has read.
  */
 final class SimulatedWatcher implements SimulatedStream.Reader {
   /**

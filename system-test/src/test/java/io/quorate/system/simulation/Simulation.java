@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run: clients at work while fate strikes, then calm until all replicas agree, then judgement.
- * The seed decides everything: a run with the same seed has the same trace.
+ * One run: clients work while faults are injected, the faults stop until all replicas agree, and
+ * then the final checks run. The seed decides everything, so the same seed gives the same trace.
  */
 final class Simulation {
   private static final int CLIENTS = 6;
@@ -38,7 +38,7 @@ final class Simulation {
   private final List<SimulatedWatcher> watchers = new ArrayList<>();
   private final Cluster cluster;
   private final ShardKeeper keeper;
-  private final FaultInjector fate;
+  private final FaultInjector faults;
 
   /** What a run was like. */
   record Report(long traceHash, int steps, List<Operation> history, long virtualNanos) {}
@@ -50,7 +50,7 @@ final class Simulation {
     boolean usesMapDb = mistake == Mistake.NONE && Math.floorMod(seed, MAP_DB_EVERY) == 17;
     this.cluster = new Cluster(world, mistake, usesMapDb, home);
     this.keeper = new ShardKeeper(cluster, history);
-    this.fate = new FaultInjector(cluster, keeper);
+    this.faults = new FaultInjector(cluster, keeper);
     for (int i = 0; i < WATCHERS; i++) {
       int tenantId = Catalog.TENANTS.get(i % Catalog.TENANTS.size());
       watchers.add(new SimulatedWatcher(cluster, keeper, i, tenantId));
@@ -84,7 +84,7 @@ final class Simulation {
         clients.stream().allMatch(SimulatedClient::isDone),
         Invariant.EVERY_CALL_ENDS,
         () -> "clients still wait");
-    fate.relent();
+    faults.relent();
     watchers.forEach(SimulatedWatcher::settle);
     runUntil(this::isCalm, CALM_NANOS);
     world.require(

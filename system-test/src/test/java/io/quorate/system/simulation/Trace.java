@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What happened, in order: a hash of all of it, and the last part in words. */
+/** The events of a run in order: a hash of all of them, and the text of the last ones. */
 final class Trace {
   private static final int KEPT = 160;
 

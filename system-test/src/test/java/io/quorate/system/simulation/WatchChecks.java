@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds what a watcher was told against the logs' own story: between where it began and where it
- * came to, each revision that changed its keys, once, whole and in order, and nothing else. What is
- * in a shard that went to another group is left out: its rows do not go with it yet.
+ * Compares a watcher's events with the reference model. Between its start and its last position,
+ * the watcher must receive each revision that changed its keys once, complete and in order, and
+ * nothing else. Moved shards are excluded, because their rows do not move yet.
  */
 final class WatchChecks {
   private WatchChecks() {}

@@ -6,8 +6,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Virtual time and what happens in it: one event after the other, by their times, and of one time
- * in an order that the seed chooses. All randomness of a run comes from here.
+ * The event loop of virtual time. Events run in time order, and the seed orders simultaneous ones.
+ * All randomness of a run comes from here.
  */
 final class World {
   static final long MS = 1_000_000;

@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Threads that do one thing after another until they are stopped. They pause between them, so that
- * a run is bounded by time and not by how fast the machine is.
+ * Runs each client of a workload on its own thread until it is closed. Clients pause between
+ * operations, so that the size of a history depends on the time and not on the machine's speed.
  */
 public final class ClientThreads implements AutoCloseable {
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(4);

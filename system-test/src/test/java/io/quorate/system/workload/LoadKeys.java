@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The keys of a load, spread over all groups by routing tags: what stands in braces decides the
- * shard, so a key tells its group by its tag.
+ * The keys of a workload, spread over all groups by routing tags. The tag in braces decides the
+ * shard, so it also identifies a key's group.
  *
  * @param run makes the keys of one run its own
  * @param groupByTag the group that each tag routes to

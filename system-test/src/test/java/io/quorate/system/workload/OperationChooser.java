@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Decides what one client of a load does next. Knows the revision that it saw last, for conditions.
- * For one thread.
+ * Chooses the next operation of one client, with conditions on the revisions that it saw last. For
+ * one thread.
  */
 final class OperationChooser {
   private static final int REGISTERS_PER_TAG = 3;

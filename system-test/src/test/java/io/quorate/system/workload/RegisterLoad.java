@@ -8,11 +8,12 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Writers and some readers, each with a connection of its own, until they are stopped.
+ * Writers and readers of single keys, each with its own connection. They run until the load is
+ * closed.
  *
- * <p>Half of the writes go to registers that all clients fight over, with and without conditions:
- * they show order. The other half goes to a ledger, where each key is written once: there every
- * single write can be held against what its client was told.
+ * <p>Half of the writes go to contended registers, with and without conditions, and reveal the
+ * order of operations. The others go to a ledger in which each key is written once, so that every
+ * write can be compared with its result.
  */
 public final class RegisterLoad implements AutoCloseable {
   private static final int TIMEOUT_MS = 10_000;
@@ -44,15 +45,15 @@ public final class RegisterLoad implements AutoCloseable {
   }
 
   /** Starts the clients, which take turns in which gateway they use. */
-  public RegisterLoad(List<SignedInGateway> doors, LoadKeys keys, long seed, Mix mix) {
+  public RegisterLoad(List<SignedInGateway> endpoints, LoadKeys keys, long seed, Mix mix) {
     for (int id = 0; id < mix.writers + mix.readers; id++) {
       int client = id;
-      SignedInGateway door = doors.get(id % doors.size());
+      SignedInGateway endpoint = endpoints.get(id % endpoints.size());
       OperationChooser chooser = new OperationChooser(client, keys, new Random(seed * 31 + id), mix);
       boolean isWriter = id < mix.writers;
       clients.start(
           TIMEOUT_MS,
-          () -> new RecordedClient(client, door.gateway(), door.session(), recorder, TIMEOUT_MS),
+          () -> new RecordedClient(client, endpoint.gateway(), endpoint.session(), recorder, TIMEOUT_MS),
           http -> isWriter ? chooser.write(http) : chooser.read(http),
           RecordedClient::close);
     }

@@ -2,7 +2,7 @@ package io.quorate.system.acceptance.access;
 
 import java.util.SplittableRandom;
 
-/** One thing that a stranger tries; it throws when another tenant's things show in the answer. */
+/** One request for another tenant's resources. It throws if the response reveals any of them. */
 @FunctionalInterface
 interface Attempt {
   void make(SplittableRandom random);

@@ -34,9 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /**
- * The audit log of a cluster whose leader is killed and whose door is stormed: nothing that was
- * answered is missing, and it is whole. That each administrative route leaves a line is seen by
- * {@code OpenApiIT}, for every route that there is.
+ * The audit log stays complete and verifiable while the catalog's leader is killed and during a
+ * flood of failed logins. {@code OpenApiIT} checks that each admin route writes an entry.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class AuditIT {

@@ -20,7 +20,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Calls by each interface, as a stranger can make them. Thread-safe. */
+/** Sends HTTP and gRPC requests with any token. Thread-safe. */
 final class Calls implements AutoCloseable {
   /** Streams without an end: their beginning tells whether they are allowed. */
   private static final Set<String> ENDLESS =

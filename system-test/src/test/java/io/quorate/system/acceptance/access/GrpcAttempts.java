@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * The same by gRPC, at a gateway or a storage node. Each attempt throws when the answer is any
- * other than for things that do not exist.
+ * Requests another tenant's resources by gRPC, at a gateway or a storage node. Each attempt throws
+ * if the response differs from the one for a resource that does not exist.
  */
 final class GrpcAttempts {
   private final Calls calls;

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * What a stranger can try over HTTP with the names of another tenant's things. Each attempt throws
- * when the answer is any other than for things that do not exist.
+ * Requests another tenant's resources by HTTP. Each attempt throws if the response differs from the
+ * one for a resource that does not exist.
  */
 final class HttpAttempts {
   private final Calls calls;

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** Who may call, how that is found out, and how quickly it ends: on a cluster with two gateways. */
+/** Login, token rotation and revocation on a cluster with two gateways. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class IdentityIT {
   /** Five seconds are promised, and judged where nothing else runs ({@code -Dlimits=true}). */

@@ -38,9 +38,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that somebody can ask for, each with a request that makes sense: of HTTP what the
- * OpenAPI document has, which tests hold to the router; of gRPC all methods there are, at gateways
- * and at storage nodes. By names such as {@code http GET /v1/kv/{key}} and {@code node
+ * A valid request for every HTTP route of the OpenAPI document, and for every gRPC method of
+ * gateways and storage nodes. They have names such as {@code http GET /v1/kv/{key}} and {@code node
  * quorate.v1.Kv/Get}.
  */
 final class Operations {

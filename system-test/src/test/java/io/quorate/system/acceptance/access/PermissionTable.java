@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Who may do what, as {@code authorization.txt} says it for people: a line for each route and
- * method, a column for each kind of caller.
+ * The expected permissions, read from {@code authorization.txt}. The file has a line for each route
+ * and method, and a column for each kind of caller.
  */
 record PermissionTable(List<Line> lines) {
   private static final String FILE = "authorization.txt";

@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A tenant with one of everything that has a name, and the names, which strangers are given. All of
- * its values hold {@link #MARK}, which nobody else may ever read.
+ * A tenant with one resource of each kind, whose names the other tenant knows. All its values
+ * contain {@link #MARK}, which no other tenant may ever read.
  */
 final class TargetTenant {
   static final String MARK = "nobody-else-reads-this";

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A stranger who knows all names of another tenant's things learns nothing of them: not what they
- * are, nor that they are, nor by how long an answer takes.
+ * A tenant that knows the names of another tenant's resources learns neither their content nor that
+ * they exist, not even from response times.
  *
  * <p>{@code -Disolation.attempts=100000} makes more of them, {@code -Disolation.seed=N} the same
  * again.

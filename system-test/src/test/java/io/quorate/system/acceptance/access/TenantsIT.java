@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** A tenant from its creation to the last trace of it. */
+/** The life cycle of a tenant: creation, quotas, usage, suspension and deletion. */
 final class TenantsIT {
   /** Five seconds are promised, and judged where nothing else runs ({@code -Dlimits=true}). */
   private static final Duration EVERYWHERE =

@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** All places that take access tokens: some gateways by HTTP, and every storage node by gRPC. */
+/**
+ * Every endpoint that accepts access tokens: the gateways by HTTP, and the storage nodes by gRPC.
+ */
 final class TokenEndpoints implements AutoCloseable {
   private static final GetRequest GET =
       GetRequest.newBuilder().setKey(ByteString.copyFromUtf8("any")).build();

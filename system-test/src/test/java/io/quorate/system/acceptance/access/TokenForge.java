@@ -23,8 +23,8 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Makes access tokens with the cluster's own key, and others that look like them. Those that are
- * bad have one thing wrong each, and all else right: so each finds out about one check.
+ * Creates valid and invalid access tokens with the cluster's signing key. Each invalid token has
+ * exactly one defect, so it exercises exactly one check.
  */
 final class TokenForge {
   private static final Base64.Encoder URL = Base64.getUrlEncoder().withoutPadding();

@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A storage node and a gateway with everything that processes have, in this JVM, and two tenants in
- * the same groups. The node leads all groups, so it serves whatever a gateway does.
+ * A complete storage node and gateway in this JVM, with two tenants in the same groups. The node
+ * leads all groups, so it serves every request that a gateway serves.
  */
 final class TwoTenants implements AutoCloseable {
   static final Tenant DEFAULT = new Tenant(2, "default");

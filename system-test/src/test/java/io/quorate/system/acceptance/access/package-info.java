@@ -1,4 +1,7 @@
-/** Who may do what, by every interface, and that tenants learn nothing of each other. */
+/**
+ * Authentication, authorization, audit, quotas, and the isolation of tenants. A new route or gRPC
+ * method needs a line in the resource {@code authorization.txt}.
+ */
 @NullMarked
 package io.quorate.system.acceptance.access;
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What goes over one connection: tokens, expectations, chunks, requests sent ahead. */
+/** Oversized and pipelined requests on one HTTP/1.1 connection. */
 @Order(11)
 @ExtendWith(SharedCluster.class)
 final class ConnectionIT {

@@ -33,7 +33,7 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The Java client's way straight to storage nodes, on a cluster whose operator allows it. */
+/** The Java client's direct access to storage nodes. */
 final class DirectIT {
   private static final int COUNTERS = 8;
   private static final int INCREMENTS = 400;

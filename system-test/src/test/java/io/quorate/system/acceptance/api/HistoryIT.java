@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** How far back can be read, and who decides: what docs/API.md promises. */
+/** Reads of past revisions, compaction and history windows, as docs/API.md describes them. */
 @Order(16)
 @ExtendWith(SharedCluster.class)
 final class HistoryIT {

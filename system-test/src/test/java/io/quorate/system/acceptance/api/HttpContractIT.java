@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Single keys over HTTP, as transcripts: what docs/API.md promises and RFC 9110 asks for. */
+/**
+ * Single keys over HTTP, where the result depends on real storage nodes. The gateway's {@code
+ * KeyRoutesTest} covers the parsing of requests and the format of responses.
+ */
 @Order(10)
 @ExtendWith(SharedCluster.class)
 final class HttpContractIT {

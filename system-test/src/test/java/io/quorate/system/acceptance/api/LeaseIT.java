@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Keys that end by themselves, and leases, over HTTP: what docs/API.md promises. */
+/** Keys with a TTL, and leases, over HTTP. */
 @Order(16)
 @ExtendWith(SharedCluster.class)
 final class LeaseIT {

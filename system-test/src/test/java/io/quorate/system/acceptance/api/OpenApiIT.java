@@ -30,10 +30,9 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Each operation of the OpenAPI document is done once on a real cluster, as the document's own
- * examples say, and succeeds. So there is none that no test has ever tried, and no example that
- * does not work. They are done in the document's order: what is read was written before. What staff
- * change must stand in the audit log.
+ * Sends the example of every operation in the OpenAPI document to a real cluster, and requires
+ * success. The operations run in the document's order, so a read finds what an earlier example
+ * wrote. Every change by staff must appear in the audit log.
  */
 @Order(16)
 @ExtendWith(SharedCluster.class)

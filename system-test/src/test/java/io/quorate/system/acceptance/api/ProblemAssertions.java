@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
 
-/** What every error must look like. */
+/** Asserts the format of error responses. */
 final class ProblemAssertions {
   private ProblemAssertions() {}
 

@@ -23,7 +23,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** A gateway's stand-in that passes everything on, and tells clients of relays for nodes. */
+/**
+ * An HTTP proxy in front of a gateway. In the routing table, it replaces each node's address with
+ * that of a {@link Relay}.
+ */
 final class RelayedCluster implements AutoCloseable {
   private static final Set<String> NOT_OURS =
       Set.of("host", "connection", "content-length", "http2-settings", "upgrade");

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Pages over all shards, at one revision while others write, and batches. */
+/** Scans over all shards of a real cluster, including their consistency under writes. */
 @Order(12)
 @ExtendWith(SharedCluster.class)
 final class ScanIT {

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Many large values at once: those that the cluster can't store in a moment wait their turn. */
+/**
+ * Parallel uploads of large values all succeed, because the gateway queues what the cluster can't
+ * store at once.
+ */
 @ExtendWith(SharedCluster.class)
 final class UploadIT {
 

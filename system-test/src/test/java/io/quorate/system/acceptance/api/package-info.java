@@ -1,4 +1,4 @@
-/** The HTTP contract of docs/API.md, byte by byte. */
+/** The data API through a real gateway and real storage nodes. */
 @NullMarked
 package io.quorate.system.acceptance.api;
 

@@ -11,8 +11,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * A key that holders of a lock append their tokens to, each time under the comparison that
- * docs/API.md tells them to make. For one thread.
+ * A key to which lock holders append their fencing tokens, each under the comparison that the
+ * manual recommends. For one thread.
  */
 final class FencedLog {
   private static final int ATTEMPTS = 20;

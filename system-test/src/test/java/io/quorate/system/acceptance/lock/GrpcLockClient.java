@@ -18,7 +18,7 @@ import io.vertx.grpc.client.GrpcClientOptions;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** The gRPC service. */
+/** Acquires locks through the gRPC service. */
 final class GrpcLockClient implements LockClient {
   private static final long TIMEOUT_SECONDS = 30;
 

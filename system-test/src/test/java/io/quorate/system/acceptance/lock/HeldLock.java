@@ -1,7 +1,7 @@
 package io.quorate.system.acceptance.lock;
 
 /**
- * A lock that somebody took.
+ * An acquired lock.
  *
  * @param key that stands for it
  * @param release gives it back

@@ -8,7 +8,7 @@ import io.quorate.system.harness.http.Response;
 import java.io.IOException;
 import java.util.Optional;
 
-/** As with curl: one request, and a lease that the gateway grants. */
+/** Acquires a lock with one HTTP request, under a lease that the gateway grants. */
 final class HttpLockClient implements LockClient {
   private static final byte[] NONE = {};
 

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The Java client. */
+/** Acquires locks through the Java client. */
 final class JavaLockClient implements LockClient {
   private final QuorateClient client;
 

@@ -1,4 +1,4 @@
-/** Locks and elections on a real cluster: who holds, and who only believes so. */
+/** Locks and elections through HTTP, gRPC, the Java client and the CLI. */
 @NullMarked
 package io.quorate.system.acceptance.lock;
 

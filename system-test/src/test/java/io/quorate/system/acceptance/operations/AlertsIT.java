@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /**
- * A cluster is broken in nine ways, and Prometheus raises the alert that is meant for each. It
- * waits for none of them, and looks back for seconds instead of minutes.
+ * Breaks a cluster in nine ways, and requires Prometheus to raise the matching alert each time. To
+ * save time, the rules fire without delay and look back for seconds instead of minutes.
  */
 @LongTest(seconds = 200)
 @Order(83)

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** On a cluster of four nodes, each group with replicas on three of them. */
+/** Membership changes on a cluster of four nodes, in which each group has three replicas. */
 final class MembersIT {
   private static DevCluster cluster;
 

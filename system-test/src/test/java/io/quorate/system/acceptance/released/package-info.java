@@ -1,4 +1,4 @@
-/** What earlier releases stored, and programs written against them, with today's build. */
+/** Compatibility with the stored data and the client programs of earlier releases. */
 @NullMarked
 package io.quorate.system.acceptance.released;
 

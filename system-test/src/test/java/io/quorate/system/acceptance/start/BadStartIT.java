@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Processes that can't start say why in words, end, and leave the running cluster alone. */
+/**
+ * A process that can't start prints the reason, exits, and does not disturb the running cluster.
+ */
 @Order(30)
 @ExtendWith(SharedCluster.class)
 final class BadStartIT {

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** People have sessions in any language, and cron has none: data and names are the same in all. */
+/** Data and file names are the same in every locale, including one without UTF-8. */
 final class LocaleIT {
   private static final Duration DEADLINE = Duration.ofMinutes(2);
   // Digits of its own, and a locale without UTF-8.

@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What a newcomer does first: start, use, stop, start again. */
+/** A cluster keeps its data when it is stopped and started again. */
 @ExtendWith(SharedCluster.class)
 final class StartStopIT {
   private static final long SERVES_WITHIN_MS = 15_000;

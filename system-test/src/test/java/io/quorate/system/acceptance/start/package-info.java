@@ -1,4 +1,4 @@
-/** quorate dev: start, stop, start again. */
+/** The launcher, and the start, stop and restart of processes. */
 @NullMarked
 package io.quorate.system.acceptance.start;
 

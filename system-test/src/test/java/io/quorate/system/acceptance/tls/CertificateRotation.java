@@ -21,8 +21,8 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
 /**
- * The authority of a cluster and all its certificates are replaced while clients of all kinds write
- * and read, by the steps that {@code quorate certs ca --help} tells; no request fails.
+ * Rotates a cluster's CA and all its certificates by the steps in {@code quorate certs ca --help},
+ * while clients of all kinds write and read. No request may fail.
  */
 final class CertificateRotation {
   private static final Duration LIFETIME = Duration.ofDays(30);

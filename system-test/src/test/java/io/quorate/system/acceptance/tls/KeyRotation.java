@@ -20,8 +20,8 @@ import java.util.Base64;
 import java.util.Optional;
 
 /**
- * The key that signs tokens is replaced, and the master key that it is encrypted under, while
- * clients write, read and sign in; no request fails.
+ * Rotates the token signing key and the master key that encrypts it, while clients write, read and
+ * sign in. No request may fail.
  */
 final class KeyRotation {
   private final DevCluster cluster;

@@ -18,7 +18,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
-/** A port of this machine, as somebody with a socket sees it. */
+/** Probes a local port with a plain or a TLS socket. */
 record Port(int number) {
   private static final int TIMEOUT_MS = 5_000;
   private static final String REQUEST = "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n";

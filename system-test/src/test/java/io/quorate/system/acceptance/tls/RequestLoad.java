@@ -12,9 +12,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Clients that write and read without a pause. Those that speak HTTP themselves repeat nothing.
- * Some keep their connection, some open one for each request, some sign in for each. Closing ends
- * them.
+ * Clients that write and read without a pause until the load is closed. Some keep their connection,
+ * some connect for each request, and some sign in for each request. Only the Java client retries.
  */
 public final class RequestLoad implements AutoCloseable {
   private static final int TIMEOUT_MS = 15_000;

@@ -1,4 +1,4 @@
-/** What a cluster with TLS shows to whom, and that its certificates can change while it serves. */
+/** TLS on every port, and the rotation of certificates and keys under load. */
 @NullMarked
 package io.quorate.system.acceptance.tls;
 

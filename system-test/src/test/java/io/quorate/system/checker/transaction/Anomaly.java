@@ -1,7 +1,7 @@
 package io.quorate.system.checker.transaction;
 
 /**
- * Something that no strictly serializable store shows, and why.
+ * A violation of strict serializability, with its explanation.
  *
  * @param explanation for people: who read or wrote what, step by step
  */

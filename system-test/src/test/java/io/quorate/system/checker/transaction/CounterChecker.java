@@ -11,9 +11,8 @@ import java.util.PriorityQueue;
 import java.util.TreeMap;
 
 /**
- * Decides whether increments of counters that began at nothing happened one by one, each once and
- * in an order that real time allows. All add 1, so an answer says how many came before: together
- * with the final value that is all that there is to know.
+ * Checks that the increments of counters that began at zero happened once each, in an order that
+ * real time allows. Every increment adds 1, so its result says how many came before it.
  */
 public final class CounterChecker {
   private CounterChecker() {}

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds in each strongly connected component of a graph a short cycle of the worst kind that it
- * has; those without real time come first, since such a store is not even serializable.
+ * Finds a short cycle of the most severe kind in each strongly connected component. Cycles without
+ * real-time edges come first, because they violate even serializability.
  */
 final class CycleSearch {
   /** Edges that are tried as the one that closes a cycle; a component may have any number. */

@@ -8,9 +8,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which transactions come before which others in every serial order. Its first nodes are the
- * transactions; the others are moments: all that returned before one lead to it, and it leads to
- * all that were called after, so that real time costs a few edges a transaction and not one a pair.
+ * The order that every serialization of a history must respect. The first nodes are the
+ * transactions, and the others are points in time. A transaction has an edge to the point after its
+ * return, and one from the point before its call. Real time therefore costs a few edges per
+ * transaction instead of one per pair.
  */
 final class DependencyGraph {
   private final List<Transaction> transactions;

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The order of one key's values, as its longest read shows it: appends that are in no read come
- * after them, in whatever order.
+ * The order of one key's values, as its longest read shows it. Appends that no read contains come
+ * after these values, in any order.
  */
 final class KeyOrder {
   private final List<Long> values;

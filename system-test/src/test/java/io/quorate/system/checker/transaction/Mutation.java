@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Ways to make a right history wrong beyond doubt. The history ends with a read of every key, which
- * was called after all others had returned.
+ * Changes that make a valid history certainly invalid. The history must end with a read of every
+ * key that was called after all other transactions had returned.
  */
 enum Mutation {
   HOLE_IN_A_READ {

@@ -12,8 +12,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a history says about each key: who appended what, and in which order it was seen. Finds what
- * is wrong with single lists; what is left to find then are cycles.
+ * The appends and reads of each key in a history. It finds the anomalies within single lists, which
+ * leaves only the cycles to be found.
  */
 final class Observations {
   private final List<Transaction> history;

@@ -12,9 +12,9 @@ import java.util.PriorityQueue;
 import java.util.Random;
 
 /**
- * Makes histories of a store that does all right: each transaction takes effect at one instant
- * between its call and its return. Some are aborted and have no effect; of some the answer is lost,
- * and these have an effect later, or none.
+ * Generates strictly serializable histories, in which each transaction takes effect at one instant
+ * between its call and its return. Some transactions are aborted. Others lose their response, and
+ * take effect later or never.
  */
 final class SerializableHistory {
   private final Random random;

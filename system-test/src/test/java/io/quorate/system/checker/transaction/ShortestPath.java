@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The shortest way between two nodes by breadth-first search, in some nodes and by some kinds of
- * edges. From one moment to the next one is no step: time passes by itself.
+ * Breadth-first search over a subset of the nodes and edge kinds. An edge between two points in
+ * time has no length.
  */
 final class ShortestPath {
   private final DependencyGraph graph;

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** One small history for each anomaly, and its neighbours that are right. */
+/** One small history for each anomaly, and similar histories that are valid. */
 final class TransactionAnomaliesTest {
   private final List<Transaction> history = new ArrayList<>();
 

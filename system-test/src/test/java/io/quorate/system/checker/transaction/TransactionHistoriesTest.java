@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Histories of a right store pass; with one thing changed that no right store does, they fail. */
+/** Generated valid histories pass, and they fail after any {@link Mutation}. */
 final class TransactionHistoriesTest {
   private static final int HISTORIES = 3_000;
 

@@ -12,7 +12,9 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The checker infers; this tries every serial order of small histories, most of them wrong. */
+/**
+ * Compares the checker with trying every serial order, on small histories that are mostly invalid.
+ */
 final class TransactionsAgainstBruteForceTest {
   private static final int HISTORIES = 60_000;
 

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What one transaction says about each key: what was there before it, if it looked, and what it
- * appended. Its own appends are taken out of its reads.
+ * One transaction's effect on each key: the list that it read, if any, and the values that it
+ * appended. Its own appends are removed from its reads.
  */
 final class View {
   private final Map<String, List<Long>> before = new LinkedHashMap<>();

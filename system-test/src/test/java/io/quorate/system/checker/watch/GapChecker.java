@@ -11,12 +11,12 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Holds the gaps that watchers were told of against what was given up, and what they read anew
- * against the history of all: exactly what that came to at the revisions of their reading. So
- * nothing is lost between what they were told last and that, and nothing of it is told twice after.
+ * Checks the gaps of watchers. A gap is legal only where history was compacted, and the keys that a
+ * watcher read after it must equal the merged history at the revisions of that read. So no change
+ * is lost in a gap or delivered twice after it.
  *
- * <p>This wants one watcher that was told everything; it is who decides what is given up, and so
- * has no gap itself.
+ * <p>The check needs one watcher that received every event. That watcher decides what is compacted,
+ * so it has no gap itself.
  */
 final class GapChecker {
   private GapChecker() {}

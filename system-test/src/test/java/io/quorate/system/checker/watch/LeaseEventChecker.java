@@ -13,8 +13,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * What a lease takes along when it ends goes at one revision of each group. For keys that no client
- * deletes, and that have no time of their own.
+ * Checks that the keys of an ended lease are deleted at one revision in each group. It applies to
+ * keys that have no TTL and that no client deletes.
  */
 final class LeaseEventChecker {
   private LeaseEventChecker() {}

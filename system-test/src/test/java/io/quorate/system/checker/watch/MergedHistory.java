@@ -16,8 +16,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What all watchers together were told: one history, if they agree. Whatever one of them was told,
- * or found when it had to read anew, the others must have been told, too, as far as they watch it.
+ * Merges the events of all watchers into one history, and checks that they agree. Whatever one
+ * watcher received or read after a gap, every other watcher of that key must have received too.
  */
 public final class MergedHistory {
   private final Map<String, NavigableMap<Long, Map<String, State>>> byGroup = new TreeMap<>();

@@ -17,11 +17,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether each stream is in itself a history that can have been: ascending, each revision
- * once, every key's versions one after the other, and what was before is what was told before.
+ * Checks each watch stream by itself: revisions ascend and occur once, each key's versions are
+ * consecutive, and a previous value equals the one delivered before.
  *
- * <p>Keys of the load begin with nothing, or with what was read after a gap, so the first that is
- * told of them follows that.
+ * <p>A key starts absent, or with the value that the watcher read after a gap.
  */
 public final class StreamChecker {
   private final String prefix;

@@ -17,8 +17,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Holds what watchers were told against transactions that append to lists, and increments: what a
- * transaction did comes at one revision, all of it or nothing, and each increment once.
+ * Compares watch events with list-append transactions and increments. A transaction's changes
+ * arrive together at one revision or not at all, and each increment arrives once.
  */
 public final class TransactionEventChecker {
   private TransactionEventChecker() {}

@@ -24,7 +24,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A history of three writes and a delete, and what can go wrong in telling it. */
+/** Valid and invalid event streams for a history of three writes and a delete. */
 final class WatchCheckersTest {
   private static final WatchScope ALL = new WatchScope("all", "", true, false);
   private static final WatchScope PREVIOUS = new WatchScope("previous", "k/", true, true);

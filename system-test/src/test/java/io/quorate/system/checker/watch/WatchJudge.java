@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Everything that is judged of what the watchers of a load were told. Pure. */
+/** Runs all watch checkers on the events of a workload. Pure. */
 public final class WatchJudge {
   private static final int MOST_SHOWN = 20;
 

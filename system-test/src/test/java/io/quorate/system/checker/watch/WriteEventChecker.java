@@ -15,8 +15,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * Holds what watchers were told against the writes of the load: each that was acknowledged is told,
- * at its revision and with its value, and nothing that nobody wrote or that was refused.
+ * Compares watch events with the writes of the workload. Each acknowledged write is delivered with
+ * its revision and value, and no rejected or invented write is delivered.
  */
 public final class WriteEventChecker {
 

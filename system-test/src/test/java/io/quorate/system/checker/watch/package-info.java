@@ -1,4 +1,4 @@
-/** Checkers of the events that watchers received. */
+/** Checkers of the events that watchers received. {@code WatchJudge} runs all of them. */
 @NullMarked
 package io.quorate.system.checker.watch;
 

@@ -6,7 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 
-/** What disks and people do to files. Each returns what it did, for the report of a failure. */
+/**
+ * Damages files as disks and people do. Each method returns a description for the report of a
+ * failure.
+ */
 public final class FileDamage {
   private static final int PAGE_BYTES = 4096;
 

@@ -26,8 +26,9 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /**
- * Nodes whose disks are 64 MiB: full, they refuse writes in words, read and delete on, and write
- * again when somebody makes room. Wants to mount file systems, and is skipped where it may not.
+ * Nodes with full disks of 64 MiB reject writes with a clear error, keep serving reads and deletes,
+ * and accept writes again when there is space. The test is skipped without the right to mount file
+ * systems.
  */
 @LongTest(seconds = 60)
 @Order(70)

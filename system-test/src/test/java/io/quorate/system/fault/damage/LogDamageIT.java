@@ -19,9 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * What a replica has promised, its log and its vote, can't be made anew: a node whose files have
- * lost some of that must not take part in the groups concerned, must say so with a remedy, and the
- * others must go on without it.
+ * A replica's log and vote can't be rebuilt. A node that has lost part of them must stay out of the
+ * affected groups and report a remedy, and the other nodes must continue without it.
  */
 @Order(90)
 @ExtendWith(SharedCluster.class)

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Disk space that data has left goes back to the disk, on all replicas, while the group is written
- * and read.
+ * All replicas return the space of deleted data to the disk, while the group serves writes and
+ * reads.
  */
 @LongTest(seconds = 50)
 @Order(40)

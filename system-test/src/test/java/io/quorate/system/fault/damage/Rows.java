@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** What the test wrote, in all groups, and what must be there whoever is asked. */
+/** Writes keys to all groups, and verifies that they are still there. */
 final class Rows {
   private static final int KEYS = 1_500;
   private static final int READ_ONE_BY_ONE = 200;

@@ -18,9 +18,9 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Files that can be made anew from the log or from others: stores, their markers, snapshots. One
- * file of each group of a stopped node is damaged; on its start it must find that out, rebuild, and
- * then answer for every group with what was written.
+ * Damages files that can be rebuilt from the log or from other replicas: stores, their markers, and
+ * snapshots. A stopped node gets one damaged file in each group. It must detect that at its start,
+ * rebuild the replicas, and then serve all data as their leader.
  *
  * <p>{@code -Ddamage.rounds=20} runs the full form (five cases a round for stores, as many for
  * snapshots), {@code -Ddamage.seed=N} replays the choices.

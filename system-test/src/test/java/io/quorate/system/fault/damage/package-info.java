@@ -1,4 +1,4 @@
-/** Files damaged while a node is down. */
+/** Tests of nodes whose files are damaged or lost, or whose disks are full. */
 @NullMarked
 package io.quorate.system.fault.damage;
 

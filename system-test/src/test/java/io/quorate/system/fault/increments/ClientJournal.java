@@ -10,9 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * A client's memory of what it has sent, which its successor continues after a kill. A line is
- * written before what it tells of is done. Nothing is synced: processes are killed here, the
- * machine is not, and what was written to a file outlives its process.
+ * The write-ahead journal of an increment client, which its successor continues after a kill. It is
+ * not synced, because the test kills processes and not the machine.
  *
  * <p>Thread-safe.
  */

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** An {@link IncrementClient} and its successors, as seen by who kills them. For one thread. */
+/** Starts, kills and restarts an {@link IncrementClient}. For one thread. */
 final class ClientProcess implements AutoCloseable {
   private static final long END_SECONDS = 120;
 

@@ -1,6 +1,6 @@
 package io.quorate.system.fault.increments;
 
-/** How many increments a client may have begun by now; more are allowed as a run goes on. */
+/** The number of increments that a client may have started. It grows during a run. */
 final class IncrementBudget {
   private int begun;
   private int allowed;

@@ -21,21 +21,21 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * A process that increments counters, to be killed at any moment: it writes into its journal what
- * it is about to send, and a successor on the same journal sends again, under the same keys, what
- * has no answer there. Each line of its input is a number: so many increments may have been begun
- * in all. It ends when its input does.
+ * A process that increments counters and may be killed at any moment. It journals each request
+ * before sending it, and its successor resends the requests without a response under the same
+ * idempotency keys. Each line of standard input sets the {@link IncrementBudget}. The process exits
+ * at the end of its input.
  */
 public final class IncrementClient {
-  private final List<SignedInGateway> doors;
+  private final List<SignedInGateway> endpoints;
   private final List<String> counters;
   private final ClientJournal journal;
   private final Queue<Open> leftOpen;
   private final IncrementBudget allowance;
 
   private IncrementClient(
-      List<SignedInGateway> doors, List<String> counters, ClientJournal journal, JournalEntries entries) {
-    this.doors = doors;
+      List<SignedInGateway> endpoints, List<String> counters, ClientJournal journal, JournalEntries entries) {
+    this.endpoints = endpoints;
     this.counters = counters;
     this.journal = journal;
     this.leftOpen = new ConcurrentLinkedQueue<>(entries.open());
@@ -56,15 +56,15 @@ public final class IncrementClient {
                 "--journal", "--password-file", "--gateways", "--counters", "--threads", "--seed"),
             Set.of());
     String password = Files.readString(Path.of(given.text("--password-file", ""))).strip();
-    List<SignedInGateway> doors = new ArrayList<>();
+    List<SignedInGateway> endpoints = new ArrayList<>();
     for (String gateway : given.text("--gateways", "").split(",", -1)) {
       URI url = URI.create(gateway);
-      doors.add(new SignedInGateway(url, new Session(url, "default", "admin", password)));
+      endpoints.add(new SignedInGateway(url, new Session(url, "default", "admin", password)));
     }
     JournalEntries entries = new JournalEntries(0);
     try (ClientJournal journal = ClientJournal.continued(Path.of(given.text("--journal", "")), entries)) {
       List<String> counters = List.of(given.text("--counters", "").split(",", -1));
-      new IncrementClient(doors, counters, journal, entries)
+      new IncrementClient(endpoints, counters, journal, entries)
           .run((int) given.number("--threads", 1), given.number("--seed", 0));
     }
   }
@@ -95,7 +95,7 @@ public final class IncrementClient {
   }
 
   private void work(int number, Random random) {
-    try (IdempotentClient client = new IdempotentClient(number, doors, random)) {
+    try (IdempotentClient client = new IdempotentClient(number, endpoints, random)) {
       for (Open left = leftOpen.poll(); left != null; left = leftOpen.poll()) {
         journal.again(left.id(), "client killed");
         increment(client, left);

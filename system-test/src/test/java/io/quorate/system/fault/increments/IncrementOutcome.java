@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a run of increments came to.
+ * The result of an {@link IncrementRun}.
  *
  * @param kills by what was killed
  * @param resends by why an increment was sent again

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * When who is killed, from a seed. Clients work at full speed, so kills come at counts of answered
- * increments and not at times: at each, as many requests are under way as there are clients.
+ * Chooses from a seed which process is killed when. Kills happen at counts of acknowledged
+ * increments instead of at times, so that every client has a request in flight.
  *
- * <p>A run goes by slots. Each allows some more increments, kills a leader or a gateway among them,
- * and some clients, before or after it.
+ * <p>A run consists of slots. Each slot allows more increments, and kills a leader or a gateway and
+ * some clients among them.
  */
 record IncrementPlan(List<Slot> slots) {
 

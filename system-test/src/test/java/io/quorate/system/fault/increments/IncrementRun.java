@@ -19,8 +19,8 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * Counts in a cluster of real processes, by clients that are processes too, while leaders, gateways
- * and clients are killed; then holds the counters against what was answered.
+ * Increments counters from client processes while leaders, gateways and clients are killed. It then
+ * compares the counters with the acknowledged increments.
  */
 final class IncrementRun {
   /** What to run. */

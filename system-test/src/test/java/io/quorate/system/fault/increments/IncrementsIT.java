@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /**
- * Increments count once, whoever is killed: the short form of {@code system-test/fault increments}.
+ * Each increment counts once, whichever process is killed. This is the short form of {@code
+ * system-test/fault increments}.
  *
  * <p>{@code -Dincrements.seed=N} makes the same choices again.
  */

@@ -10,10 +10,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the lines of a journal come to: which increments were answered, which were sent and are
- * still open, and why some were sent again. Whoever continues a journal and whoever watches it
- * being written read it by the same rules. A line that no rule allows fails: a journal that can't
- * be trusted proves nothing. For one thread.
+ * The state that a journal describes: acknowledged increments, open increments, and the reasons for
+ * retries. The client and the test read a journal by these same rules. An invalid line fails the
+ * run, because an unreliable journal proves nothing. For one thread.
  */
 final class JournalEntries {
 

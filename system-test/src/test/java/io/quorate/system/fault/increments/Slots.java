@@ -15,7 +15,7 @@ import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** Lets clients count and kills by plan, slot by slot. For one thread. */
+/** Executes an {@link IncrementPlan} slot by slot. For one thread. */
 final class Slots {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(180);
 
@@ -23,13 +23,13 @@ final class Slots {
   private record Down(Fault fault, long endNanos) {}
 
   private final List<ClientProcess> clients;
-  private final FaultContext scene;
+  private final FaultContext context;
   private final Map<String, Integer> kills = new TreeMap<>();
   private final Queue<Down> down = new ArrayDeque<>();
 
-  Slots(List<ClientProcess> clients, FaultContext scene) {
+  Slots(List<ClientProcess> clients, FaultContext context) {
     this.clients = clients;
-    this.scene = scene;
+    this.context = context;
   }
 
   /** How many of which were killed. */
@@ -75,7 +75,7 @@ final class Slots {
   /** Kills, unless a client should first have something under way. */
   private boolean strikes(Kill kill, boolean isOver) throws Exception {
     if (kill instanceof Kill.OfServer server) {
-      Fault fault = server.kind().in(scene);
+      Fault fault = server.kind().in(context);
       say(server.kind().label() + ": " + fault.inject());
       kills.merge(server.kind() == FaultKind.KILL_LEADER ? "leaders" : "gateways", 1, Integer::sum);
       down.add(new Down(fault, System.nanoTime() + server.downMs() * 1_000_000));

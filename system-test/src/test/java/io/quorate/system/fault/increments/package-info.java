@@ -1,4 +1,7 @@
-/** Increments that are sent again after every kind of kill: each must count once. */
+/**
+ * Checks that increments count exactly once while leaders, gateways and client processes are
+ * killed.
+ */
 @NullMarked
 package io.quorate.system.fault.increments;
 

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Connections to a gateway that it gains nothing by: slow ones, which send a request byte by byte,
- * or a flood, which come, say half a word and go. A bounded number of either, from one thread.
+ * Opens useless connections to a gateway: slow ones, which send a request byte by byte, or a flood
+ * of short ones, which send half a request and close. One thread keeps a bounded number of them.
  */
 final class ConnectionFlood implements Fault {
   private static final int SIZE = 300;
@@ -21,7 +21,7 @@ final class ConnectionFlood implements Fault {
       ("POST /v1/batch HTTP/1.1\r\nHost: q\r\nX-Slow: " + "x".repeat(4_000))
           .getBytes(StandardCharsets.US_ASCII);
 
-  private final FaultContext scene;
+  private final FaultContext context;
   private final boolean isSlow;
   private final List<Socket> sockets = new ArrayList<>();
   private volatile boolean isOver;
@@ -31,23 +31,23 @@ final class ConnectionFlood implements Fault {
   private int turnedAway;
   private Thread thread;
 
-  private ConnectionFlood(FaultContext scene, boolean isSlow) {
-    this.scene = scene;
+  private ConnectionFlood(FaultContext context, boolean isSlow) {
+    this.context = context;
     this.isSlow = isSlow;
   }
 
-  static ConnectionFlood slow(FaultContext scene) {
-    return new ConnectionFlood(scene, true);
+  static ConnectionFlood slow(FaultContext context) {
+    return new ConnectionFlood(context, true);
   }
 
-  static ConnectionFlood flood(FaultContext scene) {
-    return new ConnectionFlood(scene, false);
+  static ConnectionFlood flood(FaultContext context) {
+    return new ConnectionFlood(context, false);
   }
 
   @Override
   public String inject() throws Exception {
-    String gateway = scene.pick(scene.cluster().gatewayIds());
-    URI url = scene.cluster().url(gateway);
+    String gateway = context.pick(context.cluster().gatewayIds());
+    URI url = context.cluster().url(gateway);
     InetSocketAddress address = new InetSocketAddress(url.getHost(), url.getPort());
     thread = new Thread(() -> crowd(address), "crowd");
     thread.start();

@@ -16,38 +16,38 @@ final class DamagedFiles implements Fault {
     List<Path> of(NodeFiles files, String group) throws IOException;
   }
 
-  private final FaultContext scene;
+  private final FaultContext context;
   private final boolean isCleanStop;
   private final Choice choice;
   private String victim = "";
 
-  private DamagedFiles(FaultContext scene, boolean isCleanStop, Choice choice) {
-    this.scene = scene;
+  private DamagedFiles(FaultContext context, boolean isCleanStop, Choice choice) {
+    this.context = context;
     this.isCleanStop = isCleanStop;
     this.choice = choice;
   }
 
   /** Stores are only used again after a clean stop. */
-  static DamagedFiles stores(FaultContext scene) {
-    return new DamagedFiles(scene, true, NodeFiles::store);
+  static DamagedFiles stores(FaultContext context) {
+    return new DamagedFiles(context, true, NodeFiles::store);
   }
 
   /** Snapshots are only used when the stores are not, as after a kill. */
-  static DamagedFiles snapshots(FaultContext scene) {
-    return new DamagedFiles(scene, false, NodeFiles::snapshot);
+  static DamagedFiles snapshots(FaultContext context) {
+    return new DamagedFiles(context, false, NodeFiles::snapshot);
   }
 
   @Override
   public String inject() throws Exception {
-    victim = scene.takeFollower();
-    List<AdminApi.Group> groups = scene.dataGroups();
+    victim = context.takeFollower();
+    List<AdminApi.Group> groups = context.dataGroups();
     if (isCleanStop) {
-      scene.cluster().process(victim).terminate();
+      context.cluster().process(victim).terminate();
     } else {
-      Snapshots.make(scene, List.of(victim));
-      scene.cluster().kill(victim);
+      Snapshots.make(context, List.of(victim));
+      context.cluster().kill(victim);
     }
-    NodeFiles files = new NodeFiles(scene.cluster().dataOf(victim));
+    NodeFiles files = new NodeFiles(context.cluster().dataOf(victim));
     List<String> done = new ArrayList<>();
     for (AdminApi.Group group : groups) {
       List<Path> used = new ArrayList<>();
@@ -58,8 +58,8 @@ final class DamagedFiles implements Fault {
       }
       if (!used.isEmpty()) {
         FileDamage.Kind[] kinds = FileDamage.Kind.values();
-        FileDamage.Kind kind = kinds[scene.random().nextInt(kinds.length)];
-        done.add(FileDamage.apply(kind, scene.pick(used), scene.random()));
+        FileDamage.Kind kind = kinds[context.random().nextInt(kinds.length)];
+        done.add(FileDamage.apply(kind, context.pick(used), context.random()));
       }
     }
     return victim + ": " + done;
@@ -67,8 +67,8 @@ final class DamagedFiles implements Fault {
 
   @Override
   public String heal() throws Exception {
-    scene.cluster().process(victim).restart();
-    scene.release(victim);
+    context.cluster().process(victim).restart();
+    context.release(victim);
     return "";
   }
 }

@@ -10,61 +10,61 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Syncs, or writes, of one node fail. It must not go on as if they had not: it says what it found,
- * or ends. Healing makes the disk good and starts the node again.
+ * Makes the syncs or writes of one node fail. The node must report the error or exit. Healing
+ * repairs the disk and restarts the node.
  */
 final class DiskError implements Fault {
-  private final FaultContext scene;
+  private final FaultContext context;
   private final String calls;
   private final String error;
   private String victim = "";
   private Tracer tracer;
 
-  private DiskError(FaultContext scene, String calls, String error) {
-    this.scene = scene;
+  private DiskError(FaultContext context, String calls, String error) {
+    this.context = context;
     this.calls = calls;
     this.error = error;
   }
 
-  static DiskError ofSyncs(FaultContext scene) {
-    return new DiskError(scene, "fdatasync,fsync", "EIO");
+  static DiskError ofSyncs(FaultContext context) {
+    return new DiskError(context, "fdatasync,fsync", "EIO");
   }
 
   /** Positioned writes only: they go to files, never to sockets. */
-  static DiskError ofWrites(FaultContext scene) {
-    return new DiskError(scene, "pwrite64,pwritev", "EIO");
+  static DiskError ofWrites(FaultContext context) {
+    return new DiskError(context, "pwrite64,pwritev", "EIO");
   }
 
   @Override
   public String inject() throws Exception {
-    victim = scene.takeLeader();
-    tracer = new Tracer(scene.cluster().process(victim).pid(), calls, "error=" + error);
+    victim = context.takeLeader();
+    tracer = new Tracer(context.cluster().process(victim).pid(), calls, "error=" + error);
     return victim + ": " + calls + " fail with " + error;
   }
 
   @Override
   public String heal() throws Exception {
-    ServerProcess process = scene.cluster().process(victim);
+    ServerProcess process = context.cluster().process(victim);
     try {
       Await.until(victim + " says that its disk fails, or ends", PATIENCE, this::silence);
     } finally {
       tracer.detach();
     }
     boolean hasEnded = !process.isAlive();
-    scene.cluster().kill(victim);
+    context.cluster().kill(victim);
     process.restart();
-    scene.release(victim);
+    context.release(victim);
     return victim + (hasEnded ? " had ended" : " had said so");
   }
 
   private Optional<String> silence() throws Exception {
-    if (!scene.cluster().process(victim).isAlive()) {
+    if (!context.cluster().process(victim).isAlive()) {
       return Optional.empty();
     }
     Exception last = new IllegalStateException("no gateway");
-    for (String gateway : scene.cluster().gatewayIds()) {
+    for (String gateway : context.cluster().gatewayIds()) {
       try {
-        List<AdminApi.Finding> findings = scene.cluster().admin(gateway).findings();
+        List<AdminApi.Finding> findings = context.cluster().admin(gateway).findings();
         boolean isSaid =
             findings.stream()
                 .anyMatch(

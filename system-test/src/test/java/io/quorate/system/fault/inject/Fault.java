@@ -1,6 +1,6 @@
 package io.quorate.system.fault.inject;
 
-/** Something that goes wrong from {@link #inject} to {@link #heal}. Used once, by one thread. */
+/** A fault that lasts from {@link #inject} to {@link #heal}. Used once, by one thread. */
 public interface Fault {
 
   /** Brings it about; returns what was done to whom, in words. */

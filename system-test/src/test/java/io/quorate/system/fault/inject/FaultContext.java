@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The cluster that faults happen in, and who suffers from one already: two faults at a time never
- * hit one process, since either would undo the other. For one thread.
+ * Gives faults their cluster, their randomness and their target processes. Two overlapping faults
+ * never get the same process, because healing one would undo the other. For one thread.
  */
 public final class FaultContext {
   private final NetworkedCluster cluster;

@@ -13,55 +13,55 @@ public enum FaultKind {
       Medium.PROCESS,
       500,
       6_000,
-      scene -> new Kill(scene, () -> List.of(scene.takeFollower()), false)),
+      context -> new Kill(context, () -> List.of(context.takeFollower()), false)),
   KILL_LEADER(
       "Crash of a leader",
       Medium.PROCESS,
       500,
       6_000,
-      scene -> new Kill(scene, () -> List.of(scene.takeLeader()), false)),
+      context -> new Kill(context, () -> List.of(context.takeLeader()), false)),
   KILL_MAJORITY(
       "Crash of a majority",
       Medium.PROCESS,
       200,
       3_000,
-      scene -> new Kill(scene, () -> scene.takeNodes(2), false)),
+      context -> new Kill(context, () -> context.takeNodes(2), false)),
   KILL_ALL(
       "Crash of all nodes",
       Medium.PROCESS,
       0,
       1_000,
-      scene -> new Kill(scene, () -> scene.takeNodes(scene.cluster().nodeIds().size()), false)),
+      context -> new Kill(context, () -> context.takeNodes(context.cluster().nodeIds().size()), false)),
   KILL_GATEWAY(
       "Crash of a gateway",
       Medium.PROCESS,
       200,
       4_000,
-      scene -> new Kill(scene, () -> List.of(scene.takeGateway()), false)),
+      context -> new Kill(context, () -> List.of(context.takeGateway()), false)),
   LOSE_MACHINE(
       "Loss of a leader's machine",
       Medium.PROCESS,
       2_000,
       6_000,
-      scene -> new Kill(scene, () -> List.of(scene.takeLeader()), true)),
+      context -> new Kill(context, () -> List.of(context.takeLeader()), true)),
   PAUSE_LEADER(
       "Pause of a leader",
       Medium.PROCESS,
       140,
       2_100,
-      scene -> new Pause(scene, scene::takeLeader)),
+      context -> new Pause(context, context::takeLeader)),
   PAUSE_FOLLOWER(
       "Pause of a follower",
       Medium.PROCESS,
       140,
       2_100,
-      scene -> new Pause(scene, scene::takeFollower)),
+      context -> new Pause(context, context::takeFollower)),
   PAUSE_GATEWAY(
       "Pause of a gateway",
       Medium.PROCESS,
       200,
       4_000,
-      scene -> new Pause(scene, scene::takeGateway)),
+      context -> new Pause(context, context::takeGateway)),
   ROLLING_RESTART("Rolling restart", Medium.PROCESS, 0, 1, RollingRestart::new),
   PARTITION("Partition", Medium.NETWORK, 1_000, 8_000, Partition::partition),
   ONE_WAY_PARTITION("Partition in one direction", Medium.NETWORK, 1_000, 8_000, Partition::oneWay),
@@ -81,31 +81,31 @@ public enum FaultKind {
       Medium.NETWORK,
       2_000,
       8_000,
-      scene -> new SlowLinks(scene, new Shape(20 + scene.random().nextInt(80), 5, 0))),
+      context -> new SlowLinks(context, new Shape(20 + context.random().nextInt(80), 5, 0))),
   REORDERING(
       "Reordered and duplicated packets",
       Medium.NETWORK,
       2_000,
       8_000,
-      scene -> new SlowLinks(scene, new Shape(1, 15, 20))),
+      context -> new SlowLinks(context, new Shape(1, 15, 20))),
   CLOCK_FORWARD(
       "Node's clock an hour ahead",
       Medium.CLOCK,
       3_000,
       6_000,
-      scene -> new ClockJump(scene, scene::takeNode, Duration.ofHours(1))),
+      context -> new ClockJump(context, context::takeNode, Duration.ofHours(1))),
   CLOCK_BACK(
       "Node's clock an hour behind",
       Medium.CLOCK,
       3_000,
       6_000,
-      scene -> new ClockJump(scene, scene::takeNode, Duration.ofHours(-1))),
+      context -> new ClockJump(context, context::takeNode, Duration.ofHours(-1))),
   GATEWAY_CLOCK(
       "Gateway's clock an hour ahead",
       Medium.CLOCK,
       3_000,
       6_000,
-      scene -> new ClockJump(scene, scene::takeGateway, Duration.ofHours(1))),
+      context -> new ClockJump(context, context::takeGateway, Duration.ofHours(1))),
   FULL_DISK("Full disk", Medium.DISK, 2_000, 6_000, FullDisk::new),
   SYNC_ERROR("Failing syncs", Medium.DISK, 1_000, 3_000, DiskError::ofSyncs),
   WRITE_ERROR("Failing disk writes", Medium.DISK, 1_000, 3_000, DiskError::ofWrites),
@@ -114,7 +114,7 @@ public enum FaultKind {
       Medium.DISK,
       2_000,
       6_000,
-      scene -> new SlowDisk(scene, 50 + scene.random().nextInt(1_000))),
+      context -> new SlowDisk(context, 50 + context.random().nextInt(1_000))),
   DAMAGED_STORE("Damaged stores", Medium.DISK, 0, 2_000, DamagedFiles::stores),
   DAMAGED_SNAPSHOT("Damaged snapshots", Medium.DISK, 0, 2_000, DamagedFiles::snapshots),
   TRANSFER("Leadership transfers", Medium.REQUESTS, 500, 2_000, Transfers::new),
@@ -176,7 +176,7 @@ public enum FaultKind {
     return Duration.ofMillis(leastMs + random.nextInt(mostMs - leastMs + 1));
   }
 
-  public Fault in(FaultContext scene) {
-    return maker.apply(scene);
+  public Fault in(FaultContext context) {
+    return maker.apply(context);
   }
 }

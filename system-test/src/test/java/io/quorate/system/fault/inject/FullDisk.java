@@ -2,31 +2,31 @@ package io.quorate.system.fault.inject;
 
 /** The disk of one node has no byte left; healing makes room, and starts the node if it ended. */
 final class FullDisk implements Fault {
-  private final FaultContext scene;
+  private final FaultContext context;
   private String victim = "";
 
-  FullDisk(FaultContext scene) {
-    this.scene = scene;
+  FullDisk(FaultContext context) {
+    this.context = context;
   }
 
   @Override
   public String inject() throws Exception {
-    String node = scene.cluster().smallDiskNode();
+    String node = context.cluster().smallDiskNode();
     if (node.isEmpty()) {
       throw new NoVictimException("no node has a small disk");
     }
-    victim = scene.take(node);
-    return victim + " with " + scene.cluster().disk().fill() + " on it";
+    victim = context.take(node);
+    return victim + " with " + context.cluster().disk().fill() + " on it";
   }
 
   @Override
   public String heal() throws Exception {
-    scene.cluster().disk().free();
-    boolean hasEnded = !scene.cluster().process(victim).isAlive();
+    context.cluster().disk().free();
+    boolean hasEnded = !context.cluster().process(victim).isAlive();
     if (hasEnded) {
-      scene.cluster().process(victim).restart();
+      context.cluster().process(victim).restart();
     }
-    scene.release(victim);
+    context.release(victim);
     return hasEnded ? victim + " had ended" : "";
   }
 }

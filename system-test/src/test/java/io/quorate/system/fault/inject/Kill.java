@@ -12,7 +12,7 @@ final class Kill implements Fault {
     List<String> victims() throws InterruptedException, NoVictimException;
   }
 
-  private final FaultContext scene;
+  private final FaultContext context;
   private final Choice choice;
 
   /** Whether the machine is gone too: nobody is told, ports do not refuse. */
@@ -20,8 +20,8 @@ final class Kill implements Fault {
 
   private List<String> victims = List.of();
 
-  Kill(FaultContext scene, Choice choice, boolean isSilent) {
-    this.scene = scene;
+  Kill(FaultContext context, Choice choice, boolean isSilent) {
+    this.context = context;
     this.choice = choice;
     this.isSilent = isSilent;
   }
@@ -29,7 +29,7 @@ final class Kill implements Fault {
   @Override
   public String inject() throws Exception {
     victims = choice.victims();
-    NetworkedCluster cluster = scene.cluster();
+    NetworkedCluster cluster = context.cluster();
     if (isSilent) {
       cluster.network().drop(Network.between(victims, everybody()), 100);
     }
@@ -44,18 +44,18 @@ final class Kill implements Fault {
 
   @Override
   public String heal() throws Exception {
-    NetworkedCluster cluster = scene.cluster();
+    NetworkedCluster cluster = context.cluster();
     if (isSilent) {
       cluster.network().pass(Network.between(victims, everybody()));
     }
     for (String victim : victims) {
       cluster.process(victim).restart();
-      scene.release(victim);
+      context.release(victim);
     }
     return "";
   }
 
   private List<String> everybody() {
-    return scene.cluster().processes().stream().map(process -> process.id()).toList();
+    return context.cluster().processes().stream().map(process -> process.id()).toList();
   }
 }

@@ -7,41 +7,41 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A node is down until the others' logs begin above where its own ends, so that it must install
- * snapshots when it comes back.
+ * Keeps a node down until the others have truncated their logs beyond its last entry, so that it
+ * must install snapshots when it returns.
  */
 final class Lagging implements Fault {
-  private final FaultContext scene;
+  private final FaultContext context;
   private final Map<String, Long> indexes = new HashMap<>();
   private String victim = "";
 
-  Lagging(FaultContext scene) {
-    this.scene = scene;
+  Lagging(FaultContext context) {
+    this.context = context;
   }
 
   @Override
   public String inject() throws Exception {
-    victim = scene.takeFollower();
-    for (AdminApi.Group group : scene.dataGroups()) {
+    victim = context.takeFollower();
+    for (AdminApi.Group group : context.dataGroups()) {
       indexes.put(group.groupId(), group.member(victim).appliedIndex());
     }
-    scene.cluster().kill(victim);
+    context.cluster().kill(victim);
     return victim + " at " + indexes;
   }
 
   @Override
   public String heal() throws Exception {
-    List<String> others = new ArrayList<>(scene.cluster().nodeIds());
+    List<String> others = new ArrayList<>(context.cluster().nodeIds());
     others.remove(victim);
     // The log is kept back to the snapshot before the newest.
-    Snapshots.make(scene, others);
-    Snapshots.make(scene, others);
+    Snapshots.make(context, others);
+    Snapshots.make(context, others);
     Map<String, Long> begins = new HashMap<>();
-    for (AdminApi.Group group : scene.dataGroups()) {
+    for (AdminApi.Group group : context.dataGroups()) {
       begins.put(group.groupId(), group.logFirstIndex());
     }
-    scene.cluster().process(victim).restart();
-    scene.release(victim);
+    context.cluster().process(victim).restart();
+    context.release(victim);
     long installs =
         begins.entrySet().stream()
             .filter(entry -> entry.getValue() > indexes.getOrDefault(entry.getKey(), 0L) + 1)

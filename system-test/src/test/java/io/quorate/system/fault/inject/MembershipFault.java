@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Replicas move between nodes by the admin routes, as an operator has them move; and once more
- * while the node that runs the job is killed and started again. Meanwhile requests with retries
- * must succeed. Wants five nodes.
+ * Moves replicas between nodes through the admin routes, and then again while the node that runs
+ * the job is killed and restarted. Requests with retries must succeed meanwhile. It needs five
+ * nodes.
  */
 final class MembershipFault implements Fault {
   private static final int NODES = 5;
@@ -32,37 +32,37 @@ final class MembershipFault implements Fault {
     String run(MembershipFault by) throws Exception;
   }
 
-  private final FaultContext scene;
+  private final FaultContext context;
   private final Operation operation;
   private final boolean hasDeadNode;
   private String[] down = {};
   private boolean killsRunner;
 
-  private MembershipFault(FaultContext scene, Operation operation) {
-    this(scene, operation, false);
+  private MembershipFault(FaultContext context, Operation operation) {
+    this(context, operation, false);
   }
 
-  private MembershipFault(FaultContext scene, Operation operation, boolean hasDeadNode) {
-    this.scene = scene;
+  private MembershipFault(FaultContext context, Operation operation, boolean hasDeadNode) {
+    this.context = context;
     this.operation = operation;
     this.hasDeadNode = hasDeadNode;
   }
 
   /** A group gets two more voters, and then loses two, its leader among them now and then. */
-  static Fault moreVotersAndBack(FaultContext scene) {
+  static Fault moreVotersAndBack(FaultContext context) {
     return new MembershipFault(
-        scene,
+        context,
         by -> {
-          AdminApi.Group group = scene.pick(scene.dataGroups());
+          AdminApi.Group group = context.pick(context.dataGroups());
           String members = "/admin/v1/groups/" + group.groupId() + "/members";
-          List<String> all = new ArrayList<>(scene.cluster().nodeIds());
+          List<String> all = new ArrayList<>(context.cluster().nodeIds());
           all.removeAll(nodes(group));
           for (String added : all) {
             by.change("POST", members, Json.object().put("node", added).toString());
           }
           List<String> removed = new ArrayList<>();
           for (int i = 0; i < all.size(); i++) {
-            String node = scene.pick(nodes(by.group(group.groupId())));
+            String node = context.pick(nodes(by.group(group.groupId())));
             by.change("DELETE", members + "/" + node, "");
             removed.add(node);
           }
@@ -70,11 +70,11 @@ final class MembershipFault implements Fault {
         });
   }
 
-  static Fault leaderReplaced(FaultContext scene) {
+  static Fault leaderReplaced(FaultContext context) {
     return new MembershipFault(
-        scene,
+        context,
         by -> {
-          AdminApi.Group group = scene.pick(scene.dataGroups());
+          AdminApi.Group group = context.pick(context.dataGroups());
           String leader = group.leader();
           by.change(
               "POST",
@@ -84,16 +84,16 @@ final class MembershipFault implements Fault {
         });
   }
 
-  static Fault nodeDrained(FaultContext scene) {
-    return new MembershipFault(scene, by -> by.drain(scene.takeMember()));
+  static Fault nodeDrained(FaultContext context) {
+    return new MembershipFault(context, by -> by.drain(context.takeMember()));
   }
 
-  static Fault deadNodeReplaced(FaultContext scene) {
+  static Fault deadNodeReplaced(FaultContext context) {
     return new MembershipFault(
-        scene,
+        context,
         by -> {
-          String node = scene.takeMember();
-          ServerProcess process = scene.cluster().process(node);
+          String node = context.takeMember();
+          ServerProcess process = context.cluster().process(node);
           process.kill();
           by.down = new String[] {node};
           try {
@@ -107,9 +107,9 @@ final class MembershipFault implements Fault {
   }
 
   /** The node that runs the job is one of them. */
-  static Fault nodesRestarted(FaultContext scene) {
+  static Fault nodesRestarted(FaultContext context) {
     return new MembershipFault(
-        scene,
+        context,
         by -> {
           if (by.killsRunner) {
             return "not again";
@@ -124,14 +124,14 @@ final class MembershipFault implements Fault {
     try {
       change("POST", "/admin/v1/nodes/" + node + ":drain", "{}");
     } finally {
-      scene.release(node);
+      context.release(node);
     }
     return node;
   }
 
   @Override
   public String inject() throws Exception {
-    if (scene.cluster().nodeIds().size() < NODES) {
+    if (context.cluster().nodeIds().size() < NODES) {
       throw new NoVictimException("it wants five nodes");
     }
     String done = run(TIMEOUT);
@@ -140,8 +140,8 @@ final class MembershipFault implements Fault {
   }
 
   private String run(Duration timeout) throws Exception {
-    scene.cluster().health().awaitServing();
-    try (RetryingClient client = new RetryingClient(scene.cluster(), timeout)) {
+    context.cluster().health().awaitServing();
+    try (RetryingClient client = new RetryingClient(context.cluster(), timeout)) {
       return operation.run(this) + ", " + client.result();
     }
   }
@@ -152,11 +152,11 @@ final class MembershipFault implements Fault {
   }
 
   private AdminApi admin() throws NoVictimException {
-    return scene.cluster().admin(scene.pick(scene.cluster().gatewayIds()));
+    return context.cluster().admin(context.pick(context.cluster().gatewayIds()));
   }
 
   private AdminApi.Group group(String groupId) throws InterruptedException {
-    return scene.cluster().groupsNow().stream()
+    return context.cluster().groupsNow().stream()
         .filter(group -> group.groupId().equals(groupId))
         .findFirst()
         .orElseThrow();
@@ -170,7 +170,7 @@ final class MembershipFault implements Fault {
   private void change(String method, String target, String body) throws Exception {
     if (killsRunner) {
       // Else the node that was killed before could still be starting: two of three would be gone.
-      scene.cluster().health().awaitServingWithout(down);
+      context.cluster().health().awaitServingWithout(down);
     }
     String job =
         Await.value(
@@ -191,7 +191,7 @@ final class MembershipFault implements Fault {
 
   private void killRunner() throws Exception {
     String leader = group("meta").leader();
-    NetworkedCluster cluster = scene.cluster();
+    NetworkedCluster cluster = context.cluster();
     if (!leader.isEmpty() && cluster.process(leader).isAlive()) {
       cluster.kill(leader);
       cluster.process(leader).restart();
@@ -206,7 +206,7 @@ final class MembershipFault implements Fault {
         () -> {
           JsonNode now = admin().get("/admin/v1/jobs/" + job);
           if (now.hasNonNull("restart")) {
-            ServerProcess process = scene.cluster().process(now.required("restart").asText());
+            ServerProcess process = context.cluster().process(now.required("restart").asText());
             process.terminate();
             process.restart();
           }

@@ -1,6 +1,6 @@
 package io.quorate.system.fault.inject;
 
-/** A fault can't happen now, beside the one that is happening. */
+/** A fault can't start, because an overlapping fault holds its possible targets. */
 public final class NoVictimException extends Exception {
   private static final long serialVersionUID = 1L;
 

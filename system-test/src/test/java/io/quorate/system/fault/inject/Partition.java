@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Links that lose packets, a share of them or all. */
+/** Drops all packets on some links, or a share of them. */
 final class Partition implements Fault {
 
   /** Chooses the links. */
@@ -16,31 +16,31 @@ final class Partition implements Fault {
 
   private static final int LOSS_PERCENT = 15;
 
-  private final FaultContext scene;
+  private final FaultContext context;
   private final Choice choice;
   private final int percent;
   private final Set<String> victims = new TreeSet<>();
   private Set<Link> links = Set.of();
 
-  private Partition(FaultContext scene, Choice choice, int percent) {
-    this.scene = scene;
+  private Partition(FaultContext context, Choice choice, int percent) {
+    this.context = context;
     this.choice = choice;
     this.percent = percent;
   }
 
   /** One node reaches no other process, and none reaches it. */
-  static Partition partition(FaultContext scene) {
+  static Partition partition(FaultContext context) {
     return new Partition(
-        scene, cut -> Network.between(List.of(cut.victim(scene.takeLeader())), cut.all()), 100);
+        context, cut -> Network.between(List.of(cut.victim(context.takeLeader())), cut.all()), 100);
   }
 
   /** What one node says does not arrive, or what is said to it does not. */
-  static Partition oneWay(FaultContext scene) {
+  static Partition oneWay(FaultContext context) {
     return new Partition(
-        scene,
+        context,
         cut -> {
-          String victim = cut.victim(scene.takeLeader());
-          boolean isDeaf = scene.random().nextBoolean();
+          String victim = cut.victim(context.takeLeader());
+          boolean isDeaf = context.random().nextBoolean();
           Set<Link> both = Network.between(List.of(victim), cut.all());
           both.removeIf(link -> (isDeaf ? link.from() : link.to()).equals(victim));
           return both;
@@ -49,11 +49,11 @@ final class Partition implements Fault {
   }
 
   /** Two nodes do not reach each other, and both reach the third: each sees a majority. */
-  static Partition bridge(FaultContext scene) {
+  static Partition bridge(FaultContext context) {
     return new Partition(
-        scene,
+        context,
         cut -> {
-          List<String> pair = scene.takeNodes(2);
+          List<String> pair = context.takeNodes(2);
           cut.victims.addAll(pair);
           return Network.between(pair, pair);
         },
@@ -61,29 +61,29 @@ final class Partition implements Fault {
   }
 
   /** A leader reaches no other node; gateways reach it, and may believe it. */
-  static Partition isolatedLeader(FaultContext scene) {
+  static Partition isolatedLeader(FaultContext context) {
     return new Partition(
-        scene,
-        cut -> Network.between(List.of(cut.victim(scene.takeLeader())), scene.cluster().nodeIds()),
+        context,
+        cut -> Network.between(List.of(cut.victim(context.takeLeader())), context.cluster().nodeIds()),
         100);
   }
 
   /** A gateway does not reach one of the nodes. */
-  static Partition gatewayFromNode(FaultContext scene) {
+  static Partition gatewayFromNode(FaultContext context) {
     return new Partition(
-        scene,
+        context,
         cut ->
             Network.between(
-                List.of(cut.victim(scene.takeGateway())),
-                List.of(scene.pick(scene.cluster().nodeIds()))),
+                List.of(cut.victim(context.takeGateway())),
+                List.of(context.pick(context.cluster().nodeIds()))),
         100);
   }
 
   /** Every link between nodes loses some packets. */
-  static Partition loss(FaultContext scene) {
+  static Partition loss(FaultContext context) {
     return new Partition(
-        scene,
-        cut -> Network.between(scene.cluster().nodeIds(), scene.cluster().nodeIds()),
+        context,
+        cut -> Network.between(context.cluster().nodeIds(), context.cluster().nodeIds()),
         LOSS_PERCENT);
   }
 
@@ -93,13 +93,13 @@ final class Partition implements Fault {
   }
 
   private List<String> all() {
-    return scene.cluster().processes().stream().map(process -> process.id()).toList();
+    return context.cluster().processes().stream().map(process -> process.id()).toList();
   }
 
   @Override
   public String inject() throws Exception {
     links = choice.links(this);
-    scene.cluster().network().drop(links, percent);
+    context.cluster().network().drop(links, percent);
     TreeSet<String> names = new TreeSet<>();
     links.forEach(link -> names.add(link.toString()));
     return percent + " % of " + String.join(" ", names);
@@ -107,8 +107,8 @@ final class Partition implements Fault {
 
   @Override
   public String heal() throws Exception {
-    scene.cluster().network().pass(links);
-    victims.forEach(scene::release);
+    context.cluster().network().pass(links);
+    victims.forEach(context::release);
     return "";
   }
 }

@@ -8,26 +8,26 @@ final class Pause implements Fault {
     String victim() throws InterruptedException, NoVictimException;
   }
 
-  private final FaultContext scene;
+  private final FaultContext context;
   private final Choice choice;
   private String victim = "";
 
-  Pause(FaultContext scene, Choice choice) {
-    this.scene = scene;
+  Pause(FaultContext context, Choice choice) {
+    this.context = context;
     this.choice = choice;
   }
 
   @Override
   public String inject() throws Exception {
     victim = choice.victim();
-    scene.cluster().process(victim).suspend();
+    context.cluster().process(victim).suspend();
     return victim;
   }
 
   @Override
   public String heal() throws Exception {
-    scene.cluster().process(victim).resume();
-    scene.release(victim);
+    context.cluster().process(victim).resume();
+    context.release(victim);
     return "";
   }
 }

@@ -4,33 +4,33 @@ import java.util.List;
 
 /** Every node is stopped cleanly and started again, one after the other, then the gateways. */
 final class RollingRestart implements Fault {
-  private final FaultContext scene;
+  private final FaultContext context;
 
-  RollingRestart(FaultContext scene) {
-    this.scene = scene;
+  RollingRestart(FaultContext context) {
+    this.context = context;
   }
 
   @Override
   public String inject() throws Exception {
-    List<String> nodes = scene.takeNodes(scene.cluster().nodeIds().size());
+    List<String> nodes = context.takeNodes(context.cluster().nodeIds().size());
     try {
       for (String node : nodes) {
         restart(node);
       }
-      for (String gateway : scene.cluster().gatewayIds()) {
+      for (String gateway : context.cluster().gatewayIds()) {
         restart(gateway);
       }
     } finally {
-      nodes.forEach(scene::release);
+      nodes.forEach(context::release);
     }
     return String.join(", ", nodes) + ", gateways";
   }
 
   private void restart(String id) throws Exception {
-    scene.cluster().process(id).terminate();
-    scene.cluster().upgrade(id);
-    scene.cluster().process(id).restart();
-    scene.cluster().health().awaitServing();
+    context.cluster().process(id).terminate();
+    context.cluster().upgrade(id);
+    context.cluster().process(id).restart();
+    context.cluster().health().awaitServing();
   }
 
   @Override

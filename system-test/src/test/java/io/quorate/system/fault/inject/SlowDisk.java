@@ -4,20 +4,20 @@ import java.util.Locale;
 
 /** Each sync to disk of one node takes long. */
 final class SlowDisk implements Fault {
-  private final FaultContext scene;
+  private final FaultContext context;
   private final int delayMs;
   private String victim = "";
   private Tracer tracer;
 
-  SlowDisk(FaultContext scene, int delayMs) {
-    this.scene = scene;
+  SlowDisk(FaultContext context, int delayMs) {
+    this.context = context;
     this.delayMs = delayMs;
   }
 
   @Override
   public String inject() throws Exception {
-    victim = scene.takeLeader();
-    long pid = scene.cluster().process(victim).pid();
+    victim = context.takeLeader();
+    long pid = context.cluster().process(victim).pid();
     tracer = new Tracer(pid, "fdatasync,fsync", "delay_enter=" + delayMs * 1000);
     return String.format(Locale.ROOT, "%s: %d ms for each sync", victim, delayMs);
   }
@@ -25,7 +25,7 @@ final class SlowDisk implements Fault {
   @Override
   public String heal() throws Exception {
     tracer.detach();
-    scene.release(victim);
+    context.release(victim);
     return "";
   }
 }

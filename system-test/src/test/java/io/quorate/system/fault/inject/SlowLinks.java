@@ -6,29 +6,29 @@ import io.quorate.system.harness.net.Shape;
 import java.util.List;
 import java.util.Set;
 
-/** Packets between one node and the others that come late, out of order, or twice. */
+/** Delays, reorders or duplicates the packets between one node and the others. */
 final class SlowLinks implements Fault {
-  private final FaultContext scene;
+  private final FaultContext context;
   private final Shape shape;
   private Set<Link> links = Set.of();
 
-  SlowLinks(FaultContext scene, Shape shape) {
-    this.scene = scene;
+  SlowLinks(FaultContext context, Shape shape) {
+    this.context = context;
     this.shape = shape;
   }
 
   @Override
   public String inject() throws Exception {
-    List<String> nodes = scene.cluster().nodeIds();
-    String victim = scene.pick(nodes);
+    List<String> nodes = context.cluster().nodeIds();
+    String victim = context.pick(nodes);
     links = Network.between(List.of(victim), nodes);
-    scene.cluster().network().delay(links, shape);
+    context.cluster().network().delay(links, shape);
     return shape + " between " + victim + " and the others";
   }
 
   @Override
   public String heal() throws Exception {
-    scene.cluster().network().undelay(links);
+    context.cluster().network().undelay(links);
     return "";
   }
 }

@@ -6,23 +6,23 @@ import java.util.List;
 
 /** Every replica makes a snapshot, under load, and none may be missed. */
 final class Snapshots implements Fault {
-  private final FaultContext scene;
+  private final FaultContext context;
 
-  Snapshots(FaultContext scene) {
-    this.scene = scene;
+  Snapshots(FaultContext context) {
+    this.context = context;
   }
 
   @Override
   public String inject() throws Exception {
-    int refused = make(scene, scene.cluster().nodeIds());
+    int refused = make(context, context.cluster().nodeIds());
     return "all groups on all nodes" + (refused == 0 ? "" : ", " + refused + " refused");
   }
 
   /** Makes a snapshot of each group of data on these nodes; returns how many were refused. */
-  static int make(FaultContext scene, List<String> nodes) throws Exception {
-    AdminApi admin = scene.cluster().admin(scene.pick(scene.cluster().gatewayIds()));
+  static int make(FaultContext context, List<String> nodes) throws Exception {
+    AdminApi admin = context.cluster().admin(context.pick(context.cluster().gatewayIds()));
     int refused = 0;
-    for (AdminApi.Group group : scene.dataGroups()) {
+    for (AdminApi.Group group : context.dataGroups()) {
       for (String node : nodes) {
         try {
           admin.snapshot(group.groupId(), node);

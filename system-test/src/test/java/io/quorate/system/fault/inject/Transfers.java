@@ -5,22 +5,22 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Every group of data is told to give its leadership to another node. */
+/** Transfers the leadership of every data group to another node. */
 final class Transfers implements Fault {
-  private final FaultContext scene;
+  private final FaultContext context;
 
-  Transfers(FaultContext scene) {
-    this.scene = scene;
+  Transfers(FaultContext context) {
+    this.context = context;
   }
 
   @Override
   public String inject() throws Exception {
-    AdminApi admin = scene.cluster().admin(scene.pick(scene.cluster().gatewayIds()));
+    AdminApi admin = context.cluster().admin(context.pick(context.cluster().gatewayIds()));
     List<String> done = new ArrayList<>();
-    for (AdminApi.Group group : scene.dataGroups()) {
+    for (AdminApi.Group group : context.dataGroups()) {
       List<String> others =
-          scene.cluster().nodeIds().stream().filter(node -> !node.equals(group.leader())).toList();
-      String target = scene.pick(others);
+          context.cluster().nodeIds().stream().filter(node -> !node.equals(group.leader())).toList();
+      String target = context.pick(others);
       String what = group.groupId() + " from " + group.leader() + " to " + target;
       try {
         done.add(what + (admin.transferLeader(group.groupId(), target) ? "" : " (refused)"));

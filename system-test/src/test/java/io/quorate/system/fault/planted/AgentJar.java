@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import net.bytebuddy.ByteBuddy;
 
 /**
- * Makes the agent's jar out of the classes of this build, where it is needed: nothing that is
- * packaged for users can have it, and no build step can leave an old one behind.
+ * Builds the agent's jar from this build's classes when a test needs it. The agent therefore can't
+ * end up in a package, and it is never stale.
  */
 final class AgentJar {
   private AgentJar() {}

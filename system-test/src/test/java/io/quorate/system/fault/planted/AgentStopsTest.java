@@ -11,7 +11,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A plant that is not where it should be ends the process: nothing is disarmed in silence. */
+/**
+ * The agent stops the process if the method of a plant is missing, so that no bug is disabled
+ * silently.
+ */
 final class AgentStopsTest {
   private static final Duration DEADLINE = Duration.ofSeconds(60);
 

@@ -17,10 +17,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 
-/**
- * The load of the crash test: clients that fight over registers, with conditions and deletions, and
- * write ledgers. With a fault, or without.
- */
+/** Runs the register workload, optionally with a planted fault. */
 final class Contention implements Scenario {
   private static final int OPERATIONS = 800;
 
@@ -45,13 +42,13 @@ final class Contention implements Scenario {
     List<Operation> history = load.recorder().all();
     awaitAppliedEverywhere(cluster);
     planted.disarm();
-    Findings found = new Findings();
-    found.judgeOrder(history);
+    Findings findings = new Findings();
+    findings.judgeOrder(history);
     try (KvApi kv = new KvApi(cluster)) {
       Map<String, String> stored = kv.scan(keys.prefix());
-      found.judgeEnd(history, stored);
+      findings.judgeFinalState(history, stored);
     }
-    return found;
+    return findings;
   }
 
   /** What one replica applies with a bug and another without it would make them differ. */

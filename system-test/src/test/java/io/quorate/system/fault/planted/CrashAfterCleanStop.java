@@ -15,7 +15,7 @@ final class CrashAfterCleanStop implements Scenario {
   public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random) throws Exception {
     DevCluster cluster = planted.cluster();
     ServerProcess node = Leaders.follower(cluster, random);
-    Findings found = new Findings();
+    Findings findings = new Findings();
     try (Ledger ledger = new Ledger(cluster, run)) {
       ledger.write("key", 10);
       planted.arm(bugs);
@@ -26,19 +26,19 @@ final class CrashAfterCleanStop implements Scenario {
       cluster.awaitAgreement();
       node.kill();
       planted.restart(node);
-      ReplicaComparison.judge(cluster, found);
-      if (found.isNothing()) {
+      ReplicaComparison.judge(cluster, findings);
+      if (findings.isNothing()) {
         Leaders.everything(cluster, node);
       }
-      ledger.judge(found);
+      ledger.judge(findings);
       planted.disarm();
-      if (!found.isNothing()) {
+      if (!findings.isNothing()) {
         node.kill();
         planted.restart(node);
         cluster.awaitServing();
         cluster.awaitAgreement();
       }
     }
-    return found;
+    return findings;
   }
 }

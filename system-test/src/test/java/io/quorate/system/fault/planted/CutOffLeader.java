@@ -15,8 +15,8 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * A leader no longer hears of the others, nor they of it, and does not notice. The others elect and
- * write; a service that has a connection to the old leader reads there, as it is allowed to.
+ * Partitions a leader from its followers without its noticing. The others elect a new leader and
+ * write, while a client with direct access reads from the old one.
  */
 final class CutOffLeader implements Scenario {
   private static final int READS = 3;
@@ -27,7 +27,7 @@ final class CutOffLeader implements Scenario {
     ServerProcess old = Leaders.leader(cluster, random);
     Set<Plant> armed = EnumSet.of(Plant.CUT_OFF);
     armed.addAll(bugs);
-    Findings found = new Findings();
+    Findings findings = new Findings();
     try (Ledger ledger = new Ledger(cluster, run);
         NodeReader reader =
             new NodeReader(1, cluster.address(old.id()), cluster.session().authorization(), ledger.recorder())) {
@@ -42,9 +42,9 @@ Await.until("the leader serves a read", () -> reader.read(key).result(), Result.
       }
       planted.disarm();
       cluster.awaitServing();
-      ledger.judge(found);
+      ledger.judge(findings);
     }
-    ReplicaComparison.judge(cluster, found);
-    return found;
+    ReplicaComparison.judge(cluster, findings);
+    return findings;
   }
 }

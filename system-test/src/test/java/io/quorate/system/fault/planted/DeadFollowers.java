@@ -19,7 +19,7 @@ final class DeadFollowers implements Scenario {
     DevCluster cluster = planted.cluster();
     ServerProcess leader = Leaders.leader(cluster, random);
     List<ServerProcess> followers = Leaders.others(cluster, leader);
-    Findings found = new Findings();
+    Findings findings = new Findings();
     try (Ledger ledger = new Ledger(cluster, run)) {
       ledger.write("before", 2);
       planted.arm(bugs);
@@ -35,9 +35,9 @@ final class DeadFollowers implements Scenario {
       cluster.awaitServingWithout(leader.id());
       planted.restart(leader);
       cluster.awaitServing();
-      ledger.judge(found);
+      ledger.judge(findings);
     }
-    ReplicaComparison.judge(cluster, found);
-    return found;
+    ReplicaComparison.judge(cluster, findings);
+    return findings;
   }
 }

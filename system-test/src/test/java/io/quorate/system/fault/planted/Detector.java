@@ -1,6 +1,6 @@
 package io.quorate.system.fault.planted;
 
-/** Who finds bugs. */
+/** The checks that can find a planted bug. */
 enum Detector {
   /** {@code LinearizabilityChecker}, on what clients were told. */
   LINEARIZABILITY,
@@ -9,7 +9,7 @@ enum Detector {
   /** {@code CounterChecker}: increments one by one, and those that were answered each once. */
   COUNTERS,
   /** {@code ExpiryChecker}: keys end when they may and must, by themselves and with leases. */
-  ENDS,
+  EXPIRY,
   /** {@code WatchJudge}: what watchers were told against what was written. */
   WATCHES,
   /** {@code FinalReads}: what is stored in the end against what was acknowledged. */

@@ -31,11 +31,11 @@ final class ExpiringKeys implements Scenario {
     DevCluster cluster = planted.cluster();
     LoadKeys keys = LoadKeys.of(cluster, run, 1);
     planted.arm(bugs);
-    SignedInGateway door = new SignedInGateway(cluster.url(), cluster.session());
+    SignedInGateway endpoint = new SignedInGateway(cluster.url(), cluster.session());
     long seed = random.nextLong();
-    Findings found = new Findings();
-    try (WatchLoad watchers = new WatchLoad(List.of(door), keys, seed)) {
-      ExpiryLoad endings = new ExpiryLoad(List.of(door), keys, seed);
+    Findings findings = new Findings();
+    try (WatchLoad watchers = new WatchLoad(List.of(endpoint), keys, seed)) {
+      ExpiryLoad endings = new ExpiryLoad(List.of(endpoint), keys, seed);
       Recorder operations = endings.recorder().operations();
       try (endings) {
         operations.awaitMore(OPERATIONS);
@@ -43,21 +43,21 @@ final class ExpiringKeys implements Scenario {
         Leaders.everything(cluster, Leaders.follower(cluster, random));
         operations.awaitMore(OPERATIONS);
       }
-      endings.awaitEnds(door);
+      endings.awaitEnds(endpoint);
       Contention.awaitAppliedEverywhere(cluster);
       planted.disarm();
       Recorder marks = new Recorder();
       List<WatchHistory> told = watchers.finish(marks);
-      found.judgeEnds(endings.recorder(), keys);
+      findings.judgeExpiry(endings.recorder(), keys);
       TransactionRecorder none = new TransactionRecorder(new ListKeys(keys));
       try (KvApi kv = new KvApi(cluster)) {
         Map<String, String> stored = new HashMap<>(kv.scan(keys.prefix()));
         stored.putAll(kv.scan(endings.recorder().prefix()));
         WatchJudge.Histories histories = new WatchJudge.Histories(marks, none, endings.recorder());
         WatchJudge.contradictions(told, histories, keys, stored, Map.of())
-            .forEach(text -> found.add(Detector.WATCHES, text));
+            .forEach(text -> findings.add(Detector.WATCHES, text));
       }
     }
-    return found;
+    return findings;
   }
 }

@@ -13,7 +13,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** What the judges found in one run of a scenario. */
+/** The violations that the detectors found in one run of a scenario. */
 final class Findings {
   private final Map<Detector, List<String>> violations = new EnumMap<>(Detector.class);
 
@@ -28,9 +28,9 @@ final class Findings {
     }
   }
 
-  void judgeEnds(ExpiryRecorder recorder, LoadKeys keys) {
-    ExpiryChecker.failures(recorder).forEach(verdict -> add(Detector.ENDS, decided(verdict)));
-    ExpiryChecker.contradictions(recorder, keys::groupOf).forEach(text -> add(Detector.ENDS, text));
+  void judgeExpiry(ExpiryRecorder recorder, LoadKeys keys) {
+    ExpiryChecker.failures(recorder).forEach(verdict -> add(Detector.EXPIRY, decided(verdict)));
+    ExpiryChecker.contradictions(recorder, keys::groupOf).forEach(text -> add(Detector.EXPIRY, text));
   }
 
   private static String decided(Verdict verdict) {
@@ -40,7 +40,7 @@ final class Findings {
     return verdict.toString();
   }
 
-  void judgeEnd(Collection<Operation> history, Map<String, String> stored) {
+  void judgeFinalState(Collection<Operation> history, Map<String, String> stored) {
     FinalReads.contradictions(history, stored).forEach(text -> add(Detector.FINAL_READS, text));
   }
 

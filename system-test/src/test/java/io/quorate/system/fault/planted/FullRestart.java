@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Leaders change a few times, then all nodes are killed and start again. Whoever is elected then
- * has a term that no one had before: in a term there is one leader.
+ * Changes leaders a few times, and then kills and restarts all nodes. Each new leader must have a
+ * higher term than all leaders before it.
  */
 final class FullRestart implements Scenario {
   private static final int CHANGES = 5;
@@ -28,7 +28,7 @@ final class FullRestart implements Scenario {
     DevCluster cluster = planted.cluster();
     List<ServerProcess> nodes = cluster.nodeIds().stream().map(cluster::node).toList();
     cluster.awaitServing();
-    Findings found = new Findings();
+    Findings findings = new Findings();
     try (Ledger ledger = new Ledger(cluster, run)) {
       planted.arm(bugs);
       for (int change = 0; change < CHANGES; change++) {
@@ -49,15 +49,15 @@ final class FullRestart implements Scenario {
               (group, term) -> {
                 long old = before.getOrDefault(group, 0L);
                 if (term <= old) {
-                  found.add(
+                  findings.add(
                       Detector.TERMS,
                       group + ": a leader of term " + old + ", and after it one of term " + term);
                 }
               });
-      ledger.judge(found);
+      ledger.judge(findings);
     }
-    ReplicaComparison.judge(cluster, found);
-    return found;
+    ReplicaComparison.judge(cluster, findings);
+    return findings;
   }
 
   private static void changeLeaders(DevCluster cluster) throws Exception {

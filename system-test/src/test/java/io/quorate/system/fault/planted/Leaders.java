@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** Who leads, for scenarios in which it matters. */
+/** Moves the leaders to where a scenario needs them. */
 final class Leaders {
   private Leaders() {}
 

@@ -15,8 +15,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Keys of all groups that one client writes one after the other, with a record of what it was told.
- * For one thread.
+ * One client that writes keys of all groups in sequence, and records the results. For one thread.
  */
 final class Ledger implements AutoCloseable {
   private static final int TIMEOUT_MS = 15_000;
@@ -59,14 +58,14 @@ final class Ledger implements AutoCloseable {
   }
 
   /** Reads everything, by scan and key by key, and judges all that was done. */
-  void judge(Findings found) throws IOException {
+  void judge(Findings findings) throws IOException {
     try (KvApi kv = new KvApi(cluster)) {
-      found.judgeEnd(recorder.all(), kv.scan(run));
+      findings.judgeFinalState(recorder.all(), kv.scan(run));
     }
     Map<String, Operation> byKey = new LinkedHashMap<>();
     recorder.all().forEach(operation -> byKey.put(operation.key(), operation));
     byKey.keySet().forEach(key -> client.perform(key, new Action.Read()));
-    found.judgeOrder(recorder.all());
+    findings.judgeOrder(recorder.all());
   }
 
   @Override

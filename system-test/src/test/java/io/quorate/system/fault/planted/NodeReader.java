@@ -24,10 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
-/**
- * A service that reads from one storage node, without a gateway. What goes wrong counts as no
- * answer. For one thread.
- */
+/** Reads directly from one storage node. Any error counts as an unknown result. For one thread. */
 final class NodeReader implements AutoCloseable {
   private static final long TIMEOUT_MS = 3_000;
 
@@ -81,10 +78,10 @@ final class NodeReader implements AutoCloseable {
   private static Future<Result> result(GrpcClientResponse<GetRequest, GetResponse> response) {
     Promise<Result> result = Promise.promise();
     response.handler(
-        found ->
+        findings ->
             result.tryComplete(
                 new Result.Found(
-                    found.getKv().getValue().toStringUtf8(), found.getKv().getModRevision())));
+                    findings.getKv().getValue().toStringUtf8(), findings.getKv().getModRevision())));
     response.exceptionHandler(error -> result.tryComplete(new Result.Unknown(error.toString())));
     response.endHandler(
         end ->

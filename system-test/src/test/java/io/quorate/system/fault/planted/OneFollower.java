@@ -15,8 +15,8 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Only one node, which follows, has the bug: what it makes of the log must be what the others make
- * of it. Replicas compare their states by entries in the log.
+ * Plants the bug into one follower only. The replicas must notice the divergence when they compare
+ * their checksums through the log.
  */
 final class OneFollower implements Scenario {
   private static final int WRITES = 3;
@@ -26,7 +26,7 @@ final class OneFollower implements Scenario {
     DevCluster cluster = planted.cluster();
     ServerProcess leader = Leaders.leader(cluster, random);
     ServerProcess follower = Leaders.others(cluster, leader).get(0);
-    Findings found = new Findings();
+    Findings findings = new Findings();
     try (Ledger ledger = new Ledger(cluster, run)) {
       planted.armOnly(follower, bugs);
       // The listing may be half a second old: what was written is added to what nobody changes now.
@@ -36,14 +36,14 @@ final class OneFollower implements Scenario {
       }
       ledger.write("during", WRITES);
       Await.until("replicas compare their states", PATIENCE, () -> uncompared(cluster, written));
-      ReplicaComparison.judge(cluster, found);
+      ReplicaComparison.judge(cluster, findings);
       planted.disarm();
       follower.kill();
       planted.restart(follower);
       cluster.awaitServing();
-      ledger.judge(found);
+      ledger.judge(findings);
     }
-    return found;
+    return findings;
   }
 
   private static Optional<String> uncompared(DevCluster cluster, Map<String, Long> written)

@@ -63,15 +63,15 @@ final class PagedScans implements Scenario {
       threads.shutdown();
     }
     planted.disarm();
-    Findings found = new Findings();
+    Findings findings = new Findings();
     List<Operation> history = recorder.all();
     ScanValidity validity = new ScanValidity(history);
     for (Map<String, ScanValidity.Row> scan : scans) {
-      validity.violations(scan).forEach(text -> found.add(Detector.SCANS, text));
+      validity.violations(scan).forEach(text -> findings.add(Detector.SCANS, text));
     }
-    found.judgeOrder(history);
-    ReplicaComparison.judge(cluster, found);
-    return found;
+    findings.judgeOrder(history);
+    ReplicaComparison.judge(cluster, findings);
+    return findings;
   }
 
   /** The tag in braces keeps all keys in one group. */

@@ -21,14 +21,13 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * The judges find bugs that are planted into real servers: each where it must show, and nothing in
- * the same scenario without a bug.
+ * Plants bugs into real servers, and requires the expected detector to find each one. The same
+ * scenario without a bug must pass. Whether a bug triggers also depends on timing, so a scenario
+ * that finds nothing is repeated a few times.
  *
- * <p>A run draws some of the scenarios, since all take minutes; {@code -Dplanted.scenarios=99} runs
- * all, {@code -Dplanted.only=snapshot} those whose names have a match of that, {@code
- * -Dplanted.rounds=5} each as often, and {@code -Dplanted.seed=N} replays choices. What strikes
- * depends on timing too: a scenario that found nothing is tried again, a few times, and it is
- * printed how often.
+ * <p>By default, a run draws two scenarios. {@code -Dplanted.scenarios=99} runs all, {@code
+ * -Dplanted.only=snapshot} selects by a regular expression, {@code -Dplanted.rounds=5} repeats
+ * them, and {@code -Dplanted.seed=N} replays the choices.
  */
 @LongTest(seconds = 150)
 @Order(85)
@@ -61,7 +60,7 @@ final class PlantedBugsIT {
    * In this order. What comes last leaves marks: replicas that agree on something that their logs
    * do not say, which no restart may follow.
    */
-  private static List<ScenarioCase> grounds() {
+  private static List<ScenarioCase> cases() {
     return List.of(
         ScenarioCase.of(
             "clients alone",
@@ -135,25 +134,25 @@ final class PlantedBugsIT {
         ScenarioCase.of(
             "keys that end while leaders change, leaving marks",
             new ExpiringKeys(),
-            by(Detector.ENDS, Plant.CLOCK_AHEAD),
+            by(Detector.EXPIRY, Plant.CLOCK_AHEAD),
             by(Detector.WATCHES, Plant.END_NOT_TOLD),
-            by(Detector.ENDS, Plant.KEY_LEFT_BEHIND),
-            by(Detector.ENDS, Plant.KEEP_ALIVE_IGNORED)));
+            by(Detector.EXPIRY, Plant.KEY_LEFT_BEHIND),
+            by(Detector.EXPIRY, Plant.KEEP_ALIVE_IGNORED)));
   }
 
   @TestFactory
   List<DynamicContainer> everyBugIsFound() {
     List<DynamicContainer> all = new ArrayList<>();
     for (int round = 0; round < ROUNDS; round++) {
-      for (ScenarioCase ground : drawn()) {
+      for (ScenarioCase scenarioCase : drawn()) {
         List<DynamicTest> tests = new ArrayList<>();
-        tests.add(DynamicTest.dynamicTest("no bug", () -> nothingIsFound(ground)));
-        for (Proof proof : ground.proofs()) {
+        tests.add(DynamicTest.dynamicTest("no bug", () -> nothingIsFound(scenarioCase)));
+        for (Proof proof : scenarioCase.proofs()) {
           tests.add(
               DynamicTest.dynamicTest(
-                  proof.bugs() + " is found by " + proof.judge(), () -> isFound(ground, proof)));
+                  proof.bugs() + " is found by " + proof.judge(), () -> isFound(scenarioCase, proof)));
         }
-        all.add(DynamicContainer.dynamicContainer(ground.fault(), tests));
+        all.add(DynamicContainer.dynamicContainer(scenarioCase.fault(), tests));
       }
     }
     return all;
@@ -163,25 +162,25 @@ final class PlantedBugsIT {
   private List<ScenarioCase> drawn() {
     List<ScenarioCase> drawn =
         new ArrayList<>(
-            grounds().stream().filter(ground -> ONLY.matcher(ground.fault()).find()).toList());
+            cases().stream().filter(scenarioCase -> ONLY.matcher(scenarioCase.fault()).find()).toList());
     while (drawn.size() > SCENARIOS) {
       drawn.remove(random.nextInt(drawn.size()));
     }
     return drawn;
   }
 
-  private void nothingIsFound(ScenarioCase ground) throws Exception {
-    Findings found = run(ground, Set.of());
-    assertThat(found.isNothing()).as("seed %d, %s: %s", SEED, ground.fault(), found).isTrue();
+  private void nothingIsFound(ScenarioCase scenarioCase) throws Exception {
+    Findings findings = run(scenarioCase, Set.of());
+    assertThat(findings.isNothing()).as("seed %d, %s: %s", SEED, scenarioCase.fault(), findings).isTrue();
   }
 
-  private void isFound(ScenarioCase ground, Proof proof) throws Exception {
+  private void isFound(ScenarioCase scenarioCase, Proof proof) throws Exception {
     boolean struck = false;
     for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
-      Findings found = run(ground, proof.bugs());
-      System.out.println("planted: " + proof.bugs() + ", attempt " + attempt + ":" + found);
+      Findings findings = run(scenarioCase, proof.bugs());
+      System.out.println("planted: " + proof.bugs() + ", attempt " + attempt + ":" + findings);
       boolean struckNow = haveStruck(proof.bugs());
-      if (struckNow && found.isBy(proof.judge())) {
+      if (struckNow && findings.isBy(proof.judge())) {
         return;
       }
       struck |= struckNow;
@@ -202,12 +201,12 @@ final class PlantedBugsIT {
     return true;
   }
 
-  private Findings run(ScenarioCase ground, Set<Plant> bugs) throws Exception {
+  private Findings run(ScenarioCase scenarioCase, Set<Plant> bugs) throws Exception {
     long start = System.nanoTime();
     String run = "planted-" + ++runs;
-    Findings found = ground.scenario().run(planted, run, bugs, random);
+    Findings findings = scenarioCase.scenario().run(planted, run, bugs, random);
     long millis = (System.nanoTime() - start) / 1_000_000;
-    System.out.printf("planted: %s, %s: %d ms%n", ground.fault(), bugs, millis);
-    return found;
+    System.out.printf("planted: %s, %s: %d ms%n", scenarioCase.fault(), bugs, millis);
+    return findings;
   }
 }

@@ -22,8 +22,8 @@ import java.util.Set;
 import java.util.StringJoiner;
 
 /**
- * A cluster whose processes all have the agent, and what is armed in them. Nothing counts as armed
- * before the process itself has said so. For one thread.
+ * A cluster whose processes all run the agent. A plant counts as armed only after the process has
+ * confirmed it. For one thread.
  */
 final class PlantedCluster implements AutoCloseable {
   private final DevCluster cluster;

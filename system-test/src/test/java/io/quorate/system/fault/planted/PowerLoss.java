@@ -17,9 +17,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * All nodes lose their power at once, and with it all that was not synced: of the write-ahead log
- * what its journal of unsynced writes says, and of the watermark file, which is never synced on
- * purpose, all since before the writes.
+ * Simulates a power loss of all nodes. The write-ahead log loses its unsynced writes, and the
+ * watermark file, which is deliberately never synced, returns to its state before the writes.
  */
 final class PowerLoss implements Scenario {
   private static final int WRITES = 10;
@@ -29,7 +28,7 @@ final class PowerLoss implements Scenario {
     DevCluster cluster = planted.cluster();
     List<ServerProcess> nodes = cluster.nodeIds().stream().map(cluster::node).toList();
     cluster.awaitServing();
-    Findings found = new Findings();
+    Findings findings = new Findings();
     try (Ledger ledger = new Ledger(cluster, run)) {
       ledger.write("before", 2);
       Map<Path, byte[]> watermarks = new LinkedHashMap<>();
@@ -55,9 +54,9 @@ final class PowerLoss implements Scenario {
         planted.restart(node);
       }
       cluster.awaitServing();
-      ledger.judge(found);
+      ledger.judge(findings);
     }
-    ReplicaComparison.judge(cluster, found);
-    return found;
+    ReplicaComparison.judge(cluster, findings);
+    return findings;
   }
 }

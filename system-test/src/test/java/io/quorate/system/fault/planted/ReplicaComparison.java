@@ -20,24 +20,24 @@ final class ReplicaComparison {
   }
 
   /** Waits until replicas agree, or certainly never will. */
-  static void judge(DevCluster cluster, Findings found) throws InterruptedException {
+  static void judge(DevCluster cluster, Findings findings) throws InterruptedException {
     ReplicaComparison agreement = new ReplicaComparison(cluster);
-    Await.until("replicas agree or differ", PATIENCE, () -> agreement.look(found));
+    Await.until("replicas agree or differ", PATIENCE, () -> agreement.look(findings));
   }
 
-  private Optional<String> look(Findings found) throws IOException {
+  private Optional<String> look(Findings findings) throws IOException {
     List<Group> groups = cluster.admin().groups();
     for (Group group : groups) {
       Optional<String> difference = difference(group);
       if (difference.isPresent()) {
-        found.add(Detector.AGREEMENT, difference.get());
+        findings.add(Detector.AGREEMENT, difference.get());
         isSettled = true;
       }
       for (Member member : group.members()) {
         if (member.state().equals("failed")) {
           String text = "a replica of " + group.groupId() + " stopped: " + member;
-          found.add(Detector.PRODUCT, text);
-          found.add(Detector.AGREEMENT, text);
+          findings.add(Detector.PRODUCT, text);
+          findings.add(Detector.AGREEMENT, text);
           isSettled = true;
         }
       }

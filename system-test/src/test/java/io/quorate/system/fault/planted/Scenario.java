@@ -4,10 +4,7 @@ import io.quorate.system.fault.planted.agent.Plant;
 import java.util.Random;
 import java.util.Set;
 
-/**
- * A workload with faults that brings certain bugs to light. The same scenario without a bug must
- * find nothing.
- */
+/** A workload with faults that exposes certain bugs. Without a bug, it must find nothing. */
 interface Scenario {
 
   /**

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A scenario and the bugs that it is for.
+ * A scenario with the bugs that it must expose.
  *
  * @param fault in words
  */

@@ -17,15 +17,15 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * One node makes snapshots, is killed and starts from them; then it has to agree with the others,
- * and to answer for every group.
+ * One node creates snapshots, is killed, and restarts from them. It must then agree with the other
+ * replicas, and serve all data as their leader.
  */
 final class SnapshotRestart implements Scenario {
   @Override
   public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random) throws Exception {
     DevCluster cluster = planted.cluster();
     ServerProcess node = Leaders.follower(cluster, random);
-    Findings found = new Findings();
+    Findings findings = new Findings();
     try (Ledger ledger = new Ledger(cluster, run)) {
       ledger.write("before", 20);
       planted.arm(bugs);
@@ -36,17 +36,17 @@ final class SnapshotRestart implements Scenario {
       planted.restart(node);
       awaitStarted(cluster, node);
       ledger.write("after", 2);
-      ReplicaComparison.judge(cluster, found);
-      if (found.isNothing()) {
+      ReplicaComparison.judge(cluster, findings);
+      if (findings.isNothing()) {
         Leaders.everything(cluster, node);
       }
-      ledger.judge(found);
+      ledger.judge(findings);
       planted.disarm();
-      if (!found.isNothing()) {
+      if (!findings.isNothing()) {
         heal(planted, node);
       }
     }
-    return found;
+    return findings;
   }
 
   private static void awaitStarted(DevCluster cluster, ServerProcess node)

@@ -20,9 +20,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 
-/**
- * Clients that append to lists and read them in transactions, and count, with some answers lost.
- */
+/** Runs list-append transactions and increments while some responses are lost. */
 final class TransactionContention implements Scenario {
   private static final int TRANSACTIONS = 300;
   private static final int INCREMENTS = 200;
@@ -34,8 +32,8 @@ final class TransactionContention implements Scenario {
     Set<Plant> armed = EnumSet.of(Plant.LOST_ANSWER);
     armed.addAll(bugs);
     planted.arm(armed);
-    List<SignedInGateway> doors = List.of(new SignedInGateway(cluster.url(), cluster.session()));
-    TransactionLoad load = new TransactionLoad(doors, keys, random.nextLong());
+    List<SignedInGateway> endpoints = List.of(new SignedInGateway(cluster.url(), cluster.session()));
+    TransactionLoad load = new TransactionLoad(endpoints, keys, random.nextLong());
     TransactionRecorder recorder = load.recorder();
     try (load) {
       Await.until("transactions", () -> recorder.transactions().size(), n -> n >= TRANSACTIONS);
@@ -43,15 +41,15 @@ final class TransactionContention implements Scenario {
 }
     Contention.awaitAppliedEverywhere(cluster);
     planted.disarm();
-    Findings found = new Findings();
+    Findings findings = new Findings();
     try (KvApi kv = new KvApi(cluster)) {
       Map<String, String> stored = kv.scan(recorder.prefix());
       for (Anomaly anomaly : new TransactionChecker().anomalies(recorder.with(stored))) {
-        found.add(Detector.TRANSACTIONS, anomaly.toString());
+        findings.add(Detector.TRANSACTIONS, anomaly.toString());
       }
       CounterChecker.contradictions(recorder.increments(), stored)
-          .forEach(text -> found.add(Detector.COUNTERS, text));
+          .forEach(text -> findings.add(Detector.COUNTERS, text));
     }
-    return found;
+    return findings;
   }
 }

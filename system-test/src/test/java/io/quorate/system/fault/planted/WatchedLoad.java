@@ -25,9 +25,9 @@ import java.util.Random;
 import java.util.Set;
 
 /**
- * Watchers of all that clients do, and then of more than a slow one reads: beyond what the buffers
- * of a connection hold, so that it falls behind. Or of more than is kept: history is given up under
- * those who are away.
+ * Watches all keys of the workloads. One variant then writes more than a connection buffers, so
+ * that slow watchers fall behind. The other compacts the history while some watchers are
+ * disconnected.
  */
 final class WatchedLoad implements Scenario {
   private static final int OPERATIONS = 800;
@@ -52,12 +52,12 @@ final class WatchedLoad implements Scenario {
     DevCluster cluster = planted.cluster();
     LoadKeys keys = LoadKeys.of(cluster, run, 1);
     planted.arm(bugs);
-    List<SignedInGateway> doors = List.of(new SignedInGateway(cluster.url(), cluster.session()));
-    Findings found = new Findings();
+    List<SignedInGateway> endpoints = List.of(new SignedInGateway(cluster.url(), cluster.session()));
+    Findings findings = new Findings();
     long seed = random.nextLong();
-    try (WatchLoad watchers = new WatchLoad(doors, keys, seed)) {
-      RegisterLoad load = new RegisterLoad(doors, keys, seed, RegisterLoad.Mix.ALL);
-      TransactionLoad transactions = new TransactionLoad(doors, keys, seed);
+    try (WatchLoad watchers = new WatchLoad(endpoints, keys, seed)) {
+      RegisterLoad load = new RegisterLoad(endpoints, keys, seed, RegisterLoad.Mix.ALL);
+      TransactionLoad transactions = new TransactionLoad(endpoints, keys, seed);
       Map<String, Long> givenUp;
       try (load;
           transactions) {
@@ -76,10 +76,10 @@ final class WatchedLoad implements Scenario {
             new WatchJudge.Histories(
                 load.recorder(), transactions.recorder(), new ExpiryRecorder(keys));
         WatchJudge.contradictions(told, histories, keys, stored, givenUp)
-            .forEach(text -> found.add(Detector.WATCHES, text));
+            .forEach(text -> findings.add(Detector.WATCHES, text));
       }
     }
-    return found;
+    return findings;
   }
 
   /** Returns what was given up of the history meanwhile. */

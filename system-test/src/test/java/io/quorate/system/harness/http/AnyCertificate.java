@@ -8,7 +8,7 @@ import java.security.GeneralSecurityException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
-/** TLS with whoever is there. */
+/** Creates TLS sockets that accept any certificate. */
 final class AnyCertificate {
   private static final SSLContext CONTEXT = context();
 

@@ -5,8 +5,8 @@ import io.quorate.gateway.openapi.Contract;
 import io.vertx.core.MultiMap;
 
 /**
- * Holds a call to the OpenAPI document. Apart from the connection, since programs that measure have
- * connections too and run without the judge and its libraries.
+ * Checks a request and its response against the OpenAPI document. It is separate from the
+ * connection, because benchmarks run without the validator's libraries.
  */
 final class DocumentedCall {
   private DocumentedCall() {}

@@ -20,15 +20,13 @@ import java.util.Map;
 /**
  * One keep-alive HTTP/1.1 connection that sends each request exactly once.
  *
- * <p>Clients of the JDK and of Vert.x may repeat a request or pool connections behind one's back; a
- * history of operations is worth nothing then. Here a failed connect is a {@link NotSentException}
- * (the server saw nothing), and any other IOException means that the fate is not known. The target
- * goes out as it is given, so that tests can send what no proper client would.
+ * <p>The clients of the JDK and of Vert.x may resend a request silently, which would invalidate a
+ * recorded history. Here a failed connect throws {@link NotSentException}, and any other
+ * IOException means that the outcome is unknown. The target is sent unchanged, so tests can send
+ * invalid requests. For an https address, any certificate is accepted.
  *
- * <p>To an https address it speaks TLS and takes any certificate: who signed it is a matter of the
- * tests that are about that.
- *
- * <p>For one thread. After any exception the connection is closed, and the next request opens anew.
+ * <p>For one thread. After an exception the connection is closed, and the next request opens a new
+ * one.
  */
 public final class HttpConnection implements AutoCloseable {
   private static final int MAX_LINE_BYTES = 64 * 1024;

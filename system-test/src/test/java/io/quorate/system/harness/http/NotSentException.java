@@ -2,7 +2,7 @@ package io.quorate.system.harness.http;
 
 import java.io.IOException;
 
-/** No connection came about: the server certainly did not see the request. */
+/** The request was not sent, so the server has certainly not seen it. */
 public final class NotSentException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** An answer as it came. Header names are in lower case. */
+/** An HTTP response. Header names are in lower case. */
 public record Response(int status, Map<String, List<String>> headers, byte[] body) {
 
   /** The first value of a header. */

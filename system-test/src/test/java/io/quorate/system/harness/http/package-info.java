@@ -1,4 +1,4 @@
-/** A blocking HTTP/1.1 client that never retries, so that tests know what was sent. */
+/** An HTTP client that never resends a request, with sessions and JSON helpers. */
 @NullMarked
 package io.quorate.system.harness.http;
 

@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Removes networks: one's own at the end, and those whose maker no longer lives. */
+/** Removes this process's network at its end, and the networks of processes that have died. */
 final class Leftovers {
   static final String PREFIX = "qf";
 

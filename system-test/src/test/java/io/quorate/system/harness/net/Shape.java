@@ -3,7 +3,7 @@ package io.quorate.system.harness.net;
 import java.util.Locale;
 
 /**
- * What the delay line does to packets. Jitter reorders them.
+ * How the delay line treats packets. Jitter reorders them.
  *
  * @param delayMs of each packet
  * @param jitterMs on top, up to this much, anew for each packet

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The system's commands, run to their end. */
+/** Runs system commands to their end. */
 public final class Tools {
   private static final Duration DEADLINE = Duration.ofSeconds(20);
 

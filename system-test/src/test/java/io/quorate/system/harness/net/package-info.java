@@ -1,4 +1,7 @@
-/** A network of namespaces for the processes of one cluster, and what can go wrong in it. */
+/**
+ * Clusters in network namespaces, whose links, clocks and disks a test can manipulate. They need
+ * root. The faults that use these means are in {@code fault.inject}.
+ */
 @NullMarked
 package io.quorate.system.harness.net;
 

@@ -17,9 +17,8 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Clients that write and read keys that end by themselves, and owners of leases, until they are
- * stopped. They are slow on purpose: what ends does so by the clock, and the load beside them has
- * to have the machine.
+ * Clients that write and read keys with TTLs, and owners of leases. They are deliberately slow:
+ * expiration depends on time and not on load, and the other workloads need the CPU.
  */
 public final class ExpiryLoad implements AutoCloseable {
   private static final int WRITERS = 2;
@@ -36,18 +35,18 @@ public final class ExpiryLoad implements AutoCloseable {
   private final ClientThreads clients = new ClientThreads("ending");
 
   /** Starts the clients. */
-  public ExpiryLoad(List<SignedInGateway> doors, LoadKeys keys, long seed) {
+  public ExpiryLoad(List<SignedInGateway> endpoints, LoadKeys keys, long seed) {
     this.recorder = new ExpiryRecorder(keys);
     this.tags = keys.tags();
     for (int id = 0; id < WRITERS; id++) {
       int client = id;
-      SignedInGateway door = doors.get(id % doors.size());
+      SignedInGateway endpoint = endpoints.get(id % endpoints.size());
       Random random = new Random(seed * 43 + id);
       clients.start(
           TIMEOUT_MS,
           () ->
               new RecordedClient(
-                  client, door.gateway(), door.session(), recorder.operations(), TIMEOUT_MS),
+                  client, endpoint.gateway(), endpoint.session(), recorder.operations(), TIMEOUT_MS),
           http -> slowly(() -> next(http, client, random)),
           RecordedClient::close);
     }
@@ -56,7 +55,7 @@ public final class ExpiryLoad implements AutoCloseable {
       Random random = new Random(seed * 43 + client);
       clients.start(
           OWNER_PATIENCE_MS,
-          () -> new LeaseOwner(client, doors, keys, recorder, random),
+          () -> new LeaseOwner(client, endpoints, keys, recorder, random),
           owner -> slowly(owner::next),
           LeaseOwner::close);
     }
@@ -109,11 +108,11 @@ public final class ExpiryLoad implements AutoCloseable {
    * Waits until all has ended that does not last, and reads each key, for the judge. Late is not
    * judged. The clients must have stopped.
    */
-  public void awaitEnds(SignedInGateway door) throws InterruptedException {
+  public void awaitEnds(SignedInGateway endpoint) throws InterruptedException {
     ExpiryTimes ends = recorder.ends();
     try (RecordedClient reader =
         new RecordedClient(
-            FINAL_READER, door.gateway(), door.session(), recorder.operations(), TIMEOUT_MS)) {
+            FINAL_READER, endpoint.gateway(), endpoint.session(), recorder.operations(), TIMEOUT_MS)) {
       for (String key : recorder.keys()) {
         Await.until("the end of " + key, PATIENCE, () -> notEnded(ends, reader, key));
       }

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Gathers what clients were told of keys that end, and of leases. Thread-safe. */
+/** Collects the history of keys with TTLs and of leases. Thread-safe. */
 public final class ExpiryRecorder {
   private final String prefix;
   private final Recorder operations = new Recorder();

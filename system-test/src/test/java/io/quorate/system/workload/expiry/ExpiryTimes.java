@@ -13,12 +13,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * From when on each value may have ended, by the clock of those who wrote it. Values are unique, so
- * a value stands for its put, and whatever is put after it has an end of its own or none.
+ * The earliest time at which each value may expire, by the clients' clock. Values are unique, so a
+ * value identifies its put.
  *
- * <p>A group's time begins to run for a put when its leader stamps it, which is after the call, and
- * never runs faster than the clocks of this machine: it stands still between leaders. So what ended
- * within its time from the call on ended early, and nothing is said of how late it may be.
+ * <p>A TTL starts when the leader stamps the put, which is after the call. A group's time never
+ * runs faster than this machine's clock, and it stands still between leaders. An expiration within
+ * the TTL after the call is therefore too early, but there is no upper bound.
  */
 public final class ExpiryTimes {
   static final long NEVER = Long.MAX_VALUE;

@@ -3,7 +3,7 @@ package io.quorate.system.workload.expiry;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What an owner knows of its lease. All times are by nanoTime.
+ * What an owner knows about its lease. All times are from {@code System.nanoTime}.
  *
  * @param keptNanos when the last grant or keep-alive was called that was acknowledged
  * @param revokedNanos when it was revoked first, or {@link ExpiryTimes#NEVER}; perhaps in vain

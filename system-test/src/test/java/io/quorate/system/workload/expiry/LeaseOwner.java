@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has one lease after the other: attaches keys, keeps it alive for a while, then revokes it or lets
- * it go. Some leases are never kept alive, and some are for one shard only. Grants and revocations
- * are sent again until they are answered, keep-alives are not. For one thread.
+ * Holds one lease after the other: it attaches keys, renews the lease for a while, and then revokes
+ * it or lets it expire. Some leases are never renewed, and some are scoped to one shard. Grants and
+ * revocations are retried, and keep-alives are not. For one thread.
  */
 final class LeaseOwner implements AutoCloseable {
   private static final byte[] NONE = {};
@@ -31,7 +31,7 @@ final class LeaseOwner implements AutoCloseable {
   private final LoadKeys keys;
   private final ExpiryRecorder recorder;
   private final Random random;
-  private final SignedInGateway door;
+  private final SignedInGateway endpoint;
   private final IdempotentClient once;
   private final RecordedClient http;
   private final HttpConnection keeping;
@@ -41,16 +41,16 @@ final class LeaseOwner implements AutoCloseable {
   private long plannedEndNanos;
   private int sequence;
 
-  LeaseOwner(int id, List<SignedInGateway> doors, LoadKeys keys, ExpiryRecorder recorder, Random random) {
+  LeaseOwner(int id, List<SignedInGateway> endpoints, LoadKeys keys, ExpiryRecorder recorder, Random random) {
     this.id = id;
     this.keys = keys;
     this.recorder = recorder;
     this.random = random;
-    this.door = doors.get(id % doors.size());
-    this.once = new IdempotentClient(id, doors, random);
+    this.endpoint = endpoints.get(id % endpoints.size());
+    this.once = new IdempotentClient(id, endpoints, random);
     this.http =
-        new RecordedClient(id, door.gateway(), door.session(), recorder.operations(), TIMEOUT_MS);
-    this.keeping = new HttpConnection(door.gateway(), TIMEOUT_MS);
+        new RecordedClient(id, endpoint.gateway(), endpoint.session(), recorder.operations(), TIMEOUT_MS);
+    this.keeping = new HttpConnection(endpoint.gateway(), TIMEOUT_MS);
   }
 
   /** Does the next thing with its lease. */
@@ -95,15 +95,15 @@ final class LeaseOwner implements AutoCloseable {
     plannedEndNanos = called + TimeUnit.MILLISECONDS.toNanos(300 + random.nextInt(2_700));
   }
 
-  private void know(LeaseLifetime story) {
-    lease = story;
-    recorder.know(story);
+  private void know(LeaseLifetime lifetime) {
+    lease = lifetime;
+    recorder.know(lifetime);
   }
 
   private void keep(LeaseLifetime present) {
     long called = System.nanoTime();
     try {
-      Response answer = door.session().send(keeping, "PUT", target(present), NONE);
+      Response answer = endpoint.session().send(keeping, "PUT", target(present), NONE);
       switch (answer.status()) {
         case 200 -> know(present.kept(called));
         case 404 -> lease = null;

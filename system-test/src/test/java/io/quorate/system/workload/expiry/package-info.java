@@ -1,4 +1,4 @@
-/** Keys that end by themselves and with leases, under load, and the judgement of their ends. */
+/** The workload of keys with TTLs and of leases, and its history. */
 @NullMarked
 package io.quorate.system.workload.expiry;
 

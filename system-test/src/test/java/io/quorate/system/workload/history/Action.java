@@ -1,7 +1,8 @@
 package io.quorate.system.workload.history;
 
 /**
- * What a client asked of one key. Values are unique in a history, so that a read tells its write.
+ * A client's request for one key. Values are unique in a history, so a read identifies the write
+ * that it saw.
  */
 public sealed interface Action {
   record Read() implements Action {}

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.system.harness.http.Json;
 import java.util.List;
 
-/** Actions in the form of {@code POST /v1/batch}, and its results as those of single requests. */
+/** Encodes actions for {@code POST /v1/batch}, and decodes the results. */
 final class BatchCodec {
   private BatchCodec() {}
 

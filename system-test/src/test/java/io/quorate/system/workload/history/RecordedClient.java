@@ -15,12 +15,11 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * A client that sends each operation once and records what it was told.
+ * A client that sends each operation once and records its result.
  *
- * <p>Only what the contract calls certain counts as certain: a refused connection and the error
- * codes that docs/API.md gives for writes that were not applied. A 504 of any kind, a 500, a
- * timeout and a reset are unknown. Anything the contract does not foresee is an error of the test
- * run.
+ * <p>A write counts as not applied only after a refused connection, or an error code for which
+ * docs/API.md guarantees that. A 500, a 504, a timeout and a reset have an unknown outcome. Any
+ * response that the API does not specify fails the test.
  *
  * <p>For one thread.
  */

@@ -3,8 +3,8 @@ package io.quorate.system.workload.history;
 import java.util.List;
 
 /**
- * What one client was told of all keys under a prefix, which one shard holds: all of it is as of
- * one revision of its group.
+ * The result of one scan of a prefix within one shard. All its rows are from one revision of the
+ * group.
  */
 public record RecordedScan(
     int client,

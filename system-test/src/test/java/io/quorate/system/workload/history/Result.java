@@ -1,11 +1,10 @@
 package io.quorate.system.workload.history;
 
 /**
- * What a client was told.
+ * The result of an operation, as the client saw it.
  *
- * <p>The line that matters runs between {@link NotApplied}, a promise that the operation never took
- * nor will take effect, and {@link Unknown}: a timeout, a reset, a 504. Unknown is always honest;
- * NotApplied must be true.
+ * <p>{@link NotApplied} guarantees that the operation has not taken effect and never will. {@link
+ * Unknown}, as after a timeout, a reset or a 504, guarantees nothing.
  */
 public sealed interface Result {
   /** A read found this. */

@@ -1,4 +1,4 @@
-/** What clients asked and what they were told, with times. */
+/** The history of operations on single keys, and the client that records it. */
 @NullMarked
 package io.quorate.system.workload.history;
 

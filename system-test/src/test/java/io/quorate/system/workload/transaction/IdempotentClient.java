@@ -16,9 +16,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a request under an idempotency key, and sends it again, through whichever gateway, until it
- * is answered: so it takes effect once, and nothing is left unknown. Now and then it gives a
- * request up as soon as it is sent, like a client that is killed and started again. For one thread.
+ * Retries a request under an idempotency key, at any gateway, until it gets a definite response.
+ * Sometimes it abandons a request right after sending it, like a client that is killed and
+ * restarted. For one thread.
  */
 public final class IdempotentClient implements AutoCloseable {
   private static final byte[] NONE = {};
@@ -28,9 +28,9 @@ public final class IdempotentClient implements AutoCloseable {
   private static final int GIVEN_UP_MS = 3;
   private static final int GIVEN_UP_ONE_IN = 8;
 
-  private final List<SignedInGateway> doors;
+  private final List<SignedInGateway> endpoints;
   private final Random random;
-  private SignedInGateway door;
+  private SignedInGateway endpoint;
   private HttpConnection connection;
 
   /** What one sending came to: an answer, or why it has to be sent again. */
@@ -39,13 +39,13 @@ public final class IdempotentClient implements AutoCloseable {
   /**
    * Connects nowhere yet.
    *
-   * @param first which door it begins with
+   * @param first which endpoint it begins with
    */
-  public IdempotentClient(int first, List<SignedInGateway> doors, Random random) {
-    this.doors = doors;
+  public IdempotentClient(int first, List<SignedInGateway> endpoints, Random random) {
+    this.endpoints = endpoints;
     this.random = random;
-    this.door = doors.get(first % doors.size());
-    this.connection = new HttpConnection(door.gateway(), TIMEOUT_MS);
+    this.endpoint = endpoints.get(first % endpoints.size());
+    this.connection = new HttpConnection(endpoint.gateway(), TIMEOUT_MS);
   }
 
   /**
@@ -97,7 +97,7 @@ public final class IdempotentClient implements AutoCloseable {
       headers.addAll(List.of("Content-Type", "application/json"));
     }
     try {
-      Response answer = door.session().send(connection, method, target, body, headers.toArray(String[]::new));
+      Response answer = endpoint.session().send(connection, method, target, body, headers.toArray(String[]::new));
       return switch (answer.status()) {
         case 200, 201, 204, 404 -> new Attempt(answer, "");
         case 401, 429, 500, 503, 504 -> new Attempt(null, "answered " + answer.status());
@@ -114,8 +114,8 @@ public final class IdempotentClient implements AutoCloseable {
 
   private void startAgain(int timeoutMs) {
     connection.close();
-    door = doors.get(random.nextInt(doors.size()));
-    connection = new HttpConnection(door.gateway(), timeoutMs);
+    endpoint = endpoints.get(random.nextInt(endpoints.size()));
+    connection = new HttpConnection(endpoint.gateway(), timeoutMs);
   }
 
   @Override

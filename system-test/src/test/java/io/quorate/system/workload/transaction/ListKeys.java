@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The keys of a load of transactions: per tag, and so of one shard, a few lists and counters. A
- * list is numbers with a comma after each, so that an append is one.
+ * The keys of the transaction workload: a few lists and counters for each routing tag. A list is a
+ * sequence of numbers with a comma after each, so the append operation can extend it.
  */
 public record ListKeys(LoadKeys keys) {
   private static final int PER_TAG = 3;

@@ -3,7 +3,7 @@ package io.quorate.system.workload.transaction;
 import java.util.List;
 
 /**
- * What one client did at once, with the times of call and return by nanoTime.
+ * One transaction of a history, with the times of its call and return from {@code System.nanoTime}.
  *
  * @param id unique in its history
  * @param steps in order; what a transaction that did not commit has read says nothing

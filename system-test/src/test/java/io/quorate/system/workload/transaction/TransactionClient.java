@@ -17,21 +17,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends each transaction and increment once and records what it was told. As with single
- * operations, only what the contract calls certain counts as certain. For one thread.
+ * Sends each transaction and increment once, and records its result by the same rules as the client
+ * of single keys. For one thread.
  */
 final class TransactionClient implements AutoCloseable {
   private static final byte[] NONE = {};
 
   private final int id;
-  private final SignedInGateway door;
+  private final SignedInGateway endpoint;
   private final HttpConnection connection;
   private final TransactionRecorder recorder;
 
-  TransactionClient(int id, SignedInGateway door, TransactionRecorder recorder, int timeoutMs) {
+  TransactionClient(int id, SignedInGateway endpoint, TransactionRecorder recorder, int timeoutMs) {
     this.id = id;
-    this.door = door;
-    this.connection = new HttpConnection(door.gateway(), timeoutMs);
+    this.endpoint = endpoint;
+    this.connection = new HttpConnection(endpoint.gateway(), timeoutMs);
     this.recorder = recorder;
   }
 
@@ -110,7 +110,7 @@ final class TransactionClient implements AutoCloseable {
   private Reply send(String target, byte[] body, String... headers) {
     long called = System.nanoTime();
     try {
-      Response answer = door.session().send(connection, "POST", target, body, headers);
+      Response answer = endpoint.session().send(connection, "POST", target, body, headers);
       return switch (answer.status()) {
         case 200, 201 -> new Reply(Completion.COMMITTED, answer, called);
         case 401, 429, 503 -> new Reply(Completion.ABORTED, null, called);

@@ -11,9 +11,9 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Clients that append to lists and read them in transactions, and count, until they are stopped.
- * Few lists, so that transactions meet. Some count under idempotency keys, each time until they are
- * answered: those counters must be exact.
+ * Clients that run list-append transactions and increments until the load is closed. There are few
+ * lists, so that transactions conflict. Some clients retry their increments under idempotency keys,
+ * and their counters must be exact.
  */
 public final class TransactionLoad implements AutoCloseable {
   private static final int CLIENTS = 4;
@@ -29,17 +29,17 @@ public final class TransactionLoad implements AutoCloseable {
   private final ClientThreads clients = new ClientThreads("transactions");
 
   /** Starts the clients, which take turns in which gateway they use. */
-  public TransactionLoad(List<SignedInGateway> doors, LoadKeys keys, long seed) {
+  public TransactionLoad(List<SignedInGateway> endpoints, LoadKeys keys, long seed) {
     this.lists = new ListKeys(keys);
     this.recorder = new TransactionRecorder(lists);
     this.tags = keys.tags();
     for (int id = 0; id < CLIENTS; id++) {
       int client = id;
-      SignedInGateway door = doors.get(id % doors.size());
+      SignedInGateway endpoint = endpoints.get(id % endpoints.size());
       Random random = new Random(seed * 31 + id);
       clients.start(
           TIMEOUT_MS,
-          () -> new TransactionClient(client, door, recorder, TIMEOUT_MS),
+          () -> new TransactionClient(client, endpoint, recorder, TIMEOUT_MS),
           http -> next(http, random),
           TransactionClient::close);
     }
@@ -48,7 +48,7 @@ public final class TransactionLoad implements AutoCloseable {
       Random random = new Random(seed * 37 + id);
       clients.start(
           ONCE_PATIENCE_MS,
-          () -> new IdempotentClient(client, doors, random),
+          () -> new IdempotentClient(client, endpoints, random),
           http -> once(client, http, random),
           IdempotentClient::close);
     }

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Gathers what clients were told of transactions and increments. Thread-safe. */
+/** Collects the history of transactions and increments. Thread-safe. */
 public final class TransactionRecorder {
   private final ListKeys keys;
   private final List<Transaction> transactions = new ArrayList<>();

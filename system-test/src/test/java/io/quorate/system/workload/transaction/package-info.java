@@ -1,4 +1,4 @@
-/** A load of transactions and counters, and what must hold of counters. */
+/** The workload of list-append transactions and counters, and its history. */
 @NullMarked
 package io.quorate.system.workload.transaction;
 

@@ -10,8 +10,8 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Gives up history while watchers run, again and again: what one of them, who watches everything,
- * was told a second ago. So whoever was away for longer finds it gone, and that one never does.
+ * Repeatedly compacts the history up to what the watcher of all keys received a second ago. That
+ * watcher never has a gap, but a watcher that was disconnected for longer does.
  */
 public final class Compactions implements AutoCloseable {
   private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(1_000);

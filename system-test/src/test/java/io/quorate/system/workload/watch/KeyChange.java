@@ -3,7 +3,7 @@ package io.quorate.system.workload.watch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a watcher was told of one key.
+ * The change of one key in a watch event.
  *
  * @param before null for a key that was absent, or when nothing was asked of what was before
  */

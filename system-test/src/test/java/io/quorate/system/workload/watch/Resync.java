@@ -12,8 +12,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * What a watcher finds who reads its keys anew, since history is gone: all of one revision of each
- * group, from which it can watch on.
+ * The keys that a watcher reads after a compaction has caused a gap. They are from one revision of
+ * each group, at which the watch resumes.
  */
 record Resync(Map<String, Long> revisions, Map<String, Put> rows) {
   private static final byte[] NONE = {};
@@ -24,16 +24,16 @@ record Resync(Map<String, Long> revisions, Map<String, Put> rows) {
    * @throws IOException when a page can't be had; what was read so far is of no use then, since
    *     other pages would be of other revisions
    */
-  static Resync of(SignedInGateway door, int timeoutMs, String prefix, WatchScope scope)
+  static Resync of(SignedInGateway endpoint, int timeoutMs, String prefix, WatchScope scope)
       throws IOException {
     Map<String, Long> revisions = new HashMap<>();
     Map<String, Put> rows = new HashMap<>();
     String first = "/v1/kv?limit=10000&prefix=" + Targets.percentEncode(prefix);
     String token = "";
-    try (HttpConnection connection = new HttpConnection(door.gateway(), timeoutMs)) {
+    try (HttpConnection connection = new HttpConnection(endpoint.gateway(), timeoutMs)) {
     do {
       String target = first + (token.isEmpty() ? "" : "&page_token=" + token);
-      Response answer = door.session().send(connection, "GET", target, NONE);
+      Response answer = endpoint.session().send(connection, "GET", target, NONE);
       if (answer.status() != 200) {
         throw new IOException(target + " answered " + answer);
       }

@@ -9,8 +9,7 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Server-sent events of an open stream. What is cut off within an event is no event. For one
- * thread.
+ * Reads server-sent events from a stream, and discards an event that is cut off. For one thread.
  */
 final class SseReader {
   private final HttpConnection connection;

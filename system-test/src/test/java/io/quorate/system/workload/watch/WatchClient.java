@@ -14,8 +14,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one watch. When its stream breaks it goes on at any gateway, by the last event that it has
- * read; when history is gone it reads the keys and goes on from there. For one thread, but for
+ * Reads one watch. If the stream breaks, it resumes at any gateway after the last event. If that
+ * history was compacted, it reads the keys again and resumes from there. For one thread, except for
  * {@link #stop}.
  */
 final class WatchClient implements AutoCloseable {
@@ -40,10 +40,10 @@ final class WatchClient implements AutoCloseable {
   private final WatchRecorder log;
   private final Manner manner;
   private final String rereads;
-  private final List<SignedInGateway> doors;
+  private final List<SignedInGateway> endpoints;
   private final Random random;
   private long awayUntilNanos = System.nanoTime();
-  private SignedInGateway door;
+  private SignedInGateway endpoint;
   private String authorization = "";
   private @Nullable HttpConnection connection;
   private volatile @Nullable SseReader events;
@@ -55,13 +55,13 @@ final class WatchClient implements AutoCloseable {
    *
    * @param rereads the prefix of the keys that it reads when history is gone
    */
-  WatchClient(WatchRecorder log, Manner manner, String rereads, List<SignedInGateway> doors, Random random) {
+  WatchClient(WatchRecorder log, Manner manner, String rereads, List<SignedInGateway> endpoints, Random random) {
     this.log = log;
     this.manner = manner;
     this.rereads = rereads;
-    this.doors = doors;
+    this.endpoints = endpoints;
     this.random = random;
-    this.door = doors.get(0);
+    this.endpoint = endpoints.get(0);
   }
 
   /**
@@ -108,14 +108,14 @@ final class WatchClient implements AutoCloseable {
   }
 
   private boolean connect() throws IOException {
-    door = doors.get(random.nextInt(doors.size()));
-    authorization = door.session().authorization();
+    endpoint = endpoints.get(random.nextInt(endpoints.size()));
+    authorization = endpoint.session().authorization();
     List<String> headers = new ArrayList<>(List.of("Authorization", authorization));
     if (log.hasBegun()) {
       headers.addAll(List.of("Last-Event-ID", log.position()));
     }
     int buffer = manner == Manner.SLOW ? SLOW_BUFFER_BYTES : 0;
-    HttpConnection fresh = new HttpConnection(door.gateway(), TIMEOUT_MS, buffer);
+    HttpConnection fresh = new HttpConnection(endpoint.gateway(), TIMEOUT_MS, buffer);
     connection = fresh;
     Response head = fresh.openStream(log.scope().target(), headers.toArray(String[]::new));
     if (head.status() == 200) {
@@ -125,7 +125,7 @@ final class WatchClient implements AutoCloseable {
     }
     close();
     switch (head.status()) {
-      case 401 -> door.session().refused(authorization);
+      case 401 -> endpoint.session().refused(authorization);
       case 410 -> compacted(head.json());
       case 429, 500, 503, 504 -> {}
       default -> throw new IllegalStateException("a watch was answered " + head);
@@ -138,7 +138,7 @@ final class WatchClient implements AutoCloseable {
   }
 
   private void reread() throws IOException {
-    SignedInGateway any = doors.get(random.nextInt(doors.size()));
+    SignedInGateway any = endpoints.get(random.nextInt(endpoints.size()));
     log.reread(Resync.of(any, TIMEOUT_MS, rereads, log.scope()));
   }
 
@@ -161,7 +161,7 @@ final class WatchClient implements AutoCloseable {
     switch (code) {
       case "revision_compacted" -> compacted(data);
       // The clock by which the token was given has jumped.
-      case "unauthenticated" -> door.session().refused(authorization);
+      case "unauthenticated" -> endpoint.session().refused(authorization);
       case "unavailable", "slow_consumer", "token_expired", "stale_epoch", "overloaded" -> {}
       default -> throw new IllegalStateException("a watch was ended by " + data);
     }

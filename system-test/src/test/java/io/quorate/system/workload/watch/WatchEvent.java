@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * All that a watcher was told of one revision of a group.
+ * The changes that a watcher received for one revision of a group.
  *
  * @param toldNanos when, by nanoTime
  */

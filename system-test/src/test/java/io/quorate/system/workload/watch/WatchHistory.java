@@ -6,7 +6,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that one watcher was told.
+ * Everything that one watcher received.
  *
  * @param spans in order; more than one where a watcher was told that history was gone, read its
  *     keys anew, and went on from there

@@ -19,16 +19,16 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * Watchers of a load's keys: of all, of a prefix, of one key, with what was before and without;
- * some are slow, some come and go, and some stay away for longer than history may be kept. They
- * begin before the load does, and when it has ended each group's last writes tell them how far they
- * have to come.
+ * Watchers of a workload's keys: of all keys, of a prefix and of one key, with and without previous
+ * values. Some are slow, some reconnect, and some stay away for longer than the history is kept.
+ * They start before the workload, and they are complete when they have received a final write in
+ * each group.
  */
 public final class WatchLoad implements AutoCloseable {
   private static final int TIMEOUT_MS = 10_000;
   private static final int MARKING_CLIENT = 9_999;
 
-  private final List<SignedInGateway> doors;
+  private final List<SignedInGateway> endpoints;
   private final LoadKeys keys;
   private final List<WatchRecorder> logs = new ArrayList<>();
   private final List<WatchClient> watchers = new ArrayList<>();
@@ -36,8 +36,8 @@ public final class WatchLoad implements AutoCloseable {
   private volatile boolean inHurry;
 
   /** Starts them; returns when all have begun, so that nothing that is written later escapes. */
-  public WatchLoad(List<SignedInGateway> doors, LoadKeys keys, long seed) throws InterruptedException {
-    this.doors = doors;
+  public WatchLoad(List<SignedInGateway> endpoints, LoadKeys keys, long seed) throws InterruptedException {
+    this.endpoints = endpoints;
     this.keys = keys;
     Random random = new Random(seed * 41);
     String hot = keys.register(keys.tags().get(0), 0);
@@ -63,7 +63,7 @@ public final class WatchLoad implements AutoCloseable {
     Random random = new Random(seeds.nextLong());
     // Who watches everything reads the load's keys only: nothing else is judged.
     String rereads = scope.keys().isEmpty() ? keys.run() : scope.keys();
-    WatchClient watcher = new WatchClient(log, manner, rereads, doors, random);
+    WatchClient watcher = new WatchClient(log, manner, rereads, endpoints, random);
     watchers.add(watcher);
     clients.start(TIMEOUT_MS, () -> watcher, client -> client.next(inHurry), WatchClient::close);
   }
@@ -92,9 +92,9 @@ public final class WatchLoad implements AutoCloseable {
   public List<WatchHistory> finish(Recorder recorder) throws InterruptedException {
     inHurry = true;
     Map<String, String> marks = new HashMap<>();
-    SignedInGateway door = doors.get(0);
+    SignedInGateway endpoint = endpoints.get(0);
     try (RecordedClient marker =
-        new RecordedClient(MARKING_CLIENT, door.gateway(), door.session(), recorder, TIMEOUT_MS)) {
+        new RecordedClient(MARKING_CLIENT, endpoint.gateway(), endpoint.session(), recorder, TIMEOUT_MS)) {
       for (String tag : keys.tags()) {
         String key = keys.register(tag, 0);
         marks.put(key, mark(marker, key));

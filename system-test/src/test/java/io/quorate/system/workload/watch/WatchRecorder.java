@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Gathers what one watcher is told, and by what it resumes. Thread-safe. */
+/** Collects one watcher's events and its resume position. Thread-safe. */
 final class WatchRecorder {
   private final WatchScope scope;
   private final List<WatchHistory.Span> ended = new ArrayList<>();

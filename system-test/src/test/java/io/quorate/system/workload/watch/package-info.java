@@ -1,3 +1,5 @@
-/** Watchers of a cluster under load, and the judgement of what they were told. */
-@org.jspecify.annotations.NullMarked
+/** Watchers of the other workloads' keys, and the history of their events. */
+@NullMarked
 package io.quorate.system.workload.watch;
+
+import org.jspecify.annotations.NullMarked;

@@ -5,7 +5,7 @@ import java.util.NavigableMap;
 import net.bytebuddy.asm.Advice;
 import net.bytebuddy.implementation.bytecode.assign.Assigner;
 
-/** What goes wrong when an entry is applied. */
+/** Bugs in applying log entries. */
 @SuppressWarnings("UnusedVariable") // parameters stand for the server's variables
 final class ApplyBugs {
   private ApplyBugs() {}
@@ -57,9 +57,9 @@ final class ApplyBugs {
 
     @Advice.OnMethodExit
     static void exit(
-        @Advice.Return(readOnly = false, typing = Assigner.Typing.DYNAMIC) Object found) {
-      if (found != null && Switch.strikes(Plant.FORGOTTEN_REQUEST)) {
-        found = null;
+        @Advice.Return(readOnly = false, typing = Assigner.Typing.DYNAMIC) Object findings) {
+      if (findings != null && Switch.strikes(Plant.FORGOTTEN_REQUEST)) {
+        findings = null;
       }
     }
   }

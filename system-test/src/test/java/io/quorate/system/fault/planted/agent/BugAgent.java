@@ -116,11 +116,11 @@ public final class BugAgent {
     if (!graft.firstParameter().isEmpty()) {
       method = method.and(m -> firstParameter(m).equals(graft.firstParameter()));
     }
-    int found = type.getDeclaredMethods().filter(method).size();
-    if (found != 1) {
+    int findings = type.getDeclaredMethods().filter(method).size();
+    if (findings != 1) {
       throw new IllegalStateException(
           "%s has %s methods %s with %s parameters, not one"
-              .formatted(type.getName(), found, graft.method(), graft.parameters()));
+              .formatted(type.getName(), findings, graft.method(), graft.parameters()));
     }
     return method;
   }

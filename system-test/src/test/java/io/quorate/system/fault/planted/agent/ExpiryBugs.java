@@ -6,7 +6,7 @@ import io.quorate.proto.op.Operation;
 import io.quorate.storage.apply.LeaseRow;
 import net.bytebuddy.asm.Advice;
 
-/** What goes wrong with keys that end, and with leases. */
+/** Bugs in TTLs and leases. */
 @SuppressWarnings("UnusedVariable") // parameters stand for the server's variables
 final class ExpiryBugs {
   private ExpiryBugs() {}

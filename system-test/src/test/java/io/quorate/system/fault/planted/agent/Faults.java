@@ -8,7 +8,7 @@ import java.util.List;
 import net.bytebuddy.asm.Advice;
 import net.bytebuddy.implementation.bytecode.assign.Assigner;
 
-/** What a right server survives. */
+/** Faults that a correct server survives. */
 @SuppressWarnings("UnusedVariable") // parameters stand for the server's variables
 final class Faults {
   private Faults() {}

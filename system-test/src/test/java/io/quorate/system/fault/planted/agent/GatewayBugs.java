@@ -6,7 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import net.bytebuddy.asm.Advice;
 
-/** What goes wrong in a gateway. */
+/** Bugs in the gateway. */
 @SuppressWarnings("UnusedVariable") // parameters stand for the server's variables
 final class GatewayBugs {
   private GatewayBugs() {}

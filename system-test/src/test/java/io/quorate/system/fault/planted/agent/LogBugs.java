@@ -3,7 +3,7 @@ package io.quorate.system.fault.planted.agent;
 import net.bytebuddy.asm.Advice;
 import net.bytebuddy.implementation.bytecode.assign.Assigner;
 
-/** What breaks the promises of Raft and its log. */
+/** Bugs that break the guarantees of Raft and its log. */
 @SuppressWarnings("UnusedVariable") // parameters stand for the server's variables
 final class LogBugs {
   private LogBugs() {}

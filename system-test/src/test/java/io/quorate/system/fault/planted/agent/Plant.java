@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What can be planted into a server: bugs, each a mistake that an engineer could make, and faults,
- * which a right server survives and which bring a bug to light.
+ * The bugs and faults that the agent can plant into a server. A bug is a mistake that an engineer
+ * could make. A fault is harmless to a correct server, but exposes a bug.
  */
 public enum Plant {
   /** Linearizable reads without a round that confirms the leadership. */

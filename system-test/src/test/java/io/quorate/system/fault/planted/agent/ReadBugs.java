@@ -3,7 +3,7 @@ package io.quorate.system.fault.planted.agent;
 import io.quorate.storage.raft.RaftReplica.ReadCallback;
 import net.bytebuddy.asm.Advice;
 
-/** What makes reads old. */
+/** Bugs that cause stale reads. */
 final class ReadBugs {
   private ReadBugs() {}
 

@@ -2,7 +2,7 @@ package io.quorate.system.fault.planted.agent;
 
 import net.bytebuddy.asm.Advice;
 
-/** What makes a recovery silently wrong. */
+/** Bugs that make a recovery silently wrong. */
 final class RecoveryBugs {
   private RecoveryBugs() {}
 

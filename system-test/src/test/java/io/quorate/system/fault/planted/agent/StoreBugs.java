@@ -7,7 +7,7 @@ import java.util.Set;
 import net.bytebuddy.asm.Advice;
 import org.mapdb.DBMaker;
 
-/** What goes wrong with stores and snapshots. */
+/** Bugs in stores and snapshots. */
 @SuppressWarnings("UnusedVariable") // parameters stand for the server's variables
 final class StoreBugs {
   private StoreBugs() {}

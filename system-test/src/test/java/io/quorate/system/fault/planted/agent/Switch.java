@@ -12,10 +12,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Which plants of this process are armed. A test writes its wish into a file, which is looked at
- * fifty times a second, and finds what is armed in another.
+ * The armed plants of this process. A test writes the plants that it wants into one file, which is
+ * polled fifty times a second, and reads the confirmation from another.
  *
- * <p>Asked from any thread of the server, on its hot paths: one volatile read when nothing is
+ * <p>Any server thread may call it on a hot path. It costs one volatile read while nothing is
  * armed.
  */
 public final class Switch {

@@ -1,6 +1,6 @@
 package io.quorate.system.fault.planted.agent;
 
-/** Where an apply thread is in its entry. */
+/** The position of an apply thread within its entry. */
 public final class Tail {
   private static final ThreadLocal<Tail> OF_THREAD = ThreadLocal.withInitial(Tail::new);
 

@@ -4,7 +4,7 @@ import io.quorate.storage.apply.StateView;
 import net.bytebuddy.asm.Advice;
 import net.bytebuddy.implementation.bytecode.assign.Assigner;
 
-/** What is not told to watchers. */
+/** Bugs that withhold events from watchers. */
 @SuppressWarnings("UnusedVariable") // parameters stand for the server's variables
 final class WatchBugs {
   private WatchBugs() {}
