@@ -31,7 +31,7 @@ final class BuggyGatewayTest {
       RegisterLoad load = new RegisterLoad(gateway.uri(), session, KEYS, seed);
       try (load) {
         load.recorder().awaitMore(ENOUGH_OPERATIONS);
-}
+      }
       List<Operation> history = load.recorder().all();
       List<String> faults = new ArrayList<>();
       new LinearizabilityChecker()

@@ -30,7 +30,9 @@ public final class RevisionOrder {
    * @param groupOf the group of a key or a prefix
    */
   public static List<String> contradictions(
-      Collection<Operation> history, Collection<RecordedScan> scans, Function<String, String> groupOf) {
+      Collection<Operation> history,
+      Collection<RecordedScan> scans,
+      Function<String, String> groupOf) {
     Map<String, List<Told>> byGroup = new HashMap<>();
     for (Operation operation : history) {
       if (operation.result() instanceof Result.Written written) {

@@ -45,7 +45,8 @@ public final class ScanSnapshots {
   private ScanSnapshots() {}
 
   /** For each scan a read of each key that the history knows under its prefix. */
-  public static List<Operation> asReads(Collection<Operation> history, Collection<RecordedScan> scans) {
+  public static List<Operation> asReads(
+      Collection<Operation> history, Collection<RecordedScan> scans) {
     Map<String, Map<String, Key>> byPrefix = byPrefix(history, scans);
     List<Operation> reads = new ArrayList<>();
     for (RecordedScan scan : scans) {
@@ -78,12 +79,14 @@ public final class ScanSnapshots {
     return byPrefix;
   }
 
-  private static Map<String, Key> keysOf(RecordedScan scan, Map<String, Map<String, Key>> byPrefix) {
+  private static Map<String, Key> keysOf(
+      RecordedScan scan, Map<String, Map<String, Key>> byPrefix) {
     return byPrefix.getOrDefault(scan.prefix(), Map.of());
   }
 
   /** Every scan that is not of its revision. */
-  public static List<String> contradictions(Collection<Operation> history, Collection<RecordedScan> scans) {
+  public static List<String> contradictions(
+      Collection<Operation> history, Collection<RecordedScan> scans) {
     Map<String, Map<String, Key>> byPrefix = byPrefix(history, scans);
     List<String> found = new ArrayList<>();
     for (RecordedScan scan : scans) {

@@ -5,9 +5,9 @@
  * <p>To add a checker:
  *
  * <ol>
- * <li>Write it with a unit test of small valid and invalid histories, like {@code RevisionOrder}.
- * <li>Call it from {@code HistoryJudge}, so that every fault run applies it.
- * <li>Plant a bug that only this checker finds; see {@code fault.planted}.
+ *   <li>Write it with a unit test of small valid and invalid histories, like {@code RevisionOrder}.
+ *   <li>Call it from {@code HistoryJudge}, so that every fault run applies it.
+ *   <li>Plant a bug that only this checker finds; see {@code fault.planted}.
  * </ol>
  */
 @NullMarked

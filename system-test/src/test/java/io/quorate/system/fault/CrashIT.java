@@ -1,41 +1,30 @@
 package io.quorate.system.fault;
 
-import static io.quorate.system.harness.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.system.workload.history.Recorder;
 import io.quorate.system.checker.HistoryJudge;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
-import io.quorate.system.checker.FinalReads;
-import io.quorate.system.checker.LinearizabilityChecker;
-import io.quorate.system.checker.Outages;
-import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
-import io.quorate.system.harness.ServerProcess;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.system.workload.LoadKeys;
 import io.quorate.system.workload.RegisterLoad;
 import io.quorate.system.workload.history.Operation;
+import io.quorate.system.workload.history.Recorder;
 import io.quorate.system.workload.history.Result;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Kills processes with SIGKILL under load: a group's leader, any node, and then all at once. It
- * checks the clients' history against the stored data. Unlike {@link FaultIT}, it needs no root
- * and runs in every build.
+ * checks the clients' history against the stored data. Unlike {@link FaultIT}, it needs no root and
+ * runs in every build.
  *
  * <p>{@code -Dcrash.rounds=5} runs more rounds, and {@code -Dcrash.seed=N} replays the choices.
  */
@@ -87,16 +76,19 @@ final class CrashIT {
   }
 
   /** Waits until every client has completed 20 more writes, and every group at least one. */
-  private static void awaitSteadyLoad(Recorder recorder, LoadKeys keys) throws InterruptedException {
+  private static void awaitSteadyLoad(Recorder recorder, LoadKeys keys)
+      throws InterruptedException {
     int start = recorder.size();
     long since = System.nanoTime();
     Supplier<Stream<Operation>> writes =
-        () -> recorder.from(start).stream()
+        () ->
+            recorder.from(start).stream()
                 .filter(o -> o.calledNanos() - since > 0 && o.result() instanceof Result.Written);
     Await.until(
         "every client writes",
         () -> writes.get().collect(Collectors.groupingBy(Operation::client, Collectors.counting())),
-        counts -> counts.size() == RegisterLoad.writers() && Collections.min(counts.values()) >= 20);
+        counts ->
+            counts.size() == RegisterLoad.writers() && Collections.min(counts.values()) >= 20);
     Await.until(
         "every group is written",
         () -> writes.get().map(o -> keys.groupOf(o.key())).collect(Collectors.toSet()),

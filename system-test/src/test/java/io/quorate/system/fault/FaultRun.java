@@ -104,12 +104,14 @@ public final class FaultRun {
   }
 
   private void runOn(NetworkedCluster cluster) throws IOException, InterruptedException {
-    FaultSchedule schedule = new FaultSchedule(options.kinds(), options.overlapping(), options.seed());
+    FaultSchedule schedule =
+        new FaultSchedule(options.kinds(), options.overlapping(), options.seed());
     FaultContext context = new FaultContext(cluster, new Random(options.seed()));
     Map<String, String> tags;
     List<RegisterLoad.SignedInGateway> endpoints = new ArrayList<>();
     for (String gateway : cluster.gatewayIds()) {
-      endpoints.add(new RegisterLoad.SignedInGateway(cluster.url(gateway), cluster.session(gateway)));
+      endpoints.add(
+          new RegisterLoad.SignedInGateway(cluster.url(gateway), cluster.session(gateway)));
     }
     try (KvApi kv = new KvApi(endpoints.get(0).gateway(), endpoints.get(0).session())) {
       tags = kv.tagsOfGroups(cluster.groups(), TAGS_PER_GROUP);

@@ -70,7 +70,8 @@ final class StretchRun {
     this.directory = directory;
   }
 
-  void run(int number, Slot slot, FaultContext context, long seed) throws IOException, InterruptedException {
+  void run(int number, Slot slot, FaultContext context, long seed)
+      throws IOException, InterruptedException {
     List<AdminApi> gateways = cluster.gatewayIds().stream().map(cluster::admin).toList();
     try (WatchLoad watchers = new WatchLoad(endpoints, keys, seed);
         Compactions compactions = new Compactions(watchers, gateways, seed)) {
@@ -81,7 +82,12 @@ final class StretchRun {
   }
 
   private void run(
-      int number, Slot slot, FaultContext context, long seed, WatchLoad watchers, Compactions compactions)
+      int number,
+      Slot slot,
+      FaultContext context,
+      long seed,
+      WatchLoad watchers,
+      Compactions compactions)
       throws IOException, InterruptedException {
     RegisterLoad load = new RegisterLoad(endpoints, keys, seed, RegisterLoad.Mix.ALL);
     TransactionLoad transactions = new TransactionLoad(endpoints, keys, seed);
@@ -120,7 +126,11 @@ final class StretchRun {
   }
 
   private void attack(
-      int number, Slot slot, FaultContext context, WatchJudge.Histories histories, ExpiryLoad endings)
+      int number,
+      Slot slot,
+      FaultContext context,
+      WatchJudge.Histories histories,
+      ExpiryLoad endings)
       throws Exception {
     Recorder recorder = histories.load();
     long before = steady(histories);
@@ -175,7 +185,8 @@ final class StretchRun {
     return System.nanoTime();
   }
 
-  private Optional<Open> begin(int number, Slot.Planned planned, FaultContext context) throws Exception {
+  private Optional<Open> begin(int number, Slot.Planned planned, FaultContext context)
+      throws Exception {
     String label = planned.kind().label();
     long end = System.nanoTime() + planned.duration().toNanos();
     timeline.add(number + ": " + label + ", for " + planned.duration().toMillis() + " ms");
@@ -236,7 +247,8 @@ final class StretchRun {
           for (Operation operation : fresh) {
             if (operation.calledNanos() - since > 0
                 && operation.result() instanceof Result.Written) {
-              seen.add(keys.groupOf(operation.key()) + " by " + operation.client() % endpoints.size());
+              seen.add(
+                  keys.groupOf(operation.key()) + " by " + operation.client() % endpoints.size());
             }
           }
           return seen.size() == wanted ? Optional.empty() : Optional.of("only " + seen);

@@ -15,7 +15,6 @@ import java.util.Optional;
 /** Calls the admin routes as staff, with a new connection for each call. Thread-safe. */
 public final class AdminApi {
   private static final int TIMEOUT_MS = 10_000;
-  
 
   /** A replica as its group's listing shows it. */
   public record Member(
@@ -139,7 +138,9 @@ public final class AdminApi {
 
   /** Requests a transfer until the node leads the group. */
   public void makeLeader(String groupId, String nodeId) throws InterruptedException {
-    Await.untilTrue(nodeId + " leads " + groupId, () -> {
+    Await.untilTrue(
+        nodeId + " leads " + groupId,
+        () -> {
           boolean leads = group(groupId).leader().equals(nodeId);
           if (!leads) {
             transferLeader(groupId, nodeId);

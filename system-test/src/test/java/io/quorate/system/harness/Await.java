@@ -1,9 +1,9 @@
 package io.quorate.system.harness;
 
-import java.util.function.Predicate;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 
 /** Polls a condition until it holds. At the deadline, it fails with the last observed state. */
 public final class Await {
@@ -40,18 +40,23 @@ public final class Await {
   public static <T> T until(String what, Duration deadline, Callable<T> probe, Predicate<T> test)
       throws InterruptedException {
     Holder<T> last = new Holder<>();
-    until(what, deadline, () -> {
+    until(
+        what,
+        deadline,
+        () -> {
           last.value = probe.call();
           return test.test(last.value) ? Optional.empty() : Optional.of("got " + last.value);
         });
     return last.value;
   }
 
-  public static <T> T until(String what, Callable<T> probe, Predicate<T> test) throws InterruptedException {
+  public static <T> T until(String what, Callable<T> probe, Predicate<T> test)
+      throws InterruptedException {
     return until(what, PATIENCE, probe, test);
   }
 
-  public static void untilTrue(String what, Callable<Boolean> condition) throws InterruptedException {
+  public static void untilTrue(String what, Callable<Boolean> condition)
+      throws InterruptedException {
     until(what, condition, holds -> holds);
   }
 

@@ -6,7 +6,6 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.TokenStore;
 import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Session;
 import java.io.IOException;
@@ -343,8 +342,7 @@ public final class DevCluster implements AutoCloseable {
 
   /** A Java client that is signed in as {@code admin} of a tenant, and retries for two minutes. */
   public QuorateClient client(String tenant) {
-    QuorateClient client =
-        QuorateClient.builder(url).timeout(Duration.ofMinutes(2)).build();
+    QuorateClient client = QuorateClient.builder(url).timeout(Duration.ofMinutes(2)).build();
     var unused = client.auth().login(tenant, "admin", password);
     return client;
   }

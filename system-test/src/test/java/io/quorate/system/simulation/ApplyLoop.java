@@ -106,7 +106,8 @@ final class ApplyLoop {
       }
     } catch (RuntimeException e) {
       machine.failed(e);
-      site.world().broken(Invariant.NO_REPLICA_FAILS, site.name() + ": " + InvariantViolation.stackOf(e));
+      site.world()
+          .broken(Invariant.NO_REPLICA_FAILS, site.name() + ": " + InvariantViolation.stackOf(e));
       return;
     }
     appliedIndex = to;
@@ -162,7 +163,9 @@ final class ApplyLoop {
           public void failed(Throwable error) {
             snapshotting = false;
             site.world()
-                .broken(Invariant.NO_REPLICA_FAILS, site.name() + ": " + InvariantViolation.stackOf(error));
+                .broken(
+                    Invariant.NO_REPLICA_FAILS,
+                    site.name() + ": " + InvariantViolation.stackOf(error));
           }
         });
   }
@@ -199,7 +202,8 @@ final class ApplyLoop {
     try {
       isWhole = machine.loadSnapshot(snapshot.directory());
     } catch (RuntimeException e) {
-      site.world().broken(Invariant.NO_REPLICA_FAILS, site.name() + ": " + InvariantViolation.stackOf(e));
+      site.world()
+          .broken(Invariant.NO_REPLICA_FAILS, site.name() + ": " + InvariantViolation.stackOf(e));
     }
     site.world()
         .require(

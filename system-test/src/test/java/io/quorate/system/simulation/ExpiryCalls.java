@@ -94,7 +94,9 @@ final class ExpiryCalls {
     call(
         "get of what ends",
         (gateway, deadline) ->
-            gateway.dispatcher().get(client.tenantId(), SimulatedKeys.bytes(key), 0, false, false, deadline),
+            gateway
+                .dispatcher()
+                .get(client.tenantId(), SimulatedKeys.bytes(key), 0, false, false, deadline),
         answer -> {
           if (answer instanceof ReadResult.Found found) {
             client.requireOwn(ReferenceState.text(found.entry().value()));

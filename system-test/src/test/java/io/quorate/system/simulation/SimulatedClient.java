@@ -36,7 +36,12 @@ final class SimulatedClient {
   private int values;
 
   SimulatedClient(
-      Cluster cluster, int id, int tenantId, int operations, Recorder history, RevisionFloors floors) {
+      Cluster cluster,
+      int id,
+      int tenantId,
+      int operations,
+      Recorder history,
+      RevisionFloors floors) {
     this.cluster = cluster;
     this.world = cluster.world();
     this.id = id;
@@ -163,7 +168,9 @@ final class SimulatedClient {
     long floor = floors.of(place);
     CallWatch watch = new CallWatch(world, process, gateway, "get", timeout, done);
     Future<ReadResult> future =
-        gateway.dispatcher().get(tenantId, SimulatedKeys.bytes(key), 0, false, false, called + timeout);
+        gateway
+            .dispatcher()
+            .get(tenantId, SimulatedKeys.bytes(key), 0, false, false, called + timeout);
     gateway.counts(tenantId, future);
     future.onComplete(
         answer ->
@@ -171,7 +178,9 @@ final class SimulatedClient {
                 answer,
                 it -> {
                   Result result =
-                      it.succeeded() ? ClientResults.of(it.result()) : ClientResults.of(world, it.cause());
+                      it.succeeded()
+                          ? ClientResults.of(it.result())
+                          : ClientResults.of(world, it.cause());
                   if (it.result() instanceof ReadResult.Absent absent) {
                     floors.told(place, floor, absent.revision());
                   }
@@ -226,7 +235,9 @@ final class SimulatedClient {
                 answer,
                 it -> {
                   Result result =
-                      it.succeeded() ? ClientResults.of(it.result()) : ClientResults.of(world, it.cause());
+                      it.succeeded()
+                          ? ClientResults.of(it.result())
+                          : ClientResults.of(world, it.cause());
                   if (it.result() instanceof Outcome.Deleted deleted) {
                     floors.told(place, floor, deleted.revision());
                   }

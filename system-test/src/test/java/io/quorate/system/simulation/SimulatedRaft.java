@@ -356,7 +356,8 @@ final class SimulatedRaft implements RaftReplica {
     if (leadership == null || targetNodeId == null) {
       return CompletableFuture.failedFuture(new IllegalStateException("not the leader"));
     }
-    site.send(targetNodeId, new ReplicaMessage.TimeoutNow(site.groupId(), site.nodeId(), disk.term));
+    site.send(
+        targetNodeId, new ReplicaMessage.TimeoutNow(site.groupId(), site.nodeId(), disk.term));
     return CompletableFuture.completedFuture(targetNodeId);
   }
 

@@ -258,8 +258,6 @@ final class SimulatedWatcher implements SimulatedStream.Reader {
   /** Whether it was told of everything that there is to tell. */
   boolean isAtEnd() {
     Span present = span;
-    return present != null
-        && stream != null
-        && WatchChecks.isWhole(cluster, keeper, this, present);
+    return present != null && stream != null && WatchChecks.isWhole(cluster, keeper, this, present);
   }
 }

@@ -1,8 +1,8 @@
 package io.quorate.system.workload;
 
-import java.io.IOException;
-import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.KvApi;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 

@@ -49,11 +49,14 @@ public final class RegisterLoad implements AutoCloseable {
     for (int id = 0; id < mix.writers + mix.readers; id++) {
       int client = id;
       SignedInGateway endpoint = endpoints.get(id % endpoints.size());
-      OperationChooser chooser = new OperationChooser(client, keys, new Random(seed * 31 + id), mix);
+      OperationChooser chooser =
+          new OperationChooser(client, keys, new Random(seed * 31 + id), mix);
       boolean isWriter = id < mix.writers;
       clients.start(
           TIMEOUT_MS,
-          () -> new RecordedClient(client, endpoint.gateway(), endpoint.session(), recorder, TIMEOUT_MS),
+          () ->
+              new RecordedClient(
+                  client, endpoint.gateway(), endpoint.session(), recorder, TIMEOUT_MS),
           http -> isWriter ? chooser.write(http) : chooser.read(http),
           RecordedClient::close);
     }

@@ -1,6 +1,5 @@
 package io.quorate.system.acceptance.access;
 
-import static io.quorate.system.harness.Await.PATIENCE;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,7 +21,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -129,7 +127,8 @@ final class AuditIT {
     threads.shutdown();
     assertThat(refused).isEqualTo(attempts);
 
-    Await.until("all refused sign-ins are counted", () -> counted(), counted -> counted == attempts);
+    Await.until(
+        "all refused sign-ins are counted", () -> counted(), counted -> counted == attempts);
     List<JsonNode> lines = refusals();
     // Every few seconds a line for each of the three most frequent kinds, and one for all others.
     assertThat(lines.stream().collect(groupingBy(line -> line.required("time"), counting())))

@@ -28,7 +28,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -222,9 +221,13 @@ final class IdentityIT {
     assertThat(refusal(() -> robot.kv().put("identity/robot", new byte[0])))
         .isEqualTo(ErrorCode.PERMISSION_DENIED);
     assertThat(everywhere.accepting(token)).hasSize(everywhere.size());
-    Await.until("its use is recorded", Duration.ofSeconds(10), users()::apiKeys, keys -> keys.stream().anyMatch(known -> known.lastUsedAt() != null));
+    Await.until(
+        "its use is recorded",
+        Duration.ofSeconds(10),
+        users()::apiKeys,
+        keys -> keys.stream().anyMatch(known -> known.lastUsedAt() != null));
 
-users().deleteApiKey(key.id());
+    users().deleteApiKey(key.id());
     awaitRefused("a revoked API key", token);
     assertThat(refusal(() -> client().auth().loginWithApiKey(secret)))
         .isEqualTo(ErrorCode.UNAUTHENTICATED);

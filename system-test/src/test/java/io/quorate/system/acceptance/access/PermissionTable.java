@@ -40,7 +40,8 @@ record PermissionTable(List<Line> lines) {
   }
 
   static PermissionTable read() {
-    try (InputStream file = Objects.requireNonNull(PermissionTable.class.getResourceAsStream(FILE), FILE)) {
+    try (InputStream file =
+        Objects.requireNonNull(PermissionTable.class.getResourceAsStream(FILE), FILE)) {
       List<String> columns = List.of();
       List<Line> lines = new ArrayList<>();
       for (String text : new String(file.readAllBytes(), StandardCharsets.UTF_8).split("\n", -1)) {

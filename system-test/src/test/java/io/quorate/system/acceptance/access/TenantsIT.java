@@ -11,7 +11,6 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.LongTest;
 import io.quorate.system.harness.SharedCluster;
-import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
 import io.quorate.system.harness.http.Session;
 import io.quorate.system.harness.http.Targets;
@@ -21,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** The life cycle of a tenant: creation, quotas, usage, suspension and deletion. */
@@ -98,14 +96,18 @@ final class TenantsIT {
     assertThat(written).isGreaterThanOrEqualTo(198);
     assertThat(last.text()).contains("\"storage_quota_exceeded\"");
     // Its group knows at once; what all have together is a second old.
-    Await.until("it is said that the quota is reached", this::usage, usage -> usage.required("quota_state").asText().equals("exceeded"));
+    Await.until(
+        "it is said that the quota is reached",
+        this::usage,
+        usage -> usage.required("quota_state").asText().equals("exceeded"));
 
     assertThat(status(globex, "k/1", 200)).isEmpty();
     assertThat(put(globex, "k/1", 1_000).status()).isEqualTo(200);
     assertThat(globex.scan("k/")).hasSize(written);
     Response deleted = globex.send("DELETE", "/v1/kv?prefix=k/&confirm=k/", NONE);
     assertThat(deleted.json().required("deleted").asInt()).isEqualTo(written);
-    Await.until("there is room again", () -> put(globex, "again", 1_000), again -> again.status() < 300);
+    Await.until(
+        "there is room again", () -> put(globex, "again", 1_000), again -> again.status() < 300);
   }
 
   @Test
@@ -137,7 +139,13 @@ final class TenantsIT {
             .mapToLong(row -> row.getKey().length() + row.getValue().length())
             .sum();
     assertThat(rows).isNotEmpty();
-    Await.until("usage is that of a scan", this::usage, usage -> usage.required("keys").asLong() == rows.size() && usage.required("bytes").asLong() == bytes && usage.required("complete").asBoolean());
+    Await.until(
+        "usage is that of a scan",
+        this::usage,
+        usage ->
+            usage.required("keys").asLong() == rows.size()
+                && usage.required("bytes").asLong() == bytes
+                && usage.required("complete").asBoolean());
   }
 
   @Test
@@ -160,7 +168,11 @@ final class TenantsIT {
         .hasMessageContaining("unauthenticated");
     admin(200, "POST", GLOBEX + ":undelete", "");
     // In all groups: a scan asks each.
-    Await.until("all is there again", EVERYWHERE, () -> globex.send("GET", "/v1/kv?prefix=k/&limit=1", NONE), page -> page.status() == 200);
+    Await.until(
+        "all is there again",
+        EVERYWHERE,
+        () -> globex.send("GET", "/v1/kv?prefix=k/&limit=1", NONE),
+        page -> page.status() == 200);
     assertThat(globex.scan("k/")).hasSize(3_000);
 
     admin(200, "DELETE", GLOBEX + "?confirm=globex&grace=0s", "");
@@ -172,7 +184,10 @@ final class TenantsIT {
   }
 
   private void nameIsFree() throws InterruptedException {
-    Await.until("its name is free", () -> cluster.admin().send("GET", GLOBEX, ""), answer -> answer.status() == 404);
+    Await.until(
+        "its name is free",
+        () -> cluster.admin().send("GET", GLOBEX, ""),
+        answer -> answer.status() == 404);
   }
 
   /**

@@ -21,16 +21,13 @@ import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.LongTest;
 import io.quorate.system.harness.SharedCluster;
-import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** The Java client's direct access to storage nodes. */
@@ -43,14 +40,18 @@ final class DirectIT {
 
   /** Returns a client that has received its first response from a node. */
   private QuorateClient direct(URI url) throws InterruptedException {
-    QuorateClient client = QuorateClient.builder(url).direct().timeout(Duration.ofSeconds(60)).build();
+    QuorateClient client =
+        QuorateClient.builder(url).direct().timeout(Duration.ofSeconds(60)).build();
     var unused = client.auth().login("default", "admin", cluster.password());
     awaitDirectRead(client, bytes("direct/warm"));
     return client;
   }
 
-  private static void awaitDirectRead(QuorateClient client, byte[] key) throws InterruptedException {
-    Await.untilTrue("a response from a node", () -> {
+  private static void awaitDirectRead(QuorateClient client, byte[] key)
+      throws InterruptedException {
+    Await.untilTrue(
+        "a response from a node",
+        () -> {
           long before = client.directAnswers();
           var unused = client.kv().get(key);
           return client.directAnswers() > before;
@@ -175,7 +176,7 @@ final class DirectIT {
     <T> T run(String what, byte[] key, Supplier<CompletableFuture<T>> call) throws Exception {
       // The first one after a cut finds out whom to ask.
       awaitDirectRead(direct, key);
-long answers = direct.directAnswers();
+      long answers = direct.directAnswers();
       long before = revision(key);
       relayed.swallowAnswers(true);
       CompletableFuture<T> pending = call.get();
@@ -204,7 +205,7 @@ long answers = direct.directAnswers();
       }
       for (int kill = 0; kill < KILLS; kill++) {
         Await.until("some increments", direct::directAnswers, answers -> answers - before > 100);
-String leader = cluster.admin().group("g" + (kill + 1)).leader();
+        String leader = cluster.admin().group("g" + (kill + 1)).leader();
         cluster.node(leader).kill();
         cluster.startAgain();
       }

@@ -4,7 +4,6 @@ import static io.quorate.system.acceptance.api.ProblemAssertions.expectProblem;
 import static io.quorate.system.harness.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.AutoClose;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Cli;
@@ -12,17 +11,14 @@ import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.SharedCluster;
-import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
 import io.quorate.system.harness.http.Targets;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -80,7 +76,8 @@ final class HistoryIT {
     String detail = expectProblem(at(first), 410, "revision_compacted");
     assertThat(detail).contains(Long.toString(second));
     assertThat(at(second).text()).isEqualTo("two");
-    assertThat(compact(first).expect(200).json().required("compact_revision").asLong()).isEqualTo(second);
+    assertThat(compact(first).expect(200).json().required("compact_revision").asLong())
+        .isEqualTo(second);
   }
 
   @Test
@@ -108,15 +105,21 @@ final class HistoryIT {
     http.put(prefix + "a", "one");
     http.put(prefix + "b", "two");
     String then = "/v1/kv?before=1s&prefix=" + Targets.percentEncode(prefix);
-    Await.until("the group knows its revision of a second ago", Duration.ofSeconds(60), () -> http.send("GET", then, NONE), page -> page.status() == 200 && page.json().required("items").size() == 2);
+    Await.until(
+        "the group knows its revision of a second ago",
+        Duration.ofSeconds(60),
+        () -> http.send("GET", then, NONE),
+        page -> page.status() == 200 && page.json().required("items").size() == 2);
     long seenNanos = System.nanoTime();
     http.put(prefix + "a", "changed");
     http.put(prefix + "c", "new");
     assertThat(http.send("DELETE", Targets.kv(prefix + "b"), NONE).status()).isEqualTo(204);
 
     long agoMs = 1_000 + (System.nanoTime() - seenNanos) / 1_000_000;
-    Command.Ended reverted = new Cli(cluster, cluster.session()).runInProcess("kv", "revert", "--prefix", prefix, "--before", agoMs + "ms", "--yes");
-assertThat(reverted.orFail().out())
+    Command.Ended reverted =
+        new Cli(cluster, cluster.session())
+            .runInProcess("kv", "revert", "--prefix", prefix, "--before", agoMs + "ms", "--yes");
+    assertThat(reverted.orFail().out())
         .contains("2 restored, 1 deleted that were created since, 0 left alone; as of ");
     assertThat(http.scan(prefix)).isEqualTo(Map.of(prefix + "a", "one", prefix + "b", "two"));
   }
@@ -130,10 +133,14 @@ assertThat(reverted.orFail().out())
   @Test
   void aTenantCanHaveLessHistoryThanTheCluster() throws Exception {
     long past = http.put(prefix + "a", "one");
-    assertThat(window("\"10s\"").expect(200).json().required("history_window").asText()).isEqualTo("10s");
+    assertThat(window("\"10s\"").expect(200).json().required("history_window").asText())
+        .isEqualTo("10s");
     try {
-      Await.until("the window is known", () -> cluster.admin().get("/admin/v1/tenants/default"), tenant -> tenant.path("history_window").asText().equals("10s"));
-// A little more than the window: replicas look at the time every ten seconds.
+      Await.until(
+          "the window is known",
+          () -> cluster.admin().get("/admin/v1/tenants/default"),
+          tenant -> tenant.path("history_window").asText().equals("10s"));
+      // A little more than the window: replicas look at the time every ten seconds.
       Await.until(
           "the past is closed",
           PATIENCE,
@@ -147,14 +154,14 @@ assertThat(reverted.orFail().out())
     } finally {
       window("null").expect(200);
     }
-    Await.until("what is still there can be read again", () -> at(past), again -> again.status() == 200);
+    Await.until(
+        "what is still there can be read again", () -> at(past), again -> again.status() == 200);
   }
 
   @Test
   void theFutureIsNotCompacted() throws IOException {
     long present = http.put(prefix + "a", "one");
     expectProblem(compact(present + 1_000), 400, "revision_in_future");
-    
   }
 
   @Test

@@ -3,18 +3,16 @@ package io.quorate.system.acceptance.api;
 import static io.quorate.system.acceptance.api.ProblemAssertions.expectProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.AutoClose;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.SharedCluster;
-import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Random;
 import java.util.UUID;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -64,7 +62,7 @@ final class HttpContractIT {
     assertThat(read.header("quorate-request-id")).isPresent();
 
     assertThat(http.send("GET", key + "?revision=" + first, NONE).text()).isEqualTo("one");
-expectProblem(http.send("GET", key + "?revision=9000000000", NONE), 400, "revision_in_future");
+    expectProblem(http.send("GET", key + "?revision=9000000000", NONE), 400, "revision_in_future");
     assertThat(http.send("DELETE", key, NONE).status()).isEqualTo(204);
     expectProblem(http.send("GET", key, NONE), 404, "not_found");
     expectProblem(http.send("DELETE", key, NONE), 404, "not_found");
@@ -80,7 +78,7 @@ expectProblem(http.send("GET", key + "?revision=9000000000", NONE), 400, "revisi
     }
     assertThat(http.send("PUT", everyByte.toString(), value).status()).isEqualTo(201);
     assertThat(http.send("GET", everyByte.toString(), NONE).body()).isEqualTo(value);
-    }
+  }
 
   @Test
   void conditionalWrites() throws IOException {

@@ -1,10 +1,8 @@
 package io.quorate.system.acceptance.api;
 
 import static io.quorate.system.acceptance.api.ProblemAssertions.expectProblem;
-import static io.quorate.system.harness.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.AutoClose;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
@@ -14,11 +12,9 @@ import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -90,7 +86,7 @@ final class LeaseIT {
   @Test
   void timesThatAreNoneAreRefused() throws IOException {
     expectProblem(put("c", "?ttl=500ms"), 400, "ttl_invalid");
-expectProblem(post("/v1/leases", "{'ttl':'500ms'}"), 400, "ttl_invalid");
+    expectProblem(post("/v1/leases", "{'ttl':'500ms'}"), 400, "ttl_invalid");
     expectProblem(post("/v1/leases", "{}"), 400, "ttl_invalid");
     expectProblem(post("/v1/leases", "{'ttl':0}"), 400, "ttl_invalid");
     expectProblem(put("c", "?tll=5s"), 400, "invalid_argument");
@@ -145,7 +141,9 @@ expectProblem(post("/v1/leases", "{'ttl':'500ms'}"), 400, "ttl_invalid");
   }
 
   private List<String> listed() throws IOException {
-    return http.items("/v1/leases?limit=2").stream().map(l -> l.required("id").textValue()).toList();
+    return http.items("/v1/leases?limit=2").stream()
+        .map(l -> l.required("id").textValue())
+        .toList();
   }
 
   @Test
@@ -202,11 +200,12 @@ expectProblem(post("/v1/leases", "{'ttl':'500ms'}"), 400, "ttl_invalid");
     String id = granted("{'ttl':'1h'}");
     JsonNode results =
         post(
-                        "/v1/batch",
-                        "{'operations':[{'put':{'key':'@h','value':'1','ttl':'1h'}},"
-                            + "{'put':{'key':'@i','value':'1','lease':'"
-                            + id
-                            + "'}},{'put':{'key':'@j','value':'1','lease':'12345'}}]}").json()
+                "/v1/batch",
+                "{'operations':[{'put':{'key':'@h','value':'1','ttl':'1h'}},"
+                    + "{'put':{'key':'@i','value':'1','lease':'"
+                    + id
+                    + "'}},{'put':{'key':'@j','value':'1','lease':'12345'}}]}")
+            .json()
             .required("results");
     assertThat(results.get(0).required("status").asInt()).isEqualTo(201);
     assertThat(results.get(1).required("status").asInt()).isEqualTo(201);
@@ -216,11 +215,12 @@ expectProblem(post("/v1/leases", "{'ttl':'500ms'}"), 400, "ttl_invalid");
 
     JsonNode got =
         post(
-                        "/v1/txn",
-                        "{'compare':[{'key':'@{t}','exists':false}],'success':["
-                            + "{'put':{'key':'@{t}','value':'1','ttl':90,'lease':'"
-                            + id
-                            + "'}},{'get':{'key':'@{t}'}}]}").json()
+                "/v1/txn",
+                "{'compare':[{'key':'@{t}','exists':false}],'success':["
+                    + "{'put':{'key':'@{t}','value':'1','ttl':90,'lease':'"
+                    + id
+                    + "'}},{'get':{'key':'@{t}'}}]}")
+            .json()
             .required("results")
             .get(1)
             .required("get");

@@ -3,7 +3,6 @@ package io.quorate.system.acceptance.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
 
 /** Asserts the format of error responses. */

@@ -3,18 +3,15 @@ package io.quorate.system.acceptance.api;
 import static io.quorate.system.acceptance.api.ProblemAssertions.expectProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.AutoClose;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.SharedCluster;
-import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
 import io.quorate.system.harness.http.Targets;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -25,10 +22,9 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -76,7 +72,9 @@ final class ScanIT {
       String ahead = prefix + String.format(Locale.ROOT, "%05d", Math.min(i * 70 + 60, KEYS - 1));
       http.put(ahead, "changed");
       http.put(ahead + "+new", "new");
-      page = http.page(scan + "&page_token=" + Targets.percentEncode(page.get("next_page_token").asText()));
+      page =
+          http.page(
+              scan + "&page_token=" + Targets.percentEncode(page.get("next_page_token").asText()));
       assertThat(page.required("revisions")).isEqualTo(first.required("revisions"));
       collect(page, seen);
     }
@@ -107,11 +105,13 @@ final class ScanIT {
     new Thread(writer).start();
     try {
       for (int scan = 0; scan < 100; scan++) {
-        List<Long> counts = http.items("/v1/kv?consistency=snapshot&limit=9&prefix=" + prefix).stream().map(item -> Long.valueOf(item.required("value").textValue())).toList();
+        List<Long> counts =
+            http.items("/v1/kv?consistency=snapshot&limit=9&prefix=" + prefix).stream()
+                .map(item -> Long.valueOf(item.required("value").textValue()))
+                .toList();
 
-assertThat(counts).hasSameSizeAs(keys).isSortedAccordingTo(Comparator.reverseOrder());
+        assertThat(counts).hasSameSizeAs(keys).isSortedAccordingTo(Comparator.reverseOrder());
         assertThat(counts.get(0) - counts.get(keys.size() - 1)).isLessThanOrEqualTo(1);
-        
       }
     } finally {
       isStopped.set(true);
@@ -127,10 +127,12 @@ assertThat(counts).hasSameSizeAs(keys).isSortedAccordingTo(Comparator.reverseOrd
     String token = Targets.percentEncode(http.page(scan).required("next_page_token").asText());
 
     Response lines = http.send("GET", snapshot, NONE, "Accept", "application/x-ndjson");
-    Command.Ended exported = new Cli(cluster, cluster.session()).runInProcess("kv", "export", "--prefix", prefix, "--consistency", "snapshot");
+    Command.Ended exported =
+        new Cli(cluster, cluster.session())
+            .runInProcess("kv", "export", "--prefix", prefix, "--consistency", "snapshot");
 
-assertThat(http.page(snapshot).has("as_of")).isTrue();
-assertThat(lines.header("Quorate-As-Of")).isPresent();
+    assertThat(http.page(snapshot).has("as_of")).isTrue();
+    assertThat(lines.header("Quorate-As-Of")).isPresent();
     assertThat(exported.orFail().out().lines()).hasSize(3);
     expectProblem(
         http.send("GET", snapshot + "&page_token=" + token, NONE), 400, "page_token_invalid");

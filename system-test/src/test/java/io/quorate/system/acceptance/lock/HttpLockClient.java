@@ -3,7 +3,6 @@ package io.quorate.system.acceptance.lock;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
-import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
 import java.io.IOException;
 import java.util.Optional;

@@ -60,7 +60,8 @@ final class LockIT {
   }
 
   private void awaitQueue(int places) throws InterruptedException {
-    Await.until("a queue of " + places, () -> client.locks().queue(lock), queue -> queue.size() == places);
+    Await.until(
+        "a queue of " + places, () -> client.locks().queue(lock), queue -> queue.size() == places);
   }
 
   private static <T> T result(Future<T> future) throws Exception {
@@ -167,7 +168,7 @@ final class LockIT {
     int done = 0;
     AdminApi admin = cluster.admin();
     List<String> groups = admin.dataGroups().stream().map(AdminApi.Group::groupId).toList();
-for (int i = 0; !isOver.await(1, TimeUnit.SECONDS); i++) {
+    for (int i = 0; !isOver.await(1, TimeUnit.SECONDS); i++) {
       String target = cluster.nodeIds().get(done % cluster.nodeIds().size());
       done += admin.transferLeader(groups.get(i % groups.size()), target) ? 1 : 0;
     }
@@ -273,9 +274,11 @@ for (int i = 0; !isOver.await(1, TimeUnit.SECONDS); i++) {
       assertThat(heard(observed)).isEqualTo(one.fencingToken() + " one");
       Future<Leadership> next = threads.submit(() -> campaign("two"));
       byte[] candidates = ("elections/{" + lock + "}/").getBytes(StandardCharsets.UTF_8);
-      Await.untilTrue("a second candidate", () -> client.kv().scan(ScanRequest.prefix(candidates)).stream().count() == 2);
+      Await.untilTrue(
+          "a second candidate",
+          () -> client.kv().scan(ScanRequest.prefix(candidates)).stream().count() == 2);
 
-one.proclaim("uno".getBytes(StandardCharsets.UTF_8));
+      one.proclaim("uno".getBytes(StandardCharsets.UTF_8));
       assertThat(heard(observed)).isEqualTo(one.fencingToken() + " uno");
       one.close();
       Leadership two = result(next);

@@ -185,7 +185,10 @@ final class AlertsIT {
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("log").toFile())
             .start();
-    Await.until("Prometheus reads all processes", () -> get("/api/v1/query?query=sum(up)").at("/data/result/0/value/1"), up -> up.asText().equals("4"));
+    Await.until(
+        "Prometheus reads all processes",
+        () -> get("/api/v1/query?query=sum(up)").at("/data/result/0/value/1"),
+        up -> up.asText().equals("4"));
     return server;
   }
 }

@@ -4,16 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.TokenStore;
 import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.DevCluster;
-import io.quorate.system.harness.http.Json;
-import io.quorate.system.harness.http.Response;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -7,7 +7,6 @@ import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.LongTest;
-import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
 import java.io.IOException;
 import java.util.ArrayList;

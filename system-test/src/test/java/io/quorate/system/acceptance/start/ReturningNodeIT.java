@@ -10,9 +10,7 @@ import io.quorate.system.harness.LongTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A node that was away takes its part again, while the other processes keep running. */
@@ -48,7 +46,11 @@ final class ReturningNodeIT {
       cluster.awaitServingWithout("n2");
       cluster.startAgain();
 
-      Await.until("n2 leads a group", Duration.ofMinutes(7), () -> cluster.admin().groups().stream().map(AdminApi.Group::leader).toList(), leaders -> leaders.contains("n2"));
+      Await.until(
+          "n2 leads a group",
+          Duration.ofMinutes(7),
+          () -> cluster.admin().groups().stream().map(AdminApi.Group::leader).toList(),
+          leaders -> leaders.contains("n2"));
     }
   }
 }

@@ -2,19 +2,17 @@ package io.quorate.system.acceptance.start;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.ServerProcess;
 import io.quorate.system.harness.SharedCluster;
 import java.nio.file.Files;
-import java.time.Duration;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -74,8 +72,9 @@ final class StartStopIT {
       cluster.node(nodeId).restart();
     }
     Path log = cluster.node("n1").log();
-Await.untilTrue("n1 opens its replicas", () -> Files.readString(log).indexOf("replica opened", before) > 0);
-for (String nodeId : cluster.nodeIds()) {
+    Await.untilTrue(
+        "n1 opens its replicas", () -> Files.readString(log).indexOf("replica opened", before) > 0);
+    for (String nodeId : cluster.nodeIds()) {
       cluster.node(nodeId).terminate();
       assertThat(Files.readString(cluster.node(nodeId).log()))
           .doesNotContain("SIGSEGV")

@@ -1,6 +1,5 @@
 package io.quorate.system.acceptance.tls;
 
-import static io.quorate.system.harness.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.certs.CertificateAuthority;
@@ -17,7 +16,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -85,12 +83,16 @@ final class CertificateRotation {
     }
     issue(authority, CertificateKind.CLIENT, "client");
     for (Map.Entry<String, Port> port : ports.entrySet()) {
-      Await.untilTrue(port.getKey() + " shows its new certificate", () -> !port.getValue().issuer(newClient).equals(oldIssuer));
+      Await.untilTrue(
+          port.getKey() + " shows its new certificate",
+          () -> !port.getValue().issuer(newClient).equals(oldIssuer));
     }
 
     authority.retire();
     for (String node : cluster.nodeIds()) {
-      Await.untilTrue(node + " sends away who the old authority signed", () -> !isLetIn(ports.get(node), oldClient));
+      Await.untilTrue(
+          node + " sends away who the old authority signed",
+          () -> !isLetIn(ports.get(node), oldClient));
     }
   }
 

@@ -1,6 +1,5 @@
 package io.quorate.system.acceptance.tls;
 
-import static io.quorate.system.harness.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -17,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Base64;
-import java.util.Optional;
 
 /**
  * Rotates the token signing key and the master key that encrypts it, while clients write, read and
@@ -66,7 +64,9 @@ final class KeyRotation {
     String idBefore = keys().get(0).required("master_key").asText();
     replace(file, old + "\n" + next);
     replace(file, next + "\n" + old);
-    Await.untilTrue("the signing key is encrypted anew", () -> !keys().get(0).required("master_key").asText().equals(idBefore));
+    Await.untilTrue(
+        "the signing key is encrypted anew",
+        () -> !keys().get(0).required("master_key").asText().equals(idBefore));
     replace(file, next);
   }
 

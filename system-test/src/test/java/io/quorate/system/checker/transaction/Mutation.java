@@ -64,7 +64,8 @@ enum Mutation {
     @Override
     List<Transaction> on(List<Transaction> history, Place place) {
       Transaction writer = place.first();
-      return replaced(history, copy(writer, writer.steps(), writer.calledNanos(), Completion.ABORTED));
+      return replaced(
+          history, copy(writer, writer.steps(), writer.calledNanos(), Completion.ABORTED));
     }
   },
   READ_BEFORE_IT_WAS_CALLED {

@@ -65,8 +65,10 @@ final class SerializableHistory {
 
   private void takeEffect(Begun begun) {
     int dice = random.nextInt(20);
-    Completion fate = dice == 0 ? Completion.ABORTED : dice < 3 ? Completion.UNKNOWN : Completion.COMMITTED;
-    boolean hasEffect = fate == Completion.COMMITTED || (fate == Completion.UNKNOWN && random.nextBoolean());
+    Completion fate =
+        dice == 0 ? Completion.ABORTED : dice < 3 ? Completion.UNKNOWN : Completion.COMMITTED;
+    boolean hasEffect =
+        fate == Completion.COMMITTED || (fate == Completion.UNKNOWN && random.nextBoolean());
     Map<String, List<Long>> state = hasEffect ? store : new HashMap<>(store);
     List<Step> steps = new ArrayList<>();
     int count = 1 + random.nextInt(4);
@@ -85,7 +87,9 @@ final class SerializableHistory {
     }
     // A lost answer is noticed by a timeout, which may be before the instant.
     long returned =
-        fate == Completion.UNKNOWN ? begun.calledNanos() + random.nextInt(10) : begun.returnedNanos();
+        fate == Completion.UNKNOWN
+            ? begun.calledNanos() + random.nextInt(10)
+            : begun.returnedNanos();
     history.add(
         new Transaction(
             history.size(), begun.client(), steps, begun.calledNanos(), returned, fate));

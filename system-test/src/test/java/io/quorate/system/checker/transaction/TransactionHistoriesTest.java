@@ -70,7 +70,8 @@ final class TransactionHistoriesTest {
     Transaction last = history.get(history.size() - 1);
     long after = last.returnedNanos() + 1;
     Step read = new Step.Read("k0.0", List.of());
-    history.add(new Transaction(last.id() + 1, 0, List.of(read), after, after, Completion.COMMITTED));
+    history.add(
+        new Transaction(last.id() + 1, 0, List.of(read), after, after, Completion.COMMITTED));
     List<Anomaly> found = new TransactionChecker().anomalies(history);
     assertThat(found).extracting(Anomaly::kind).containsExactly(Anomaly.Kind.G_SINGLE);
     assertThat(found.get(0).explanation().lines().count()).isLessThan(10);

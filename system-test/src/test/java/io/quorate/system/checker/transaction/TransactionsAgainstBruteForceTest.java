@@ -55,7 +55,8 @@ final class TransactionsAgainstBruteForceTest {
     List<Transaction> history = new ArrayList<>();
     for (int i = 0; i < size; i++) {
       int dice = random.nextInt(10);
-      Completion fate = dice == 0 ? Completion.ABORTED : dice < 3 ? Completion.UNKNOWN : Completion.COMMITTED;
+      Completion fate =
+          dice == 0 ? Completion.ABORTED : dice < 3 ? Completion.UNKNOWN : Completion.COMMITTED;
       long called = i * 3L + random.nextInt(12);
       long returned = called + random.nextInt(12);
       history.add(new Transaction(i, i, read(all.get(i), orders, random), called, returned, fate));

@@ -98,7 +98,8 @@ final class WatchCheckersTest {
     }
     found.addAll(history.contradictions());
     found.addAll(
-        WriteEventChecker.contradictions(history, writes, "k/", key -> "g1", WriteEventChecker.Ends.NONE));
+        WriteEventChecker.contradictions(
+            history, writes, "k/", key -> "g1", WriteEventChecker.Ends.NONE));
     return found;
   }
 

@@ -48,7 +48,11 @@ public final class WatchJudge {
     found.addAll(history.contradictions());
     found.addAll(
         WriteEventChecker.contradictions(
-            history, histories.load().all(), keys.prefix(), keys::groupOf, WriteEventChecker.Ends.NONE));
+            history,
+            histories.load().all(),
+            keys.prefix(),
+            keys::groupOf,
+            WriteEventChecker.Ends.NONE));
     TransactionRecorder transactions = histories.transactions();
     found.addAll(
         TransactionEventChecker.contradictions(

@@ -2,10 +2,10 @@ package io.quorate.system.fault.damage;
 
 import static io.quorate.system.harness.Await.PATIENCE;
 
-import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.ServerProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiPredicate;
 
 /** The node that is stopped, damaged and started again. */

@@ -2,9 +2,9 @@ package io.quorate.system.fault.damage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.LongTest;
 import io.quorate.system.harness.SharedCluster;
 import java.io.IOException;

@@ -3,7 +3,6 @@ package io.quorate.system.fault.damage;
 import static io.quorate.system.harness.Await.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.AutoClose;
 import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
@@ -21,7 +20,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -69,7 +68,10 @@ final class RebuildIT {
       Response written = http.send("PUT", Targets.kv(prefix + "large/" + i), value);
       assertThat(written.status()).as("%s", written).isEqualTo(201);
     }
-    Await.until("all replicas have large files", () -> treeBytes(group), sizes -> sizes.size() == 3 && sizes.stream().allMatch(b -> b > LARGE_BYTES));
+    Await.until(
+        "all replicas have large files",
+        () -> treeBytes(group),
+        sizes -> sizes.size() == 3 && sizes.stream().allMatch(b -> b > LARGE_BYTES));
     String target = Targets.percentEncode(prefix + "large/");
     Response deleted =
         http.send("DELETE", "/v1/kv?prefix=" + target + "&confirm=" + target, new byte[0]);

@@ -34,7 +34,10 @@ public final class IncrementClient {
   private final IncrementBudget allowance;
 
   private IncrementClient(
-      List<SignedInGateway> endpoints, List<String> counters, ClientJournal journal, JournalEntries entries) {
+      List<SignedInGateway> endpoints,
+      List<String> counters,
+      ClientJournal journal,
+      JournalEntries entries) {
     this.endpoints = endpoints;
     this.counters = counters;
     this.journal = journal;
@@ -62,7 +65,8 @@ public final class IncrementClient {
       endpoints.add(new SignedInGateway(url, new Session(url, "default", "admin", password)));
     }
     JournalEntries entries = new JournalEntries(0);
-    try (ClientJournal journal = ClientJournal.continued(Path.of(given.text("--journal", "")), entries)) {
+    try (ClientJournal journal =
+        ClientJournal.continued(Path.of(given.text("--journal", "")), entries)) {
       List<String> counters = List.of(given.text("--counters", "").split(",", -1));
       new IncrementClient(endpoints, counters, journal, entries)
           .run((int) given.number("--threads", 1), given.number("--seed", 0));

@@ -64,7 +64,8 @@ final class Partition implements Fault {
   static Partition isolatedLeader(FaultContext context) {
     return new Partition(
         context,
-        cut -> Network.between(List.of(cut.victim(context.takeLeader())), context.cluster().nodeIds()),
+        cut ->
+            Network.between(List.of(cut.victim(context.takeLeader())), context.cluster().nodeIds()),
         100);
   }
 

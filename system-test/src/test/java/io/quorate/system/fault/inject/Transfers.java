@@ -19,7 +19,9 @@ final class Transfers implements Fault {
     List<String> done = new ArrayList<>();
     for (AdminApi.Group group : context.dataGroups()) {
       List<String> others =
-          context.cluster().nodeIds().stream().filter(node -> !node.equals(group.leader())).toList();
+          context.cluster().nodeIds().stream()
+              .filter(node -> !node.equals(group.leader()))
+              .toList();
       String target = context.pick(others);
       String what = group.groupId() + " from " + group.leader() + " to " + target;
       try {

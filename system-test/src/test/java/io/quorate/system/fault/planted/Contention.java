@@ -1,6 +1,5 @@
 package io.quorate.system.fault.planted;
 
-import static io.quorate.system.harness.Await.PATIENCE;
 
 import io.quorate.system.fault.planted.agent.Plant;
 import io.quorate.system.harness.AdminApi;
@@ -13,7 +12,6 @@ import io.quorate.system.workload.history.Operation;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 
@@ -28,7 +26,8 @@ final class Contention implements Scenario {
   }
 
   @Override
-  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random) throws Exception {
+  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random)
+      throws Exception {
     DevCluster cluster = planted.cluster();
     LoadKeys keys = LoadKeys.of(cluster, run, 1);
     Set<Plant> armed = EnumSet.noneOf(Plant.class);
@@ -38,7 +37,7 @@ final class Contention implements Scenario {
     RegisterLoad load = new RegisterLoad(cluster.url(), cluster.session(), keys, random.nextLong());
     try (load) {
       load.recorder().awaitMore(OPERATIONS);
-}
+    }
     List<Operation> history = load.recorder().all();
     awaitAppliedEverywhere(cluster);
     planted.disarm();
@@ -53,7 +52,10 @@ final class Contention implements Scenario {
 
   /** What one replica applies with a bug and another without it would make them differ. */
   static void awaitAppliedEverywhere(DevCluster cluster) throws InterruptedException {
-    Await.until("all replicas have applied everything", cluster.admin()::groups, groups -> groups.stream().allMatch(Contention::isAppliedEverywhere));
+    Await.until(
+        "all replicas have applied everything",
+        cluster.admin()::groups,
+        groups -> groups.stream().allMatch(Contention::isAppliedEverywhere));
   }
 
   private static boolean isAppliedEverywhere(AdminApi.Group group) {

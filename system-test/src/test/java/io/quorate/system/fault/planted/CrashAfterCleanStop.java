@@ -12,7 +12,8 @@ import java.util.Set;
  */
 final class CrashAfterCleanStop implements Scenario {
   @Override
-  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random) throws Exception {
+  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random)
+      throws Exception {
     DevCluster cluster = planted.cluster();
     ServerProcess node = Leaders.follower(cluster, random);
     Findings findings = new Findings();

@@ -15,7 +15,8 @@ import java.util.Set;
 final class DeadFollowers implements Scenario {
 
   @Override
-  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random) throws Exception {
+  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random)
+      throws Exception {
     DevCluster cluster = planted.cluster();
     ServerProcess leader = Leaders.leader(cluster, random);
     List<ServerProcess> followers = Leaders.others(cluster, leader);

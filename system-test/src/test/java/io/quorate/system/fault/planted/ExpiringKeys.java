@@ -1,10 +1,8 @@
 package io.quorate.system.fault.planted;
 
-import static io.quorate.system.harness.Await.PATIENCE;
 
 import io.quorate.system.checker.watch.WatchJudge;
 import io.quorate.system.fault.planted.agent.Plant;
-import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.workload.LoadKeys;
@@ -18,7 +16,6 @@ import io.quorate.system.workload.watch.WatchLoad;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 
@@ -27,7 +24,8 @@ final class ExpiringKeys implements Scenario {
   private static final int OPERATIONS = 300;
 
   @Override
-  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random) throws Exception {
+  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random)
+      throws Exception {
     DevCluster cluster = planted.cluster();
     LoadKeys keys = LoadKeys.of(cluster, run, 1);
     planted.arm(bugs);

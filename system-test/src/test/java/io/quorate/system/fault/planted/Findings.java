@@ -30,7 +30,8 @@ final class Findings {
 
   void judgeExpiry(ExpiryRecorder recorder, LoadKeys keys) {
     ExpiryChecker.failures(recorder).forEach(verdict -> add(Detector.EXPIRY, decided(verdict)));
-    ExpiryChecker.contradictions(recorder, keys::groupOf).forEach(text -> add(Detector.EXPIRY, text));
+    ExpiryChecker.contradictions(recorder, keys::groupOf)
+        .forEach(text -> add(Detector.EXPIRY, text));
   }
 
   private static String decided(Verdict verdict) {

@@ -24,7 +24,8 @@ final class FullRestart implements Scenario {
   private static final int CHANGES = 5;
 
   @Override
-  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random) throws Exception {
+  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random)
+      throws Exception {
     DevCluster cluster = planted.cluster();
     List<ServerProcess> nodes = cluster.nodeIds().stream().map(cluster::node).toList();
     cluster.awaitServing();
@@ -62,9 +63,9 @@ final class FullRestart implements Scenario {
 
   private static void changeLeaders(DevCluster cluster) throws Exception {
     for (AdminApi.Group group : cluster.admin().dataGroups()) {
-        ServerProcess leader = cluster.node(group.leader());
-        ServerProcess next = Leaders.others(cluster, leader).get(0);
-        cluster.admin().makeLeader(group.groupId(), next.id());
+      ServerProcess leader = cluster.node(group.leader());
+      ServerProcess next = Leaders.others(cluster, leader).get(0);
+      cluster.admin().makeLeader(group.groupId(), next.id());
     }
   }
 

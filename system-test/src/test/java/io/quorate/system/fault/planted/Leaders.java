@@ -1,13 +1,9 @@
 package io.quorate.system.fault.planted;
 
-import static io.quorate.system.harness.Await.PATIENCE;
 
-import io.quorate.system.harness.AdminApi;
-import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.ServerProcess;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 
 /** Moves the leaders to where a scenario needs them. */

@@ -1,15 +1,14 @@
 package io.quorate.system.fault.planted;
 
-import io.quorate.system.workload.LoadKeys;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
+import io.quorate.system.workload.LoadKeys;
 import io.quorate.system.workload.history.Action;
 import io.quorate.system.workload.history.Operation;
 import io.quorate.system.workload.history.RecordedClient;
 import io.quorate.system.workload.history.Recorder;
 import io.quorate.system.workload.history.Result;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

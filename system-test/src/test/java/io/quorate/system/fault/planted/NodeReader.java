@@ -81,7 +81,8 @@ final class NodeReader implements AutoCloseable {
         findings ->
             result.tryComplete(
                 new Result.Found(
-                    findings.getKv().getValue().toStringUtf8(), findings.getKv().getModRevision())));
+                    findings.getKv().getValue().toStringUtf8(),
+                    findings.getKv().getModRevision())));
     response.exceptionHandler(error -> result.tryComplete(new Result.Unknown(error.toString())));
     response.endHandler(
         end ->

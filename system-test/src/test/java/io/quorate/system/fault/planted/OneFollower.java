@@ -8,7 +8,6 @@ import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.ServerProcess;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -22,7 +21,8 @@ final class OneFollower implements Scenario {
   private static final int WRITES = 3;
 
   @Override
-  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random) throws Exception {
+  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random)
+      throws Exception {
     DevCluster cluster = planted.cluster();
     ServerProcess leader = Leaders.leader(cluster, random);
     ServerProcess follower = Leaders.others(cluster, leader).get(0);
@@ -32,7 +32,7 @@ final class OneFollower implements Scenario {
       // The listing may be half a second old: what was written is added to what nobody changes now.
       Map<String, Long> written = new HashMap<>();
       for (Group group : cluster.admin().dataGroups()) {
-          written.put(group.groupId(), group.revision() + WRITES);
+        written.put(group.groupId(), group.revision() + WRITES);
       }
       ledger.write("during", WRITES);
       Await.until("replicas compare their states", PATIENCE, () -> uncompared(cluster, written));

@@ -1,11 +1,9 @@
 package io.quorate.system.fault.planted;
 
-import static io.quorate.system.harness.Await.PATIENCE;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.system.checker.ScanValidity;
 import io.quorate.system.fault.planted.agent.Plant;
-import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.http.Targets;
@@ -19,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
@@ -36,7 +33,8 @@ final class PagedScans implements Scenario {
   private static final int TIMEOUT_MS = 15_000;
 
   @Override
-  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random) throws Exception {
+  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random)
+      throws Exception {
     DevCluster cluster = planted.cluster();
     cluster.awaitServing();
     Recorder recorder = new Recorder();
@@ -95,11 +93,11 @@ final class PagedScans implements Scenario {
     Map<String, ScanValidity.Row> rows = new LinkedHashMap<>();
     String target = "/v1/kv?prefix=" + Targets.percentEncode(prefix) + "&limit=" + PAGE;
     for (JsonNode item : kv.items(target)) {
-rows.put(
-            item.required("key").textValue(),
-            new ScanValidity.Row(
-                item.required("value").textValue(), item.required("mod_revision").asLong()));
-      }
-      return rows;
+      rows.put(
+          item.required("key").textValue(),
+          new ScanValidity.Row(
+              item.required("value").textValue(), item.required("mod_revision").asLong()));
+    }
+    return rows;
   }
 }

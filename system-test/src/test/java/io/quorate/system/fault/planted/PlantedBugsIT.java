@@ -97,7 +97,8 @@ final class PlantedBugsIT {
             "a node is killed after it was stopped cleanly before",
             new CrashAfterCleanStop(),
             by(Detector.AGREEMENT, Plant.TRUSTED_AFTER_CRASH)),
-        ScenarioCase.of("one follower differs", new OneFollower(), by(Detector.PRODUCT, Plant.LOCAL_CLOCK)),
+        ScenarioCase.of(
+            "one follower differs", new OneFollower(), by(Detector.PRODUCT, Plant.LOCAL_CLOCK)),
         ScenarioCase.of(
             "a node is killed after a snapshot",
             new SnapshotRestart(),
@@ -150,7 +151,8 @@ final class PlantedBugsIT {
         for (Proof proof : scenarioCase.proofs()) {
           tests.add(
               DynamicTest.dynamicTest(
-                  proof.bugs() + " is found by " + proof.judge(), () -> isFound(scenarioCase, proof)));
+                  proof.bugs() + " is found by " + proof.judge(),
+                  () -> isFound(scenarioCase, proof)));
         }
         all.add(DynamicContainer.dynamicContainer(scenarioCase.fault(), tests));
       }
@@ -162,7 +164,9 @@ final class PlantedBugsIT {
   private List<ScenarioCase> drawn() {
     List<ScenarioCase> drawn =
         new ArrayList<>(
-            cases().stream().filter(scenarioCase -> ONLY.matcher(scenarioCase.fault()).find()).toList());
+            cases().stream()
+                .filter(scenarioCase -> ONLY.matcher(scenarioCase.fault()).find())
+                .toList());
     while (drawn.size() > SCENARIOS) {
       drawn.remove(random.nextInt(drawn.size()));
     }
@@ -171,7 +175,9 @@ final class PlantedBugsIT {
 
   private void nothingIsFound(ScenarioCase scenarioCase) throws Exception {
     Findings findings = run(scenarioCase, Set.of());
-    assertThat(findings.isNothing()).as("seed %d, %s: %s", SEED, scenarioCase.fault(), findings).isTrue();
+    assertThat(findings.isNothing())
+        .as("seed %d, %s: %s", SEED, scenarioCase.fault(), findings)
+        .isTrue();
   }
 
   private void isFound(ScenarioCase scenarioCase, Proof proof) throws Exception {

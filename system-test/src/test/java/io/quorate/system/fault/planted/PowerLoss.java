@@ -5,7 +5,6 @@ import io.quorate.system.fault.planted.agent.Plant;
 import io.quorate.system.fault.planted.agent.UnsyncedWrites;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.ServerProcess;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -14,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Simulates a power loss of all nodes. The write-ahead log loses its unsynced writes, and the
@@ -24,7 +22,8 @@ final class PowerLoss implements Scenario {
   private static final int WRITES = 10;
 
   @Override
-  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random) throws Exception {
+  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random)
+      throws Exception {
     DevCluster cluster = planted.cluster();
     List<ServerProcess> nodes = cluster.nodeIds().stream().map(cluster::node).toList();
     cluster.awaitServing();

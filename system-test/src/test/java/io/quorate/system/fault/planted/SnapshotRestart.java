@@ -22,7 +22,8 @@ import java.util.stream.Stream;
  */
 final class SnapshotRestart implements Scenario {
   @Override
-  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random) throws Exception {
+  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random)
+      throws Exception {
     DevCluster cluster = planted.cluster();
     ServerProcess node = Leaders.follower(cluster, random);
     Findings findings = new Findings();
@@ -30,7 +31,7 @@ final class SnapshotRestart implements Scenario {
       ledger.write("before", 20);
       planted.arm(bugs);
       for (AdminApi.Group group : cluster.admin().dataGroups()) {
-          cluster.admin().snapshot(group.groupId(), node.id());
+        cluster.admin().snapshot(group.groupId(), node.id());
       }
       node.kill();
       planted.restart(node);

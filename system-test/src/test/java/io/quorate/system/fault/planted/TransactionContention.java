@@ -1,6 +1,5 @@
 package io.quorate.system.fault.planted;
 
-import static io.quorate.system.harness.Await.PATIENCE;
 
 import io.quorate.system.checker.transaction.Anomaly;
 import io.quorate.system.checker.transaction.CounterChecker;
@@ -16,7 +15,6 @@ import io.quorate.system.workload.transaction.TransactionRecorder;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 
@@ -26,19 +24,21 @@ final class TransactionContention implements Scenario {
   private static final int INCREMENTS = 200;
 
   @Override
-  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random) throws Exception {
+  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random)
+      throws Exception {
     DevCluster cluster = planted.cluster();
     LoadKeys keys = LoadKeys.of(cluster, run, 1);
     Set<Plant> armed = EnumSet.of(Plant.LOST_ANSWER);
     armed.addAll(bugs);
     planted.arm(armed);
-    List<SignedInGateway> endpoints = List.of(new SignedInGateway(cluster.url(), cluster.session()));
+    List<SignedInGateway> endpoints =
+        List.of(new SignedInGateway(cluster.url(), cluster.session()));
     TransactionLoad load = new TransactionLoad(endpoints, keys, random.nextLong());
     TransactionRecorder recorder = load.recorder();
     try (load) {
       Await.until("transactions", () -> recorder.transactions().size(), n -> n >= TRANSACTIONS);
       Await.until("increments", () -> recorder.increments().size(), n -> n >= INCREMENTS);
-}
+    }
     Contention.awaitAppliedEverywhere(cluster);
     planted.disarm();
     Findings findings = new Findings();

@@ -1,10 +1,8 @@
 package io.quorate.system.fault.planted;
 
-import static io.quorate.system.harness.Await.PATIENCE;
 
 import io.quorate.system.checker.watch.WatchJudge;
 import io.quorate.system.fault.planted.agent.Plant;
-import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.workload.LoadKeys;
@@ -20,7 +18,6 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 
@@ -48,11 +45,13 @@ final class WatchedLoad implements Scenario {
   }
 
   @Override
-  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random) throws Exception {
+  public Findings run(PlantedCluster planted, String run, Set<Plant> bugs, Random random)
+      throws Exception {
     DevCluster cluster = planted.cluster();
     LoadKeys keys = LoadKeys.of(cluster, run, 1);
     planted.arm(bugs);
-    List<SignedInGateway> endpoints = List.of(new SignedInGateway(cluster.url(), cluster.session()));
+    List<SignedInGateway> endpoints =
+        List.of(new SignedInGateway(cluster.url(), cluster.session()));
     Findings findings = new Findings();
     long seed = random.nextLong();
     try (WatchLoad watchers = new WatchLoad(endpoints, keys, seed)) {

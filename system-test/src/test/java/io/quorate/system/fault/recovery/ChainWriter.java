@@ -3,7 +3,6 @@ package io.quorate.system.fault.recovery;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.system.fault.recovery.RecoveryJudge.Success;
 import io.quorate.system.harness.Await;
-import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
 import java.io.IOException;
 import java.util.Random;

@@ -165,9 +165,14 @@ final class RecoveryCluster implements AutoCloseable {
 
   /** Waits until each group has a leader, and each node has all that the groups have committed. */
   void awaitReplicated() throws InterruptedException {
-    // The gateway caches the status of the groups. The round after the current one starts after now.
+    // The gateway caches the status of the groups. The round after the current one starts after
+    // now.
     String current = statusTime();
-    Await.until("a new status round", JudgedGateway.PATIENCE, this::statusTime, time -> !time.equals(current));
+    Await.until(
+        "a new status round",
+        JudgedGateway.PATIENCE,
+        this::statusTime,
+        time -> !time.equals(current));
     Map<String, Long> committed = new HashMap<>();
     Await.until(
         "all replicas have caught up",

@@ -1,10 +1,10 @@
 package io.quorate.system.harness.http;
 
-import java.util.Arrays;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * Signs in with a password and renews the token well before it ends, so that a long run does not
@@ -63,7 +63,8 @@ public final class Session {
    *
    * @throws NotSentException also if the sign-in failed
    */
-  public Response send(HttpConnection connection, String method, String target, byte[] body, String... headers)
+  public Response send(
+      HttpConnection connection, String method, String target, byte[] body, String... headers)
       throws IOException {
     String authorization;
     try {

@@ -46,7 +46,11 @@ public final class ExpiryLoad implements AutoCloseable {
           TIMEOUT_MS,
           () ->
               new RecordedClient(
-                  client, endpoint.gateway(), endpoint.session(), recorder.operations(), TIMEOUT_MS),
+                  client,
+                  endpoint.gateway(),
+                  endpoint.session(),
+                  recorder.operations(),
+                  TIMEOUT_MS),
           http -> slowly(() -> next(http, client, random)),
           RecordedClient::close);
     }
@@ -112,7 +116,11 @@ public final class ExpiryLoad implements AutoCloseable {
     ExpiryTimes ends = recorder.ends();
     try (RecordedClient reader =
         new RecordedClient(
-            FINAL_READER, endpoint.gateway(), endpoint.session(), recorder.operations(), TIMEOUT_MS)) {
+            FINAL_READER,
+            endpoint.gateway(),
+            endpoint.session(),
+            recorder.operations(),
+            TIMEOUT_MS)) {
       for (String key : recorder.keys()) {
         Await.until("the end of " + key, PATIENCE, () -> notEnded(ends, reader, key));
       }

@@ -10,7 +10,8 @@ import java.util.concurrent.TimeUnit;
  * @param goneNanos when an answer came that says that it is gone in all groups, or {@link
  *     ExpiryTimes#NEVER}
  */
-public record LeaseLifetime(String id, long ttlMs, long keptNanos, long revokedNanos, long goneNanos) {
+public record LeaseLifetime(
+    String id, long ttlMs, long keptNanos, long revokedNanos, long goneNanos) {
   public static LeaseLifetime granted(String id, long ttlMs, long calledNanos) {
     return new LeaseLifetime(id, ttlMs, calledNanos, ExpiryTimes.NEVER, ExpiryTimes.NEVER);
   }

@@ -41,7 +41,12 @@ final class LeaseOwner implements AutoCloseable {
   private long plannedEndNanos;
   private int sequence;
 
-  LeaseOwner(int id, List<SignedInGateway> endpoints, LoadKeys keys, ExpiryRecorder recorder, Random random) {
+  LeaseOwner(
+      int id,
+      List<SignedInGateway> endpoints,
+      LoadKeys keys,
+      ExpiryRecorder recorder,
+      Random random) {
     this.id = id;
     this.keys = keys;
     this.recorder = recorder;
@@ -49,7 +54,8 @@ final class LeaseOwner implements AutoCloseable {
     this.endpoint = endpoints.get(id % endpoints.size());
     this.once = new IdempotentClient(id, endpoints, random);
     this.http =
-        new RecordedClient(id, endpoint.gateway(), endpoint.session(), recorder.operations(), TIMEOUT_MS);
+        new RecordedClient(
+            id, endpoint.gateway(), endpoint.session(), recorder.operations(), TIMEOUT_MS);
     this.keeping = new HttpConnection(endpoint.gateway(), TIMEOUT_MS);
   }
 

@@ -2,7 +2,6 @@ package io.quorate.system.workload.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.system.harness.http.HttpConnection;
-import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.NotSentException;
 import io.quorate.system.harness.http.Response;
 import io.quorate.system.harness.http.Session;
@@ -24,7 +23,6 @@ import java.util.List;
  * <p>For one thread.
  */
 public final class RecordedClient implements AutoCloseable {
-  
 
   private final int id;
   private final HttpConnection connection;
@@ -69,7 +67,15 @@ public final class RecordedClient implements AutoCloseable {
     long called = System.nanoTime();
     List<Result> results;
     try {
-      results = results(requests, send("POST", "/v1/batch", BatchCodec.body(requests), "Content-Type", "application/json"));
+      results =
+          results(
+              requests,
+              send(
+                  "POST",
+                  "/v1/batch",
+                  BatchCodec.body(requests),
+                  "Content-Type",
+                  "application/json"));
     } catch (NotSentException e) {
       results = all(requests, new Result.NotApplied(e.toString()));
     } catch (IOException e) {
@@ -119,13 +125,13 @@ public final class RecordedClient implements AutoCloseable {
    */
   public boolean scan(String prefix, String group) {
     if (!isSignedIn()) {
-return false;
-}
-try {
-long called = System.nanoTime();
+      return false;
+    }
+    try {
+      long called = System.nanoTime();
       String target = "/v1/kv?limit=1000&prefix=" + Targets.percentEncode(prefix);
       Response answer = send("GET", target, "");
-long returned = System.nanoTime();
+      long returned = System.nanoTime();
       if (answer.status() != 200) {
         Result unused = result(new Action.Read(), answer);
         return false;
@@ -168,7 +174,8 @@ long returned = System.nanoTime();
     return send("PUT", target, ((Action.Put) action).value());
   }
 
-  private Response send(String method, String target, String body, String... headers) throws IOException {
+  private Response send(String method, String target, String body, String... headers)
+      throws IOException {
     return session.send(connection, method, target, body.getBytes(StandardCharsets.UTF_8), headers);
   }
 
@@ -195,9 +202,7 @@ long returned = System.nanoTime();
         }
         yield new Result.Absent();
       }
-      case 412 ->
-          new Result.ConditionFailed(
-              answer.json().required("current_revision").asLong());
+      case 412 -> new Result.ConditionFailed(answer.json().required("current_revision").asLong());
       case 401, 429, 503 -> new Result.NotApplied(answer.toString());
       case 500, 504 -> new Result.Unknown(answer.toString());
       default -> throw new IllegalStateException(action + " answered " + answer);

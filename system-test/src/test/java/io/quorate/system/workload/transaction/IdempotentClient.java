@@ -91,13 +91,13 @@ public final class IdempotentClient implements AutoCloseable {
     if (random.nextInt(GIVEN_UP_ONE_IN) == 0) {
       startAgain(GIVEN_UP_MS);
     }
-    List<String> headers =
-        new ArrayList<>(List.of("Idempotency-Key", idempotencyKey));
+    List<String> headers = new ArrayList<>(List.of("Idempotency-Key", idempotencyKey));
     if (body.length > 0) {
       headers.addAll(List.of("Content-Type", "application/json"));
     }
     try {
-      Response answer = endpoint.session().send(connection, method, target, body, headers.toArray(String[]::new));
+      Response answer =
+          endpoint.session().send(connection, method, target, body, headers.toArray(String[]::new));
       return switch (answer.status()) {
         case 200, 201, 204, 404 -> new Attempt(answer, "");
         case 401, 429, 500, 503, 504 -> new Attempt(null, "answered " + answer.status());

@@ -76,7 +76,8 @@ final class TransactionClient implements AutoCloseable {
   boolean increment(String key) {
     Reply reply = send(Targets.kv(key) + "?op=increment", NONE);
     Long value = reply.answer() == null ? null : Long.valueOf(reply.answer().text());
-    recorder.add(new Increment(id, key, reply.calledNanos(), System.nanoTime(), reply.fate(), value));
+    recorder.add(
+        new Increment(id, key, reply.calledNanos(), System.nanoTime(), reply.fate(), value));
     return reply.fate() != Completion.ABORTED;
   }
 

@@ -2,7 +2,6 @@ package io.quorate.system.workload.watch;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.system.harness.http.HttpConnection;
-import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
 import io.quorate.system.harness.http.Targets;
 import io.quorate.system.workload.RegisterLoad.SignedInGateway;
@@ -31,25 +30,25 @@ record Resync(Map<String, Long> revisions, Map<String, Put> rows) {
     String first = "/v1/kv?limit=10000&prefix=" + Targets.percentEncode(prefix);
     String token = "";
     try (HttpConnection connection = new HttpConnection(endpoint.gateway(), timeoutMs)) {
-    do {
-      String target = first + (token.isEmpty() ? "" : "&page_token=" + token);
-      Response answer = endpoint.session().send(connection, "GET", target, NONE);
-      if (answer.status() != 200) {
-        throw new IOException(target + " answered " + answer);
-      }
-      JsonNode page = answer.json();
-      page.required("revisions")
-          .fields()
-          .forEachRemaining(group -> revisions.put(group.getKey(), group.getValue().asLong()));
-      for (JsonNode item : page.required("items")) {
-        String key = item.required("key").textValue();
-        if (scope.covers(key)) {
-          rows.put(key, WatchEvent.put(item));
+      do {
+        String target = first + (token.isEmpty() ? "" : "&page_token=" + token);
+        Response answer = endpoint.session().send(connection, "GET", target, NONE);
+        if (answer.status() != 200) {
+          throw new IOException(target + " answered " + answer);
         }
-      }
-      token = page.path("next_page_token").asText("");
-    } while (!token.isEmpty());
-}
+        JsonNode page = answer.json();
+        page.required("revisions")
+            .fields()
+            .forEachRemaining(group -> revisions.put(group.getKey(), group.getValue().asLong()));
+        for (JsonNode item : page.required("items")) {
+          String key = item.required("key").textValue();
+          if (scope.covers(key)) {
+            rows.put(key, WatchEvent.put(item));
+          }
+        }
+        token = page.path("next_page_token").asText("");
+      } while (!token.isEmpty());
+    }
     return new Resync(revisions, rows);
   }
 }

@@ -55,7 +55,12 @@ final class WatchClient implements AutoCloseable {
    *
    * @param rereads the prefix of the keys that it reads when history is gone
    */
-  WatchClient(WatchRecorder log, Manner manner, String rereads, List<SignedInGateway> endpoints, Random random) {
+  WatchClient(
+      WatchRecorder log,
+      Manner manner,
+      String rereads,
+      List<SignedInGateway> endpoints,
+      Random random) {
     this.log = log;
     this.manner = manner;
     this.rereads = rereads;

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 
 /**
@@ -36,7 +35,8 @@ public final class WatchLoad implements AutoCloseable {
   private volatile boolean inHurry;
 
   /** Starts them; returns when all have begun, so that nothing that is written later escapes. */
-  public WatchLoad(List<SignedInGateway> endpoints, LoadKeys keys, long seed) throws InterruptedException {
+  public WatchLoad(List<SignedInGateway> endpoints, LoadKeys keys, long seed)
+      throws InterruptedException {
     this.endpoints = endpoints;
     this.keys = keys;
     Random random = new Random(seed * 41);
@@ -94,7 +94,8 @@ public final class WatchLoad implements AutoCloseable {
     Map<String, String> marks = new HashMap<>();
     SignedInGateway endpoint = endpoints.get(0);
     try (RecordedClient marker =
-        new RecordedClient(MARKING_CLIENT, endpoint.gateway(), endpoint.session(), recorder, TIMEOUT_MS)) {
+        new RecordedClient(
+            MARKING_CLIENT, endpoint.gateway(), endpoint.session(), recorder, TIMEOUT_MS)) {
       for (String tag : keys.tags()) {
         String key = keys.register(tag, 0);
         marks.put(key, mark(marker, key));
@@ -106,11 +107,13 @@ public final class WatchLoad implements AutoCloseable {
 
   private static String mark(RecordedClient marker, String key) throws InterruptedException {
     String[] value = new String[1];
-    Await.until("the last write of " + key,
+    Await.until(
+        "the last write of " + key,
         () -> {
           value[0] = "last-" + System.nanoTime();
           return marker.perform(key, new Action.Put(value[0])).result();
-}, Result.Written.class::isInstance);
+        },
+        Result.Written.class::isInstance);
     return value[0];
   }
 

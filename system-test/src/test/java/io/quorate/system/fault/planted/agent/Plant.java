@@ -78,7 +78,8 @@ public enum Plant {
       Server.NODE,
       new Graft("io.quorate.proto.op.ChangeFilter", "wants", 1, ExpiryBugs.EndNotTold.class)),
   /** A new leader takes the group's time from a clock that is ahead. */
-  CLOCK_AHEAD(Server.NODE, new Graft("group.GroupClock", "started", 2, ExpiryBugs.ClockAhead.class)),
+  CLOCK_AHEAD(
+      Server.NODE, new Graft("group.GroupClock", "started", 2, ExpiryBugs.ClockAhead.class)),
   /** A revocation is acknowledged, and one of the lease's keys stays. */
   KEY_LEFT_BEHIND(
       Server.NODE,
