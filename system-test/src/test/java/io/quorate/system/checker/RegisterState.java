@@ -115,7 +115,7 @@ record RegisterState(@Nullable String value, long revision, long floor) {
     return new RegisterState(written, UNKNOWN_REVISION, floor);
   }
 
-  /** The same with the current revision told by a refused condition. */
+  /** This state with the revision that a failed condition has revealed. */
   private @Nullable RegisterState withCurrent(long told) {
     if (value == null || told == 0) {
       return value == null && told == 0 ? this : null;

@@ -18,7 +18,7 @@ import java.util.function.Function;
  */
 public final class RevisionOrder {
 
-  /** Something that a client was told a revision by. */
+  /** An operation or a scan whose response contained a revision. */
   private record Told(
       Object what, boolean isWrite, long calledNanos, long returnedNanos, long revision) {}
 

@@ -9,6 +9,6 @@ public sealed interface Verdict {
 
   record Violation(String key, String explanation) implements Verdict {}
 
-  /** The search was given up at its bound. */
+  /** The search reached its bound without a result. */
   record Unknown(String key, String explanation) implements Verdict {}
 }

@@ -31,8 +31,8 @@ final class StretchJudge {
   /**
    * Judges everything; what is wrong is in the tally.
    *
-   * @param givenUp by group the history that was given up
-   * @return what was judged, in words
+   * @param givenUp by group, the revision up to which history was compacted
+   * @return a summary of what was checked
    */
   String judge(WatchJudge.Histories histories, WatchLoad watchers, Map<String, Long> givenUp)
       throws IOException, InterruptedException {

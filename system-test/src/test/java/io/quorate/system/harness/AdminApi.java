@@ -180,7 +180,7 @@ public final class AdminApi {
     return answer.json();
   }
 
-  /** Sends JSON as it is told; whatever is answered. */
+  /** Sends a JSON body, and returns the response whatever its status. */
   public Response send(String method, String target, String body) throws IOException {
     try (HttpConnection connection = new HttpConnection(gateway, TIMEOUT_MS)) {
       return connection.send(

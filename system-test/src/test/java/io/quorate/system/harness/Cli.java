@@ -45,7 +45,7 @@ public record Cli(DevCluster cluster, Session session) {
     return runInProcess(environment(), new byte[0], List.of(arguments));
   }
 
-  /** For whoever starts it in another way, with {@link #environment()}. */
+  /** The command line, for a caller that starts it with {@link #environment()}. */
   public List<String> command(String... arguments) {
     return cluster.distribution().command(arguments);
   }

@@ -38,7 +38,7 @@ public final class KvApi implements AutoCloseable {
     this.session = session;
   }
 
-  /** Sends as it is told, with the token. */
+  /** Sends any request with the session's token. */
   public Response send(String method, String target, byte[] body, String... headers)
       throws IOException {
     return session.send(connection, method, target, body, headers);

@@ -2,13 +2,13 @@ package io.quorate.system.simulation;
 
 /** The invariants of every run. A failed run prints the name of the one that it violated. */
 enum Invariant {
-  /** Every key's history has an order that explains what all clients were told. */
+  /** The history of every key is linearizable. */
   LINEARIZABLE("Linearizable"),
-  /** What a client was told is written is in the log, with the revision it was told, and stays. */
+  /** An acknowledged write is in the log with its reported revision, and stays there. */
   NOTHING_ACKNOWLEDGED_IS_LOST("NothingAcknowledgedIsLost"),
   /** A write takes effect once or not at all, whatever became of its answer. */
   NOTHING_IS_APPLIED_TWICE("NothingIsAppliedTwice"),
-  /** What a client was told is refused never takes effect. */
+  /** A rejected write never takes effect. */
   OUTCOME_UNKNOWN_IS_HONEST("OutcomeUnknownIsHonest"),
   /** An operation routed by an older table than its shard's ownership changes and reads nothing. */
   STALE_EPOCH_NEVER_APPLIED("StaleEpochNeverApplied"),
@@ -20,7 +20,7 @@ enum Invariant {
   REVISIONS_ARE_MONOTONIC("RevisionsAreMonotonic"),
   /** All rows of a scan, over all its pages, are of one revision per group, and all are there. */
   SCAN_IS_ONE_REVISION("ScanIsOneRevision"),
-  /** A watcher is told every change that the log has of its keys, once, whole and in order. */
+  /** A watcher receives every logged change of its keys once, complete and in order. */
   WATCHES_TELL_THE_LOG("WatchesTellTheLog"),
   /** The time in the state grows, whatever leaders' clocks do, and is the same on all replicas. */
   STAMPED_TIME_NEVER_GOES_BACK("StampedTimeNeverGoesBack"),

@@ -44,7 +44,7 @@ final class LeaderState {
     this.raft = raft;
     this.term = disk.term;
     this.firstOwnIndex = disk.lastIndex() + 1;
-    // Some hold on to an office that they have lost for longer than others take to elect anew.
+    // Some deposed leaders keep acting for longer than the next election takes.
     this.patienceNanos =
         SimulatedRaft.ELECTION_NANOS * site.world().between(1, site.world().chance(300) ? 8 : 2);
     for (String id : site.peers()) {

@@ -17,7 +17,7 @@ final class RevisionFloors {
     return floors.getOrDefault(place, 0L);
   }
 
-  /** A linearizable call that began at a floor was told a revision of its shard. */
+  /** Records the revision that a linearizable call returned, which must reach its floor. */
   void told(Place place, long floor, long revision) {
     world.require(
         revision >= floor,

@@ -75,7 +75,7 @@ final class ShardKeeper {
     }
   }
 
-  /** Begins a move, if none is under way and the shard was not moved before. */
+  /** Starts a move, unless one is in progress or the shard has moved before. */
   void move(Place place) {
     String from = cluster.catalog().route(place).groupId();
     if (mayBegin(place, from) && moved.add(place)) {

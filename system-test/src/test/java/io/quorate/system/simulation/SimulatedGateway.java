@@ -93,7 +93,7 @@ final class SimulatedGateway implements CurrentRouting {
     return watches;
   }
 
-  /** Whoever waits for this gateway is told when it ends. */
+  /** Registers a pending call, which is notified when this gateway dies. */
   void waits(Runnable lost) {
     callers.add(lost);
   }

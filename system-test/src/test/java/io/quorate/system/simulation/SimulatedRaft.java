@@ -162,7 +162,7 @@ final class SimulatedRaft implements RaftReplica {
     }
   }
 
-  /** Becomes a follower of whoever leads the present term. */
+  /** Becomes a follower of the current term's leader. */
   private void follow(@Nullable String newLeader, String why) {
     verifiedIndex = newLeader == null ? 0 : verifiedIndex;
     leader = newLeader;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedStream implements WatchSink {
   private static final int MOST_UNREAD = 3;
 
-  /** Who reads it. */
+  /** The client's end of the stream. */
   interface Reader {
     void begun(Positions at);
 
@@ -106,7 +106,7 @@ final class SimulatedStream implements WatchSink {
     }
   }
 
-  /** The client goes; its gateway is told later. */
+  /** Disconnects the client. The gateway notices that later. */
   void close() {
     isClosed = true;
     gateway.after(

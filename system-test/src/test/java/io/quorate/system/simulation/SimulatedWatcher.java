@@ -50,7 +50,7 @@ final class SimulatedWatcher implements SimulatedStream.Reader {
   private @Nullable SimulatedStream stream;
   private boolean isPatient;
 
-  /** What was told without a gap, from a position on. */
+  /** The events that were received without a gap, starting at a position. */
   static final class Span {
     private final Map<String, Long> start;
     private final List<WatchPage.Transaction> told = new ArrayList<>();
@@ -255,7 +255,7 @@ final class SimulatedWatcher implements SimulatedStream.Reader {
     }
   }
 
-  /** Whether it was told of everything that there is to tell. */
+  /** Whether the watcher has received all events so far. */
   boolean isAtEnd() {
     Span present = span;
     return present != null && stream != null && WatchChecks.isWhole(cluster, keeper, this, present);

@@ -26,7 +26,7 @@ final class Trace {
   /**
    * An empty trace.
    *
-   * @param listener gets every step in words; null for none
+   * @param listener receives a description of every step; may be null
    */
   Trace(@Nullable Consumer<String> listener) {
     this.listener = listener;

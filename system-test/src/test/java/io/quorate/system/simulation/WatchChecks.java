@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class WatchChecks {
   private WatchChecks() {}
 
-  /** A key's change as the log has it, and what it told of before. */
+  /** A key's change according to the log, with its previous value. */
   private record Fact(Row row, @Nullable Row before) {}
 
   static void of(World world, Cluster cluster, ShardKeeper keeper, SimulatedWatcher watcher) {
@@ -44,7 +44,7 @@ final class WatchChecks {
     }
   }
 
-  /** Whether nothing of the logs comes after what was told. */
+  /** Whether the logs have no change after the last delivered one. */
   static boolean isWhole(
       Cluster cluster, ShardKeeper keeper, SimulatedWatcher watcher, SimulatedWatcher.Span span) {
     return span.end().entrySet().stream()

@@ -62,7 +62,7 @@ final class OperationChooser {
     return done.result() instanceof Result.NotApplied;
   }
 
-  /** Distinct keys: what the server does with one key twice is told by no result. */
+  /** Uses distinct keys, because the results do not show the order of two uses of one key. */
   private List<Request> batch() {
     List<Request> batch = new ArrayList<>();
     while (batch.size() < BATCH) {

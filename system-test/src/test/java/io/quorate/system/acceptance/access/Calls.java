@@ -101,7 +101,7 @@ final class Calls implements AutoCloseable {
     }
   }
 
-  /** The same, for whoever reads the answer himself and closes it. */
+  /** Like the other overload, but the caller reads and closes the response. */
   HttpResponse<InputStream> open(
       String method, String target, @Nullable String authorization, String body, String... headers)
       throws IOException {

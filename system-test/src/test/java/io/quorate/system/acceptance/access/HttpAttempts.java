@@ -138,7 +138,7 @@ final class HttpAttempts {
     return expect(404, method, "/v1/leases/" + victim.lease(random));
   }
 
-  /** It is free here, whoever holds the one of the same name. */
+  /** The lock is free in this tenant, although another one holds a lock of the same name. */
   private void lock(SplittableRandom random) {
     String path = "/v1/locks/" + victim.lock(random);
     String lease = Json.parse(expect(200, "POST", path + "?ttl=1m")).required("lease").asText();

@@ -70,7 +70,7 @@ final class Operations {
 
   /** What an answer says of the caller's right. */
   enum Kind {
-    /** Done, or refused for what it asks and not for who does. */
+    /** Whether the request passed authorization, even if it then failed. */
     ALLOWED,
     FORBIDDEN,
     UNAUTHENTICATED,

@@ -96,7 +96,7 @@ final class TwoTenants implements AutoCloseable {
         });
   }
 
-  /** Somebody signs in and out again; who may have kept the token must be refused. */
+  /** Signs in and out again. The token must be rejected afterwards. */
   private String endedSession(String address) {
     String sessionId = "an-ended-session";
     IdentityChange.Builder change = IdentityChange.newBuilder().setTenant(DEFAULT.name());

@@ -99,7 +99,7 @@ final class HistoryIT {
     assertThat(at(present).text()).isEqualTo("three");
   }
 
-  /** Who deletes the wrong prefix gets it back without a backup. */
+  /** A revert restores changed and deleted keys without a backup. */
   @Test
   void deletedKeysAreRestored() throws Exception {
     http.put(prefix + "a", "one");

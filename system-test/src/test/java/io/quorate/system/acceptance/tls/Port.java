@@ -69,7 +69,7 @@ record Port(int number) {
     }
   }
 
-  /** Who signed the certificate that it shows. */
+  /** The issuer of the port's certificate. */
   String issuer(SSLContext client) throws IOException {
     try (SSLSocket socket = secure(client)) {
       return ((X509Certificate) socket.getSession().getPeerCertificates()[0])

@@ -3,7 +3,7 @@ package io.quorate.system.checker.transaction;
 /**
  * A violation of strict serializability, with its explanation.
  *
- * @param explanation for people: who read or wrote what, step by step
+ * @param explanation the reads and writes that form the anomaly, step by step
  */
 public record Anomaly(Kind kind, String explanation) {
 

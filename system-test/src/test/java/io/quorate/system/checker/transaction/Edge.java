@@ -3,7 +3,7 @@ package io.quorate.system.checker.transaction;
 /**
  * One node comes before another in every serial order that explains the history.
  *
- * @param why in words; empty for edges to and from nodes that are no transactions
+ * @param why the reason; empty for edges to and from points in time
  */
 record Edge(int from, int to, Kind kind, String why) {
 

@@ -156,7 +156,7 @@ final class Observations {
     return require(orders.get(key));
   }
 
-  /** Who read a key or appended to it, whatever became of that. */
+  /** The transactions that read a key or appended to it, whatever their outcome. */
   List<Transaction> users(String key) {
     return users.getOrDefault(key, List.of());
   }

@@ -25,7 +25,7 @@ final class GapChecker {
    * Every contradiction.
    *
    * @param prefix of the load's keys
-   * @param givenUp by group the highest revision below which history was asked to be given up
+   * @param givenUp by group, the highest revision for which a compaction was requested
    */
   static List<String> contradictions(
       WatchHistory told, MergedHistory history, String prefix, Map<String, Long> givenUp) {

@@ -25,7 +25,7 @@ public final class MergedHistory {
   private final List<String> contradictions = new ArrayList<>();
 
   /**
-   * Puts together what they were told.
+   * Merges the watchers' events.
    *
    * @param groupOf the group of a key
    */
@@ -34,7 +34,7 @@ public final class MergedHistory {
     watchers.forEach(this::judgeWhole);
   }
 
-  /** Where they disagree, and what was not told to all. */
+  /** The events on which watchers disagree, or which some of them have missed. */
   public List<String> contradictions() {
     return List.copyOf(contradictions);
   }
@@ -106,13 +106,13 @@ public final class MergedHistory {
     }
   }
 
-  /** What a revision of a group made of a key; null when nobody was told of it. */
+  /** A key's state after a revision of a group; null if no watcher received it. */
   @Nullable State at(String group, long revision, String key) {
     Map<Long, Map<String, State>> history = byGroup.getOrDefault(group, new TreeMap<>());
     return history.getOrDefault(revision, Map.of()).get(key);
   }
 
-  /** When it was first told of a revision of a group, by nanoTime. */
+  /** When a revision of a group first reached a watcher, by nanoTime. */
   long toldNanos(String group, long revision) {
     return firstToldNanos.getOrDefault(group, Map.of()).getOrDefault(revision, Long.MAX_VALUE);
   }

@@ -84,7 +84,7 @@ public final class StreamChecker {
     }
   }
 
-  /** From what a key was, as it was told; null when it was absent. */
+  /** Checks a change against the key's last delivered state, which is null if it was absent. */
   private static void judgeStep(
       WatchScope scope, @Nullable Put before, KeyChange change, List<String> found) {
     if (change.state() instanceof Put put) {

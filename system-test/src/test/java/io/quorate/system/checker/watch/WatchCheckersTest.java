@@ -58,7 +58,7 @@ final class WatchCheckersTest {
     return new WatchHistory.Span(Map.of("g1", start), Map.of(), shown, null);
   }
 
-  /** As it is told to those who did not ask for what was before. */
+  /** The events as a watcher without previous values receives them. */
   private static WatchHistory toAll(WatchEvent... events) {
     return told(ALL, Arrays.stream(events).map(WatchCheckersTest::bare).toArray(WatchEvent[]::new));
   }
@@ -201,7 +201,7 @@ final class WatchCheckersTest {
         "others were told");
   }
 
-  /** Was told up to a revision, then that history is gone up to another, and read some rows. */
+  /** A watcher that received events up to a revision, hit a compaction, and read some rows. */
   private static WatchHistory away(
       long end, long compactRevision, long start, Map<String, Put> base, WatchEvent... later) {
     WatchHistory.Gap gap = new WatchHistory.Gap(Map.of("g1", end), "g1", compactRevision);
@@ -234,7 +234,7 @@ final class WatchCheckersTest {
     isFound(
         judge(whole, away(11, 12, 12, Map.of("k/a", A2, "k/b", B1), bare(THIRD), last)),
         "k/b is Put[");
-    // What was read is told again.
+    // A change that the watcher has already read is delivered again.
     isFound(
         judge(whole, away(11, 12, 13, Map.of("k/a", A2, "k/b", B1), bare(THIRD), last)),
         "told after revision 13");
@@ -250,7 +250,7 @@ final class WatchCheckersTest {
     isFound(judge(whole, away(11, 14, 13, base, last)), "more history is gone");
   }
 
-  /** The delete at revision 14, which was told at 50. */
+  /** The delete at revision 14, which was delivered at time 50. */
   private static List<String> judgeEnd(long earliestNanos, Operation... more) {
     List<Operation> writes = new ArrayList<>(WRITES.subList(0, 3));
     writes.addAll(List.of(more));

@@ -14,7 +14,7 @@ import java.util.Map;
 public final class WatchJudge {
   private static final int MOST_SHOWN = 20;
 
-  /** What clients were told of all that they did while the watchers ran. */
+  /** The histories of the workloads that ran during the watches. */
   public record Histories(Recorder load, TransactionRecorder transactions, ExpiryRecorder endings) {
 
     /** How many requests had an answer that tells their effect; for rates. */

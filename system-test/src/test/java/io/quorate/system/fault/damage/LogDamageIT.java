@@ -175,7 +175,7 @@ final class LogDamageIT {
     List<AdminApi.Finding> findings =
         scope == Scope.WHOLE_NODE ? victim.awaitReplaced(what) : victim.awaitFindings(what);
     System.out.println("damage: " + findings);
-    // The others serve on, and those who were refused do not follow.
+    // The other nodes keep serving, and the rejected replicas do not follow.
     rows.writeOneByOne(40);
     rows.verify(what);
     List<String> takingPart = new ArrayList<>();

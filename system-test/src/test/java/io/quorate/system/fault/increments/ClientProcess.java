@@ -58,7 +58,7 @@ final class ClientProcess implements AutoCloseable {
     return directory.resolve("client-" + number + ".log");
   }
 
-  /** What it has done up to now; fails when it has ended without being told to. */
+  /** Its progress so far. Fails if the process has exited unexpectedly. */
   JournalEntries entries() throws IOException {
     if (!process.isAlive()) {
       throw new AssertionError("client " + number + " has ended: " + Files.readString(log()));

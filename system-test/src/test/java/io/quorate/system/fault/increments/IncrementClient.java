@@ -78,7 +78,7 @@ public final class IncrementClient {
     for (int i = 0; i < threads; i++) {
       int number = i;
       Thread thread = new Thread(() -> work(number, new Random(seed + number)), "client-" + i);
-      // What one of them met is told by the end of the process, at once.
+      // A failure in any thread ends the process at once.
       thread.setUncaughtExceptionHandler(
           (failed, e) -> {
             e.printStackTrace();

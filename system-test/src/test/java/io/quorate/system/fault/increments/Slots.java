@@ -72,7 +72,7 @@ final class Slots {
     return answered;
   }
 
-  /** Kills, unless a client should first have something under way. */
+  /** Kills the target, unless a client must first have a request in flight. */
   private boolean strikes(Kill kill, boolean isOver) throws Exception {
     if (kill instanceof Kill.OfServer server) {
       Fault fault = server.kind().in(context);

@@ -3,7 +3,7 @@ package io.quorate.system.fault.inject;
 /** A fault that lasts from {@link #inject} to {@link #heal}. Used once, by one thread. */
 public interface Fault {
 
-  /** Brings it about; returns what was done to whom, in words. */
+  /** Injects the fault, and returns a description of it and of its target. */
   String inject() throws Exception;
 
   /**

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
 
-/** Every kind of fault, with its name in reports, its medium, and how long it lasts. */
+/** Every kind of fault, with its name in reports, its medium, and its duration. */
 public enum FaultKind {
   KILL_FOLLOWER(
       "Crash of a follower",
@@ -31,7 +31,8 @@ public enum FaultKind {
       Medium.PROCESS,
       0,
       1_000,
-      context -> new Kill(context, () -> context.takeNodes(context.cluster().nodeIds().size()), false)),
+      context ->
+          new Kill(context, () -> context.takeNodes(context.cluster().nodeIds().size()), false)),
   KILL_GATEWAY(
       "Crash of a gateway",
       Medium.PROCESS,

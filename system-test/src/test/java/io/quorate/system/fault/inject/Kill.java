@@ -7,7 +7,7 @@ import java.util.List;
 /** SIGKILL, all victims at once; healing starts them again. */
 final class Kill implements Fault {
 
-  /** Chooses who dies. */
+  /** Chooses the processes to kill. */
   interface Choice {
     List<String> victims() throws InterruptedException, NoVictimException;
   }
@@ -15,7 +15,7 @@ final class Kill implements Fault {
   private final FaultContext context;
   private final Choice choice;
 
-  /** Whether the machine is gone too: nobody is told, ports do not refuse. */
+  /** Whether the machine is lost too, so that packets are dropped instead of refused. */
   private final boolean isSilent;
 
   private List<String> victims = List.of();

@@ -27,7 +27,7 @@ final class MembershipFault implements Fault {
   /** With a second node killed beside a dead one, groups wait for its start to have a majority. */
   private static final Duration TIMEOUT_WITH_DEAD_NODE = Duration.ofSeconds(40);
 
-  /** What is done; returns it in words. */
+  /** A membership change, which returns its own description. */
   private interface Operation {
     String run(MembershipFault by) throws Exception;
   }

@@ -3,7 +3,7 @@ package io.quorate.system.fault.inject;
 /** SIGSTOP: a process stands still, as in a long collection or on a machine that is being moved. */
 final class Pause implements Fault {
 
-  /** Chooses who stands still. */
+  /** Chooses the process to pause. */
   interface Choice {
     String victim() throws InterruptedException, NoVictimException;
   }

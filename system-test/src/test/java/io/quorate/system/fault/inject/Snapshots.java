@@ -27,7 +27,7 @@ final class Snapshots implements Fault {
         try {
           admin.snapshot(group.groupId(), node);
         } catch (IOException e) {
-          // One is under way already, or another fault has hit the node.
+          // A snapshot is already in progress, or another fault has hit the node.
           refused++;
         }
       }

@@ -2,7 +2,7 @@ package io.quorate.system.fault.planted;
 
 /** The checks that can find a planted bug. */
 enum Detector {
-  /** {@code LinearizabilityChecker}, on what clients were told. */
+  /** {@code LinearizabilityChecker}, on the clients' history. */
   LINEARIZABILITY,
   /** {@code TransactionChecker}, on lists that transactions appended to and read. */
   TRANSACTIONS,
@@ -10,7 +10,7 @@ enum Detector {
   COUNTERS,
   /** {@code ExpiryChecker}: keys end when they may and must, by themselves and with leases. */
   EXPIRY,
-  /** {@code WatchJudge}: what watchers were told against what was written. */
+  /** {@code WatchJudge}: the watchers' events match the writes. */
   WATCHES,
   /** {@code FinalReads}: what is stored in the end against what was acknowledged. */
   FINAL_READS,

@@ -21,7 +21,7 @@ final class Findings {
     violations.computeIfAbsent(judge, j -> new ArrayList<>()).add(violation);
   }
 
-  /** Only a violation counts: a search that was given up proves nothing and fails the test. */
+  /** Only a violation counts. An undecided search proves nothing, and fails the test. */
   void judgeOrder(Collection<Operation> history) {
     for (Verdict verdict : new LinearizabilityChecker().failures(history)) {
       add(Detector.LINEARIZABILITY, decided(verdict));

@@ -74,7 +74,7 @@ final class PlantedCluster implements AutoCloseable {
 
   /**
    * Arms exactly these, in all processes that they are for; returns when all that run have said so.
-   * Who does not run will be armed from its start on.
+   * A process that is not running is armed when it starts.
    */
   void arm(Collection<Plant> plants) throws IOException, InterruptedException {
     for (ServerProcess process : cluster.processes()) {

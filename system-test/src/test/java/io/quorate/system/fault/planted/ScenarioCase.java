@@ -8,12 +8,12 @@ import java.util.Set;
 /**
  * A scenario with the bugs that it must expose.
  *
- * @param fault in words
+ * @param fault the name, by which {@code -Dplanted.only} selects it
  */
 record ScenarioCase(String fault, Scenario scenario, List<Proof> proofs) {
 
   /**
-   * A bug, and who must find it.
+   * A bug, and the detector that must find it.
    *
    * @param bugs more than one where a first mistake is caught by the servers unless a second one
    *     was made

@@ -1,6 +1,5 @@
 package io.quorate.system.fault.planted;
 
-
 import io.quorate.system.checker.watch.WatchJudge;
 import io.quorate.system.fault.planted.agent.Plant;
 import io.quorate.system.harness.DevCluster;
@@ -81,7 +80,7 @@ final class WatchedLoad implements Scenario {
     return findings;
   }
 
-  /** Returns what was given up of the history meanwhile. */
+  /** Returns, by group, the revision up to which history was compacted meanwhile. */
   private Map<String, Long> awaitOperations(
       DevCluster cluster, WatchLoad watchers, Recorder recorder, long seed)
       throws InterruptedException {

@@ -48,7 +48,7 @@ public final class HttpConnection implements AutoCloseable {
   }
 
   /**
-   * A connection with a small buffer, so that who reads slowly is noticed by the server.
+   * A connection with a small buffer, so that the server notices a slow reader.
    *
    * @param receiveBufferBytes 0 for what the system gives
    */

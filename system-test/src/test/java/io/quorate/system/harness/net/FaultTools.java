@@ -31,7 +31,7 @@ public final class FaultTools {
     Assumptions.abort(words);
   }
 
-  /** What is missing, in words. */
+  /** Describes what this machine lacks. */
   public static List<String> missing() throws IOException, InterruptedException {
     List<String> missing = new ArrayList<>();
     for (String command : COMMANDS) {

@@ -6,7 +6,7 @@ import java.util.Locale;
  * How the delay line treats packets. Jitter reorders them.
  *
  * @param delayMs of each packet
- * @param jitterMs on top, up to this much, anew for each packet
+ * @param jitterMs the maximum of an additional random delay for each packet
  * @param duplicatePercent of the packets come twice
  */
 public record Shape(int delayMs, int jitterMs, int duplicatePercent) {

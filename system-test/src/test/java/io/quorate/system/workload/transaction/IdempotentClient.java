@@ -51,7 +51,7 @@ public final class IdempotentClient implements AutoCloseable {
   /**
    * Runs one increment; fails when nobody answers it for a minute.
    *
-   * @param sendsAgain is told why, each time before it is sent again
+   * @param sendsAgain receives the reason before each retry
    * @return what the counter was after it
    */
   public long increment(String key, String idempotencyKey, Consumer<String> sendsAgain) {
@@ -63,7 +63,7 @@ public final class IdempotentClient implements AutoCloseable {
   /**
    * Sends a request; fails when nobody answers it for a minute.
    *
-   * @param sendsAgain is told why, each time before it is sent again
+   * @param sendsAgain receives the reason before each retry
    * @return what it was answered for good: that it was done, or that what it is about is not there
    */
   public Response send(

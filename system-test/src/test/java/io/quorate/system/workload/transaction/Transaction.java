@@ -11,7 +11,7 @@ import java.util.List;
 public record Transaction(
     int id, int client, List<Step> steps, long calledNanos, long returnedNanos, Completion fate) {
 
-  /** What the client was told. */
+  /** The outcome as the client saw it. */
   public enum Completion {
     COMMITTED,
     /** Certainly without effect. */

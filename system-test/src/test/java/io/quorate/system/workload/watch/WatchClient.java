@@ -72,7 +72,7 @@ final class WatchClient implements AutoCloseable {
   /**
    * Reads some events, or connects; false when that failed.
    *
-   * @param inHurry whoever is slow is not any more
+   * @param inHurry whether a slow watcher must now read at full speed
    */
   boolean next(boolean inHurry) {
     if (isStopped || (!inHurry && System.nanoTime() - awayUntilNanos < 0)) {

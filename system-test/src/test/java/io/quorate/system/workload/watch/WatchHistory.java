@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Everything that one watcher received.
  *
- * @param spans in order; more than one where a watcher was told that history was gone, read its
- *     keys anew, and went on from there
+ * @param spans in order; there are several if the watcher hit a compaction, read its keys again,
+ *     and resumed from there
  */
 public record WatchHistory(WatchScope scope, List<Span> spans) {
   public WatchHistory {
@@ -17,7 +17,7 @@ public record WatchHistory(WatchScope scope, List<Span> spans) {
   }
 
   /**
-   * What was told without a gap.
+   * Events that were received without a gap.
    *
    * @param start by group the revision after which it begins
    * @param base what was read at that, of the load's keys; nothing in a first span
@@ -35,8 +35,8 @@ public record WatchHistory(WatchScope scope, List<Span> spans) {
   /**
    * What came next was gone.
    *
-   * @param end by group how far it had been told
-   * @param group that had given up history
+   * @param end by group, the last position before the gap
+   * @param group the group whose history was compacted
    * @param compactRevision the lowest one from which that group can be resumed
    */
   public record Gap(Map<String, Long> end, String group, long compactRevision) {
@@ -50,7 +50,7 @@ public record WatchHistory(WatchScope scope, List<Span> spans) {
     return spans.stream().mapToInt(span -> span.events().size()).sum();
   }
 
-  /** How often it had to read anew. */
+  /** How often the watcher had to read its keys again. */
   public int gaps() {
     return spans.size() - 1;
   }

@@ -61,14 +61,14 @@ public final class WatchLoad implements AutoCloseable {
     WatchRecorder log = new WatchRecorder(scope);
     logs.add(log);
     Random random = new Random(seeds.nextLong());
-    // Who watches everything reads the load's keys only: nothing else is judged.
+    // The watcher of all keys reads only the load's keys, because no others are checked.
     String rereads = scope.keys().isEmpty() ? keys.run() : scope.keys();
     WatchClient watcher = new WatchClient(log, manner, rereads, endpoints, random);
     watchers.add(watcher);
     clients.start(TIMEOUT_MS, () -> watcher, client -> client.next(inHurry), WatchClient::close);
   }
 
-  /** By group how far the first one was told, who watches everything. */
+  /** By group, the position of the first watcher, which watches all keys. */
   Map<String, Long> toldOfEverything() {
     return logs.get(0).revisions();
   }
@@ -88,7 +88,7 @@ public final class WatchLoad implements AutoCloseable {
                 .map(log -> log.scope() + " not, after " + log.size() + " events"));
   }
 
-  /** Waits until each was told everything; nobody else may write these keys any more. */
+  /** Waits until each watcher has all events. No other client may still write these keys. */
   public List<WatchHistory> finish(Recorder recorder) throws InterruptedException {
     inHurry = true;
     Map<String, String> marks = new HashMap<>();

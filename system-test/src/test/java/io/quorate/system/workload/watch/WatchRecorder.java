@@ -27,12 +27,12 @@ final class WatchRecorder {
     return scope;
   }
 
-  /** What to resume by; empty before anything was told. */
+  /** The position to resume at; empty before the first event. */
   synchronized String position() {
     return position;
   }
 
-  /** By group how far it was told. */
+  /** By group, the position that the watcher has reached. */
   synchronized Map<String, Long> revisions() {
     return position.isEmpty() ? Map.of() : revisions(position);
   }
@@ -41,7 +41,7 @@ final class WatchRecorder {
     return !position.isEmpty();
   }
 
-  /** Whether history is gone that was not told, so that the keys are to be read. */
+  /** Whether undelivered history was compacted, so that the keys must be read again. */
   synchronized boolean mustReread() {
     return mustReread;
   }
@@ -71,7 +71,7 @@ final class WatchRecorder {
     mustReread = true;
   }
 
-  /** The keys were read anew, and what comes after that is to be told. */
+  /** Records that the keys were read again. The next events must follow that read. */
   synchronized void reread(Resync read) {
     start = read.revisions();
     base = read.rows();
@@ -85,7 +85,7 @@ final class WatchRecorder {
     mustReread = false;
   }
 
-  /** Whether the last that was told of a key is this value. */
+  /** Whether this is the last value that the watcher received for the key. */
   synchronized boolean isAt(String key, String value) {
     return !mustReread && latest.get(key) instanceof Put put && put.value().equals(value);
   }

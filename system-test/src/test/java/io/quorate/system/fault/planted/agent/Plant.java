@@ -67,13 +67,13 @@ public enum Plant {
       new Graft("mvcc.mapdb.MapDbStores", "deleteOthers", 2, StoreBugs.MarkerNotCleared.class),
       new Graft("mvcc.mapdb.CleanShutdownMarker", "verify", 1, StoreBugs.MarkerBelieved.class),
       new Graft("org.mapdb.DBMaker$Maker", "make", 0, StoreBugs.HeaderNotChecked.class)),
-  /** Who waits for changes at a leader is not told the first revision of the run that wakes it. */
+  /** A long poll at a leader misses the first revision of the batch that wakes it. */
   SKIPPED_REVISION(
       Server.NODE, new Graft("watch.Watches$Question", "look", 1, WatchBugs.SkippedRevision.class)),
-  /** Who asks for changes that are older than the history is told those that are there. */
+  /** A watch from a compacted revision gets the remaining changes instead of an error. */
   COMPACTION_HIDDEN(
       Server.NODE, new Graft("watch.ChangePages", "read", 4, WatchBugs.CompactionHidden.class)),
-  /** Keys that end are gone for readers, and nobody who watches is told. */
+  /** Expired keys are gone for readers, but watchers are not notified. */
   END_NOT_TOLD(
       Server.NODE,
       new Graft("io.quorate.proto.op.ChangeFilter", "wants", 1, ExpiryBugs.EndNotTold.class)),

@@ -75,7 +75,7 @@ final class StoreBugs {
 
     @Advice.OnMethodEnter
     static void enter(@Advice.Argument(value = 1, readOnly = false) Set<String> keep) {
-      // A store that is made anew keeps nothing.
+      // A rebuilt store keeps nothing.
       if (!keep.isEmpty() && Switch.strikes(Plant.TRUSTED_AFTER_CRASH)) {
         keep = new HashSet<>(keep);
         keep.add("trusted");

@@ -20,7 +20,7 @@ public final class Tail {
     OF_THREAD.get().begun++;
   }
 
-  /** Whether the command under way is the last of several. */
+  /** Whether the current command is the last of several. */
   public static boolean isLast() {
     Tail tail = OF_THREAD.get();
     return tail.commands > 1 && tail.begun == tail.commands;
