@@ -39,7 +39,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class OpenApiIT {
   /**
    * Those that want a spare node, or a broken cluster: see {@code MembersIT}; or a backup: see
-   * {@code RunbookIT}.
+   * {@code BackupGuideIT}.
    */
   private static final Set<String> ELSEWHERE =
       Set.of(

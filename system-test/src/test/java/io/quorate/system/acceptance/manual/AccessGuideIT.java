@@ -43,7 +43,8 @@ final class AccessGuideIT {
     runbook.run("Renew certificates", "Rotate the certificate authority");
     assertThat(runbook.run("Rotate the signing key")).contains("published");
 
-    String oldFingerprint = runbook.command("quorate signing-key list").strip().replaceAll("(?s).* ", "");
+    String oldFingerprint =
+        runbook.command("quorate signing-key list").strip().replaceAll("(?s).* ", "");
     runbook.run("Rotate the master key");
     runbook.await("quorate signing-key list | grep -v -e MASTER -e " + oldFingerprint, "signing");
   }

@@ -23,8 +23,7 @@ final class BackupGuideIT {
       runbook.replace(
           "dev --detach", () -> "dev --detach --nodes 1 --port " + cluster.url().getPort());
       runbook.instead("backup list$", list -> runbook.await(list, "default"));
-      runbook.instead(
-          "job list", list -> runbook.await(list + " | grep backup.restore", " ok "));
+      runbook.instead("job list", list -> runbook.await(list + " | grep backup.restore", " ok "));
       runbook.command("quorate kv put greeting hello");
 
       assertThat(runbook.run("Practise on one machine")).contains("is intact");
@@ -37,10 +36,14 @@ final class BackupGuideIT {
       runbook.run("Restore to a time", "Read a store without a cluster", "Delete a backup");
       assertThat(runbook.directory().resolve("keys.ndjson")).content().contains("greeting");
       assertThat(runbook.run("Practise a rebuild")).contains("hello");
+      // The way out of a cluster whose administrators are locked out, in docs/ACCESS.md.
+      runbook.command("quorate restore start BACKUP --into from-the-old-cluster");
     }
   }
 
-  /** The id that a reader takes from the list of backups; the tenant {@code system} is the cluster. */
+  /**
+   * The id that a reader takes from the list of backups; the tenant {@code system} is the cluster.
+   */
   static String newestBackup(Runbook runbook, String tenant) throws Exception {
     return runbook
         .command("quorate backup list")

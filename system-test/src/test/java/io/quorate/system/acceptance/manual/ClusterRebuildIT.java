@@ -44,7 +44,8 @@ final class ClusterRebuildIT {
       store.put("QUORATE_BACKUP_KEY_FILE", key.toString());
       store.put("QUORATE_BACKUP_ARCHIVE_INTERVAL_MS", "500");
       try (DevCluster lost =
-          DevCluster.start("lost", new DevCluster.Options(3, 2, store, false).forBusyMachine());
+              DevCluster.start(
+                  "lost", new DevCluster.Options(3, 2, store, false).forBusyMachine());
           Runbook runbook = new Runbook(lost, PAGE)) {
         password = lost.password();
         oldSession = lost.signIn("system").authorization();
@@ -69,7 +70,8 @@ final class ClusterRebuildIT {
       }
 
       try (DevCluster next =
-          DevCluster.start("next", new DevCluster.Options(1, 1, store, false).forBusyMachine());
+              DevCluster.start(
+                  "next", new DevCluster.Options(1, 1, store, false).forBusyMachine());
           Runbook runbook = new Runbook(next, PAGE)) {
         runbook.replace("CLUSTER_BACKUP", () -> BackupGuideIT.newestBackup(runbook, "system"));
         runbook.run("Restore the cluster");

@@ -27,14 +27,13 @@ import java.util.stream.Stream;
  * launcher as {@code ./quorate} and the cluster as {@code data}, signed in as {@code admin} of the
  * tenants {@code default} and {@code system}.
  *
- * <p>The commands are the lines of the page's {@code sh} blocks, and indented lines that begin with
- * {@code quorate}. A command that fails fails the test, and a confirmation is given with {@code
- * --yes}. Each command has its own shell, but a command {@code NAME=value} sets a variable for the
- * later ones. Not thread-safe.
+ * <p>The commands are the lines of the page's {@code sh} blocks. A command that fails fails the
+ * test, and a confirmation is given with {@code --yes}. Each command has its own shell, but a
+ * command {@code NAME=value} sets a variable for the later ones. Not thread-safe.
  */
 public final class Runbook implements AutoCloseable {
   private static final Pattern HEADING = Pattern.compile("(#+) (.*)");
-  private static final Pattern INDENTED_COMMAND = Pattern.compile(" {4,}(\\./)?quorate .*");
+
   private static final Pattern ASSIGNMENT =
       Pattern.compile("(?s)(?:export )?(\\w+)=(\\S*|\"?\\$\\(.*\\)\"?|\"[^\"]*\"|'[^']*')");
   private static final Pattern ARGUMENT = Pattern.compile("'[^']*'|\\S+");
@@ -187,7 +186,7 @@ public final class Runbook implements AutoCloseable {
           break;
         }
         level = level == 0 && found.group(2).equals(heading) ? found.group(1).length() : level;
-      } else if (level > 0 && (!pending.isEmpty() || isCommand(line, fence))) {
+      } else if (level > 0 && fence.equals("```sh") && !text.isEmpty()) {
         pending += text;
         if (continues(pending)) {
           pending += "\n";
@@ -198,12 +197,6 @@ public final class Runbook implements AutoCloseable {
       }
     }
     return commands;
-  }
-
-  private static boolean isCommand(String line, String fence) {
-    return fence.equals("```sh")
-        ? !line.isBlank() && !line.strip().startsWith("#")
-        : fence.isEmpty() && INDENTED_COMMAND.matcher(line).matches();
   }
 
   private static boolean continues(String command) {

@@ -26,7 +26,8 @@ final class RunbookIT {
         Runbook runbook = new Runbook(cluster, "docs/OPERATIONS.md")) {
       runbook.instead("^export PATH|^cd |ssh root@", notOnThisMachine -> {});
       runbook.instead(
-          "--user admin$", login -> runbook.command(login + " --password-file data/admin.password"));
+          "--user admin$",
+          login -> runbook.command(login + " --password-file data/admin.password"));
       runbook.instead("--recover-meta", node -> runbook.command("echo recover meta | " + node));
       runbook.instead(
           HEALTH,
