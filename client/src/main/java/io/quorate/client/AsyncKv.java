@@ -66,7 +66,7 @@ public final class AsyncKv {
   public CompletableFuture<WriteResult> put(byte[] key, byte[] value, PutOptions options) {
     HttpCall call =
         conditional(
-                new HttpCall("PUT", path(key) + options.query(), HttpCall.Effect.ONCE).bytes(value),
+                new HttpCall("PUT", path(key) + options.query(), HttpCall.Effect.NOT_IDEMPOTENT).bytes(value),
                 options.condition())
             .once();
     return transport.send(
@@ -181,7 +181,7 @@ public final class AsyncKv {
 
   /** Sends a batch with an idempotency key, as {@link Kv#batch} does. */
   public CompletableFuture<List<BatchResult>> batch(Batch batch) {
-    return send(batch, HttpCall.Effect.ONCE);
+    return send(batch, HttpCall.Effect.NOT_IDEMPOTENT);
   }
 
   /** Sends a batch of idempotent operations, as {@link Kv#batchRepeatable} does. */
@@ -201,7 +201,7 @@ public final class AsyncKv {
   private CompletableFuture<List<BatchResult>> sendWhole(Batch batch, HttpCall.Effect effect) {
     int size = batch.size();
     HttpCall call = new HttpCall("POST", "/v1/batch", effect).json(batch.body().publisher());
-    HttpCall sent = effect == HttpCall.Effect.ONCE ? call.once() : call;
+    HttpCall sent = effect == HttpCall.Effect.NOT_IDEMPOTENT ? call.once() : call;
     ResponseDecoder<List<BatchResult>> results =
         ResponseDecoder.ofBody(body -> KvResponses.batch(body, size));
     return transport.send(

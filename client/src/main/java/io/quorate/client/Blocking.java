@@ -16,7 +16,7 @@ final class Blocking {
 
   /** Waits for a write. After an interrupt, its outcome is unknown. */
   static <T> T write(CompletableFuture<T> call) {
-    return await(call, HttpCall.Effect.ONCE);
+    return await(call, HttpCall.Effect.NOT_IDEMPOTENT);
   }
 
   static <T> T await(CompletableFuture<T> call, HttpCall.Effect effect) {

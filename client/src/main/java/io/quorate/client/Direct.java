@@ -52,8 +52,8 @@ final class Direct {
       if (routes == null || groupId == null || tokens == null || isLost.get()) {
         return gateway.attempt(tokens, remaining);
       }
-      DirectAttempt.Place place = new DirectAttempt.Place(routes, groupId, isLost);
-      return new DirectAttempt<>(this, call, effect, place, gateway, tokens, remaining).start();
+      DirectAttempt.Route route = new DirectAttempt.Route(routes, groupId, isLost);
+      return new DirectAttempt<>(this, call, effect, route, gateway, tokens, remaining).start();
     };
   }
 

@@ -29,12 +29,12 @@ final class DirectAttempt<R, T> extends AsyncChain<AttemptResult<T>> {
    *
    * @param isLost set when a node fails to respond to the call
    */
-  record Place(Routes routes, String groupId, AtomicBoolean isLost) {}
+  record Route(Routes routes, String groupId, AtomicBoolean isLost) {}
 
   private final Direct direct;
   private final DirectCall<?, R, T> call;
   private final HttpCall.Effect effect;
-  private final Place place;
+  private final Route route;
   private final AttemptSender<T> gateway;
   private final Tokens tokens;
   private final long deadlineNanos;
@@ -44,22 +44,22 @@ final class DirectAttempt<R, T> extends AsyncChain<AttemptResult<T>> {
       Direct direct,
       DirectCall<?, R, T> call,
       HttpCall.Effect effect,
-      Place place,
+      Route route,
       AttemptSender<T> gateway,
       Tokens tokens,
       Duration remaining) {
     this.direct = direct;
     this.call = call;
     this.effect = effect;
-    this.place = place;
+    this.route = route;
     this.gateway = gateway;
     this.tokens = tokens;
     this.deadlineNanos = System.nanoTime() + remaining.toNanos();
   }
 
   CompletableFuture<AttemptResult<T>> start() {
-    String group = place.groupId();
-    List<String> replicas = place.routes().replicas(group);
+    String group = route.groupId();
+    List<String> replicas = route.routes().replicas(group);
     guarded(() -> ask(direct.leader(group, leader -> leader.target(replicas, System.nanoTime()))));
     return this;
   }
@@ -97,7 +97,7 @@ final class DirectAttempt<R, T> extends AsyncChain<AttemptResult<T>> {
       throughGateway();
     } else if (reply instanceof Lost<R> lost) {
       fails(address, now);
-      place.isLost().set(true);
+      route.isLost().set(true);
       if (lost.isSilent()) {
         direct.rest(address);
       }
@@ -143,9 +143,9 @@ final class DirectAttempt<R, T> extends AsyncChain<AttemptResult<T>> {
   }
 
   private void redirected(String address, String named) {
-    String hint = place.routes().isNode(named) ? named : "";
+    String hint = route.routes().isNode(named) ? named : "";
     boolean isNews =
-        direct.leader(place.groupId(), leader -> leader.refused(address, hint, System.nanoTime()));
+        direct.leader(route.groupId(), leader -> leader.refused(address, hint, System.nanoTime()));
     if (isNews && redirects++ < MAX_REDIRECTS) {
       ask(hint);
     } else {
@@ -155,12 +155,12 @@ final class DirectAttempt<R, T> extends AsyncChain<AttemptResult<T>> {
 
   private void leads(String address) {
     direct.countAnswer();
-    direct.noteLeader(place.groupId(), leader -> leader.answered(address));
+    direct.noteLeader(route.groupId(), leader -> leader.answered(address));
   }
 
   private void fails(String address, long nowNanos) {
     direct.table().suspect();
-    direct.noteLeader(place.groupId(), leader -> leader.failed(address, nowNanos));
+    direct.noteLeader(route.groupId(), leader -> leader.failed(address, nowNanos));
   }
 
   private void throughGateway() {

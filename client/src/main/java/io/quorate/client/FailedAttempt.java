@@ -101,7 +101,7 @@ record FailedAttempt(QuorateException error, boolean applied, long retryAfterMs)
   boolean mayRepeat(HttpCall.Effect effect) {
     return switch (effect) {
       case NONE -> error.code().retryable();
-      case ONCE -> error.code().retryable() && !applied;
+      case NOT_IDEMPOTENT -> error.code().retryable() && !applied;
       case REPEATABLE -> ErrorCodes.isTransient(error.code());
     };
   }

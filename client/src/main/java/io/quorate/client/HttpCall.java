@@ -29,7 +29,7 @@ record HttpCall(
     /** A read: always safe to retry. */
     NONE,
     /** A write that is retried only if it was certainly not applied. */
-    ONCE,
+    NOT_IDEMPOTENT,
     /** An idempotent or deduplicated write: safe to retry after an unknown outcome. */
     REPEATABLE
   }
@@ -47,11 +47,11 @@ record HttpCall(
   }
 
   static HttpCall delete(String target) {
-    return new HttpCall("DELETE", target, Effect.ONCE);
+    return new HttpCall("DELETE", target, Effect.NOT_IDEMPOTENT);
   }
 
   static HttpCall post(String target) {
-    return new HttpCall("POST", target, Effect.ONCE);
+    return new HttpCall("POST", target, Effect.NOT_IDEMPOTENT);
   }
 
   HttpCall bytes(byte[] content) {

@@ -129,7 +129,7 @@ final class NodeCalls {
         reply.whenComplete(
             (result, error) -> {
               if (error != null || result instanceof Lost) {
-                context.runOnContext(ignored -> received.letGo(request));
+                context.runOnContext(ignored -> received.release(request));
               }
             });
     request.exceptionHandler(received::lost);
@@ -168,7 +168,7 @@ final class NodeCalls {
           new Lost<>("lost the connection to " + address + ": " + cause.getMessage(), false));
     }
 
-    void letGo(GrpcClientRequest<?, R> request) {
+    void release(GrpcClientRequest<?, R> request) {
       if (!ended) {
         ended = true;
         request.cancel();

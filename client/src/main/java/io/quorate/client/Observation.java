@@ -4,7 +4,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.queue.Candidates;
-import io.quorate.proto.queue.Place;
+import io.quorate.proto.queue.Candidate;
 import io.quorate.proto.queue.QueueName;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -115,7 +115,7 @@ public final class Observation implements AutoCloseable {
   }
 
   private void look() {
-    Place first = candidates.first();
+    Candidate first = candidates.first();
     long token = first == null ? 0 : first.fencingToken();
     long revision = first == null ? 0 : first.entry().modRevision();
     if (token != toldToken || revision != toldRevision) {

@@ -91,7 +91,7 @@ public final class Transaction {
   HttpCall.Effect effect() {
     boolean writes = success.stream().anyMatch(Operations.Kind::writes);
     return writes || failure.stream().anyMatch(Operations.Kind::writes)
-        ? HttpCall.Effect.ONCE
+        ? HttpCall.Effect.NOT_IDEMPOTENT
         : HttpCall.Effect.NONE;
   }
 }

@@ -135,9 +135,9 @@ class TransactionTest {
     assertThat(Transaction.when().exists("a").then().get("a").otherwise().get("b").build().effect())
         .isEqualTo(HttpCall.Effect.NONE);
     assertThat(Transaction.always().get("a").otherwise().delete("a").build().effect())
-        .isEqualTo(HttpCall.Effect.ONCE);
+        .isEqualTo(HttpCall.Effect.NOT_IDEMPOTENT);
     assertThat(Transaction.always().increment("a", 0).build().effect())
-        .isEqualTo(HttpCall.Effect.ONCE);
+        .isEqualTo(HttpCall.Effect.NOT_IDEMPOTENT);
   }
 
   @Test

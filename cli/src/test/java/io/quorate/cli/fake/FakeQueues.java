@@ -19,10 +19,10 @@ import java.util.regex.Pattern;
 final class FakeQueues {
   private static final Pattern LEASE = Pattern.compile("[?&]lease=([0-9]+)");
 
-  private record Place(long lease, long token, String value) {}
+  private record Candidate(long lease, long token, String value) {}
 
   private final FakeLeases leases;
-  private final Map<String, List<Place>> queues = new HashMap<>();
+  private final Map<String, List<Candidate>> queues = new HashMap<>();
   private long tokens;
 
   FakeQueues(FakeLeases leases) {
@@ -32,7 +32,7 @@ final class FakeQueues {
   synchronized void handle(HttpExchange exchange, String target, byte[] body) throws IOException {
     String name = target.split("\\?", 2)[0];
     boolean isLock = name.startsWith("/v1/locks/");
-    List<Place> queue = queues.computeIfAbsent(name, ignored -> new ArrayList<>());
+    List<Candidate> queue = queues.computeIfAbsent(name, ignored -> new ArrayList<>());
     queue.removeIf(place -> !leases.has(place.lease()));
     switch (exchange.getRequestMethod()) {
       case "POST" -> FakeGateway.json(exchange, take(queue, target, body, isLock).toString());
@@ -44,12 +44,12 @@ final class FakeQueues {
     }
   }
 
-  private ObjectNode take(List<Place> queue, String target, byte[] body, boolean isLock) {
+  private ObjectNode take(List<Candidate> queue, String target, byte[] body, boolean isLock) {
     long lease = lease(target);
     if (queue.stream().noneMatch(place -> place.lease() == lease)) {
-      queue.add(new Place(lease, ++tokens, new String(body, StandardCharsets.UTF_8)));
+      queue.add(new Candidate(lease, ++tokens, new String(body, StandardCharsets.UTF_8)));
     }
-    Place first = queue.get(0);
+    Candidate first = queue.get(0);
     if (first.lease() != lease) {
       if (!target.contains("keep=true")) {
         queue.removeIf(place -> place.lease() == lease);
@@ -60,10 +60,10 @@ final class FakeQueues {
     return json(first);
   }
 
-  private static ObjectNode shown(List<Place> queue, boolean isLock) {
+  private static ObjectNode shown(List<Candidate> queue, boolean isLock) {
     ObjectNode shown = FakeGateway.JSON.createObjectNode();
     if (!queue.isEmpty()) {
-      Place first = queue.get(0);
+      Candidate first = queue.get(0);
       shown.set(
           isLock ? "holder" : "leader",
           json(first).put("value", first.value()).put("mod_revision", first.token()));
@@ -73,7 +73,7 @@ final class FakeQueues {
     return shown;
   }
 
-  private static ObjectNode json(Place place) {
+  private static ObjectNode json(Candidate place) {
     return FakeGateway.JSON
         .createObjectNode()
         .put("lease", Long.toString(place.lease()))

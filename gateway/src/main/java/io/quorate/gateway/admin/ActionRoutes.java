@@ -13,7 +13,7 @@ import io.quorate.gateway.problem.CorrelationId;
 import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.AuditEvent;
 import io.quorate.proto.admin.AdminAction;
-import io.quorate.proto.admin.AdminAction.Place;
+import io.quorate.proto.admin.AdminAction.Location;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.admin.Member;
 import io.quorate.proto.auth.Permission;
@@ -125,7 +125,7 @@ public record ActionRoutes(Router router, Access access, AuditTrail trail, Runna
   private static AuditEvent event(AdminAction<?> action, RoutingContext context, Actor actor) {
     AuditEvent.Builder event =
         AuditEvent.newBuilder().setActor(actor).setAction(action.route().audit());
-    List<Member> named = action.membersIn(Place.PATH);
+    List<Member> named = action.membersIn(Location.PATH);
     if (!named.isEmpty()) {
       String name = named.get(0).name();
       event.setTarget(name + "/" + context.pathParam(name));

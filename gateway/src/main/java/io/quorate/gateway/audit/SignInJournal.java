@@ -33,7 +33,7 @@ public final class SignInJournal {
   private static final String ACTION = "session.start";
   private static final long FIRST_PAUSE_MS = 1_000;
   private static final long LONGEST_PAUSE_MS = 600_000;
-  private static final int MAX_REMEMBERED = 10_000;
+  private static final int MAX_ENTRIES = 10_000;
 
   private final Vertx vertx;
   private final CatalogSource catalogs;
@@ -41,7 +41,7 @@ public final class SignInJournal {
   private final FailedSignIns refused = new FailedSignIns();
   private final Cache<Actor, Boolean> written =
       Caffeine.newBuilder()
-          .maximumSize(MAX_REMEMBERED)
+          .maximumSize(MAX_ENTRIES)
           .expireAfterWrite(Duration.ofMinutes(10))
           .executor(Runnable::run) // run cache maintenance on this event loop
           .build();

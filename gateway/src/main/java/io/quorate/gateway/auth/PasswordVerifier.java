@@ -39,7 +39,7 @@ public final class PasswordVerifier implements AutoCloseable {
   private final WorkerExecutor workers;
   private final int limit;
   private final GatewayMetrics metrics;
-  private final AtomicInteger underWay = new AtomicInteger();
+  private final AtomicInteger inFlight = new AtomicInteger();
 
   /** Parameters of the dummy hash for unknown users: the default, then the last real hash's. */
   private volatile Argon2Function dummy = ARGON2ID;
@@ -62,8 +62,8 @@ public final class PasswordVerifier implements AutoCloseable {
    * @return fails with TOO_MANY_REQUESTS when the queue is full
    */
   <T> Future<T> admit(Supplier<Future<T>> signIn) {
-    if (underWay.incrementAndGet() > limit) {
-      underWay.decrementAndGet();
+    if (inFlight.incrementAndGet() > limit) {
+      inFlight.decrementAndGet();
       metrics.queueRefused(QueueKind.LOGIN);
       return Future.failedFuture(
           ErrorCode.TOO_MANY_REQUESTS.error("too many logins in progress; retry later"));
@@ -73,7 +73,7 @@ public final class PasswordVerifier implements AutoCloseable {
         .compose(now -> signIn.get())
         .onComplete(
             ended -> {
-              underWay.decrementAndGet();
+              inFlight.decrementAndGet();
               metrics.queued(QueueKind.LOGIN, -1);
             });
   }

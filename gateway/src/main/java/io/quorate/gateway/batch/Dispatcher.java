@@ -157,7 +157,7 @@ public final class Dispatcher {
         origin.tenantId(),
         (table, tenant) -> {
           Operation asked = routed.operation(origin.tenantId(), tenant.shards(), table.epoch());
-          Operation operation = repeatable(origin.sign(asked));
+          Operation operation = repeatable(origin.withRequestId(asked));
           return submit(
               tenant.groupOf(asked.shard()), writes, origin.tenantId(), operation, deadlineNanos);
         });
@@ -324,7 +324,7 @@ public final class Dispatcher {
     }
     UUID id = UUID.randomUUID();
     RequestId unique = new RequestId(id.getMostSignificantBits(), id.getLeastSignificantBits());
-    return new Operation.Once(unique, 0, operation);
+    return new Operation.Idempotent(unique, 0, operation);
   }
 
   private <O, R> Future<R> submit(

@@ -261,13 +261,13 @@ final class GroupBatcher<O, R> {
     if (reply instanceof Reply.Failed<R> failed) {
       failed(frame, failed.code(), failed.detail(), failed.leaderId());
     } else if (reply instanceof Reply.Results<R> results) {
-      tell(frame, null, results.times());
+      recordTimes(frame, null, results.times());
       succeeded(frame, results.results());
     }
   }
 
   /** Records the batch's timing. Must precede completing its operations, which ends their spans. */
-  private void tell(Frame<O, R> frame, @Nullable ErrorCode error, @Nullable NodeTimes times) {
+  private void recordTimes(Frame<O, R> frame, @Nullable ErrorCode error, @Nullable NodeTimes times) {
     BatchTiming batch =
         new BatchTiming(
             traits.batchKind(),
@@ -327,7 +327,7 @@ final class GroupBatcher<O, R> {
 
   private void failed(Frame<O, R> frame, ErrorCode code, String detail, String hint) {
     long now = timer.nanoTime();
-    tell(frame, code, null);
+    recordTimes(frame, code, null);
     lastFailure = code.error(detail);
     switch (code) {
       case NOT_LEADER -> retry(frame, leader.refused(frame.nodeId(), hint, now));

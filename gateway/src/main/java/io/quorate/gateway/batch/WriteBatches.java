@@ -40,7 +40,7 @@ final class WriteBatches implements BatchType<Operation, Outcome> {
       case DELETE_RANGE -> OVERHEAD_BYTES + Limits.MAX_KEY_BYTES;
       case TRANSACT -> OVERHEAD_BYTES + ((Operation.Transact) operation).txn().bytes();
       case GRANT_LEASE, KEEP_LEASE, REVOKE_LEASE -> OVERHEAD_BYTES;
-      case ONCE -> bytesOf(((Operation.Once) operation).operation());
+      case IDEMPOTENT -> bytesOf(((Operation.Idempotent) operation).operation());
     };
   }
 
@@ -79,7 +79,7 @@ final class WriteBatches implements BatchType<Operation, Outcome> {
   /** The group deduplicates a write with a request id and returns the original result. */
   @Override
   public boolean repeatable(Operation operation) {
-    return operation instanceof Operation.Once;
+    return operation instanceof Operation.Idempotent;
   }
 
   @Override

@@ -16,7 +16,7 @@ public record WriteOrigin(int tenantId, @Nullable RequestId requestId) {
     return new WriteOrigin(tenantId, null);
   }
 
-  Operation sign(Operation operation) {
-    return requestId == null ? operation : Operation.Once.of(requestId, operation);
+  Operation withRequestId(Operation operation) {
+    return requestId == null ? operation : Operation.Idempotent.of(requestId, operation);
   }
 }

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.quorate.client.admin.Schema;
 import io.quorate.proto.admin.AdminAction;
-import io.quorate.proto.admin.AdminAction.Place;
+import io.quorate.proto.admin.AdminAction.Location;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.admin.Member;
 import io.quorate.proto.error.ErrorCode;
@@ -35,9 +35,9 @@ public final class RequestReader {
    * @throws QuorateException INVALID_ARGUMENT
    */
   public static <Q> Q read(Class<Q> type, AdminAction<?> action, RoutingContext context) {
-    ObjectNode request = body(action.membersIn(Place.BODY), bytes(context));
-    request.setAll(query(action.membersIn(Place.QUERY), context));
-    for (Member member : action.membersIn(Place.PATH)) {
+    ObjectNode request = body(action.membersIn(Location.BODY), bytes(context));
+    request.setAll(query(action.membersIn(Location.QUERY), context));
+    for (Member member : action.membersIn(Location.PATH)) {
       request.put(member.name(), context.pathParam(member.name()));
     }
     return record(type, request);

@@ -45,7 +45,7 @@ final class IssuerKeys {
   private List<Key> keys = List.of();
   private long fetchedAtMs = Long.MIN_VALUE / 2;
   private long triedAtMs = Long.MIN_VALUE / 2;
-  private @Nullable Future<Void> underWay;
+  private @Nullable Future<Void> inFlight;
 
   /** A key, its {@code kid} if it has one, and the only algorithm that it is used with. */
   private record Key(@Nullable String id, Algorithm algorithm, PublicKey key) {}
@@ -63,11 +63,11 @@ final class IssuerKeys {
     if (isFresh && isSigned(token)) {
       return Future.succeededFuture(true);
     }
-    Future<Void> running = underWay;
+    Future<Void> running = inFlight;
     if (running == null && nowMs - triedAtMs >= PAUSE_MS) {
       triedAtMs = nowMs;
       running = refresh();
-      underWay = running.isComplete() ? null : running;
+      inFlight = running.isComplete() ? null : running;
     }
     if (running == null) {
       return isFresh ? Future.succeededFuture(false) : Future.failedFuture(unavailable());
@@ -105,7 +105,7 @@ final class IssuerKeys {
               fetchedAtMs = clock.millis();
               return null;
             })
-        .onComplete(ended -> underWay = null)
+        .onComplete(ended -> inFlight = null)
         .recover(
             failure -> {
               log.warn(

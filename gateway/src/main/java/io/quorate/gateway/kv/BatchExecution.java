@@ -30,7 +30,7 @@ public final class BatchExecution {
   /** Limit on value bytes per response; further gets are rejected and can be retried. */
   private static final long MAX_ANSWER_BYTES = 16L << 20;
 
-  private static final int MAX_GETS_UNDER_WAY = 64;
+  private static final int MAX_GETS_IN_FLIGHT = 64;
 
   private final Dispatcher dispatcher;
   private final BufferBudget.Share room;
@@ -41,7 +41,7 @@ public final class BatchExecution {
   private final @Nullable Object[] results;
   private int missing;
   private int nextGet;
-  private int getsUnderWay;
+  private int getsInFlight;
 
   /** Largest value read so far; the maximum value size until the first get returns. */
   private int largestValue = Limits.MAX_VALUE_BYTES;
@@ -157,7 +157,7 @@ public final class BatchExecution {
         done(index, KeyMessages.full());
         continue;
       }
-      getsUnderWay++;
+      getsInFlight++;
       dispatcher
           .get(requestKey.tenantId(), get.key(), 0, false, false, deadlineNanos)
           .onComplete(ended -> got(index, ended));
@@ -166,13 +166,13 @@ public final class BatchExecution {
 
   /** Whether another get fits the response if all in flight return the largest value so far. */
   private boolean mayGet() {
-    return getsUnderWay == 0
-        || (getsUnderWay < MAX_GETS_UNDER_WAY
-            && answerBytes + (long) getsUnderWay * largestValue < MAX_ANSWER_BYTES);
+    return getsInFlight == 0
+        || (getsInFlight < MAX_GETS_IN_FLIGHT
+            && answerBytes + (long) getsInFlight * largestValue < MAX_ANSWER_BYTES);
   }
 
   private void got(int index, AsyncResult<ReadResult> ended) {
-    getsUnderWay--;
+    getsInFlight--;
     int bytes = ended.result() instanceof ReadResult.Found found ? found.entry().value().length : 0;
     largestValue = hasRead ? Math.max(largestValue, bytes) : bytes;
     hasRead = true;

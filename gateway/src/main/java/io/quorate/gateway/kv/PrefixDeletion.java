@@ -88,7 +88,7 @@ public record PrefixDeletion(DataPlane plane, RangeDeletionJournal journal, int 
     private final Promise<Void> finished = Promise.promise();
     private long endNanos;
     private int nextShard;
-    private int underWay;
+    private int inFlight;
     private long deleted;
     private @Nullable QuorateException failure;
 
@@ -106,11 +106,11 @@ public record PrefixDeletion(DataPlane plane, RangeDeletionJournal journal, int 
     }
 
     private void start() {
-      while (nextShard < shards && underWay < PARALLEL_SHARDS && failure == null) {
-        underWay++;
+      while (nextShard < shards && inFlight < PARALLEL_SHARDS && failure == null) {
+        inFlight++;
         step(nextShard++, 0);
       }
-      if (underWay == 0) {
+      if (inFlight == 0) {
         boolean unused = failure == null ? finished.tryComplete() : finished.tryFail(failure);
       }
     }
@@ -155,7 +155,7 @@ public record PrefixDeletion(DataPlane plane, RangeDeletionJournal journal, int 
 
     /** Records that a shard has finished or failed. The response waits for the others in flight. */
     private void ended(@Nullable Throwable cause) {
-      underWay--;
+      inFlight--;
       if (cause != null && (failure == null || failure.code() != ErrorCode.OUTCOME_UNKNOWN)) {
         failure = Problems.errorOf(cause);
       }

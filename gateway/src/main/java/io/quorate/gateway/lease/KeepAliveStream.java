@@ -19,13 +19,13 @@ import io.vertx.grpc.server.GrpcServerRequest;
  * loop only.
  */
 final class KeepAliveStream {
-  private static final int MAX_UNDER_WAY = 256;
+  private static final int MAX_IN_FLIGHT = 256;
 
   private final GrpcServerRequest<LeaseKeepAliveRequest, LeaseKeepAliveResponse> request;
   private final GrpcReply<LeaseKeepAliveRequest, LeaseKeepAliveResponse> reply;
   private final LeaseOperations leases;
   private final DataPlane plane;
-  private int underWay;
+  private int inFlight;
 
   /** Completes when all responses so far are sent, and at most one is still buffered. */
   private Future<Void> answered = Future.succeededFuture();
@@ -55,7 +55,7 @@ final class KeepAliveStream {
     if (reply.over()) {
       return;
     }
-    if (++underWay == MAX_UNDER_WAY) {
+    if (++inFlight == MAX_IN_FLIGHT) {
       request.pause();
     }
     Future<Long> ttlMs = Future.succeededFuture(leaseId).compose(this::renew);
@@ -64,7 +64,7 @@ final class KeepAliveStream {
             .compose(before -> ttlMs.transform(ended -> reply.write(message(leaseId, ended))))
             .onComplete(
                 taken -> {
-                  if (underWay-- == MAX_UNDER_WAY) {
+                  if (inFlight-- == MAX_IN_FLIGHT) {
                     request.resume();
                   }
                 });

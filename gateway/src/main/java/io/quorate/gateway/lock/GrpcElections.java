@@ -7,7 +7,7 @@ import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.op.Keys;
-import io.quorate.proto.queue.Place;
+import io.quorate.proto.queue.Candidate;
 import io.quorate.proto.queue.QueueName;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.v1.CampaignResponse;
@@ -80,7 +80,7 @@ public record GrpcElections(Queues queues) {
   }
 
   /** Builds the response for a leader with its value; {@code leader} is null without a leader. */
-  static LeaderResponse.Builder message(@Nullable Place leader) {
+  static LeaderResponse.Builder message(@Nullable Candidate leader) {
     LeaderResponse.Builder response = LeaderResponse.newBuilder();
     if (leader != null) {
       response

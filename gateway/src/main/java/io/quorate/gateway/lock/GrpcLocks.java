@@ -3,7 +3,7 @@ package io.quorate.gateway.lock;
 import com.google.protobuf.ByteString;
 import io.quorate.gateway.data.GrpcMethods;
 import io.quorate.proto.auth.Permission;
-import io.quorate.proto.queue.Place;
+import io.quorate.proto.queue.Candidate;
 import io.quorate.proto.queue.QueueName;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.v1.LockGetResponse;
@@ -42,7 +42,7 @@ public record GrpcLocks(Queues queues) {
             queues.places(caller, calls.name(request.getName())).map(GrpcLocks::message));
   }
 
-  private static LockGetResponse message(List<Place> places) {
+  private static LockGetResponse message(List<Candidate> places) {
     LockGetResponse.Builder response = LockGetResponse.newBuilder();
     if (!places.isEmpty()) {
       response.setHolder(GrpcQueueCalls.message(places.get(0)));

@@ -12,7 +12,7 @@ import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.op.Lifetime;
-import io.quorate.proto.queue.Place;
+import io.quorate.proto.queue.Candidate;
 import io.quorate.proto.queue.QueueName;
 import io.quorate.proto.rpc.Method;
 import io.quorate.v1.QueuePlace;
@@ -27,7 +27,7 @@ record GrpcQueueCalls(Queues queues, QueueName.Kind kind, GrpcMethods methods) {
   <Q, R> void claims(
       Method<Q, R> method,
       BiFunction<GrpcCall<Q, R>, Q, AcquireOptions> read,
-      Function<Place, R> write) {
+      Function<Candidate, R> write) {
     methods.streaming(
         method,
         Permission.DATA_WRITE,
@@ -41,7 +41,7 @@ record GrpcQueueCalls(Queues queues, QueueName.Kind kind, GrpcMethods methods) {
   }
 
   private static <R> void answer(
-      GrpcReply<?, R> reply, LockAcquisition claim, Function<Place, R> write) {
+      GrpcReply<?, R> reply, LockAcquisition claim, Function<Candidate, R> write) {
     reply.whenGone(claim::gone);
     claim
         .future()
@@ -98,7 +98,7 @@ record GrpcQueueCalls(Queues queues, QueueName.Kind kind, GrpcMethods methods) {
     return leaseId;
   }
 
-  static QueuePlace message(Place place) {
+  static QueuePlace message(Candidate place) {
     return QueuePlace.newBuilder()
         .setKey(UnsafeByteOperations.unsafeWrap(place.key()))
         .setLease(place.leaseId())

@@ -3,7 +3,7 @@ package io.quorate.gateway.lock;
 import io.quorate.gateway.problem.ProblemException;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.queue.Place;
+import io.quorate.proto.queue.Candidate;
 import io.quorate.proto.queue.QueueName;
 import io.vertx.core.json.JsonObject;
 
@@ -14,7 +14,7 @@ final class HeldException extends ProblemException {
    *
    * @param ahead the number of queue entries ahead of the caller's
    */
-  HeldException(QueueName.Kind kind, Place holder, int ahead) {
+  HeldException(QueueName.Kind kind, Candidate holder, int ahead) {
     super(
         kind == QueueName.Kind.LOCK ? ErrorCode.LOCK_HELD : ErrorCode.NOT_ELECTED,
         (kind == QueueName.Kind.LOCK ? "held" : "led")

@@ -13,7 +13,7 @@ import io.quorate.proto.op.Change;
 import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.queue.Candidates;
-import io.quorate.proto.queue.Place;
+import io.quorate.proto.queue.Candidate;
 import io.quorate.proto.queue.QueueName;
 import io.quorate.proto.watch.Positions;
 import io.quorate.proto.watch.WatchedKeys;
@@ -77,9 +77,9 @@ final class LeaderStream implements WatchSink {
 
   private void begin(QueueReader.Snapshot snapshot) {
     snapshot.queue().places().forEach(place -> candidates.put(place.entry()));
-    Place first = candidates.first();
+    Candidate first = candidates.first();
     if (first == null) {
-      tell(null);
+      publish(null);
       follow(snapshot.revision());
       return;
     }
@@ -87,7 +87,7 @@ final class LeaderStream implements WatchSink {
         .withValue(tenantId, first, snapshot.revision())
         .onComplete(
             leader -> {
-              tell(leader);
+              publish(leader);
               follow(snapshot.revision());
             },
             reply::fail);
@@ -140,11 +140,11 @@ final class LeaderStream implements WatchSink {
         candidates.put(put);
       }
     }
-    Place first = candidates.first();
+    Candidate first = candidates.first();
     if (first == null ? toldToken == 0 : isTold(first)) {
       return;
     } else if (first == null || first.entry().modRevision() == transaction.revision()) {
-      tell(first);
+      publish(first);
       return;
     }
     isReading = true;
@@ -153,17 +153,17 @@ final class LeaderStream implements WatchSink {
         .onComplete(
             leader -> {
               isReading = false;
-              tell(leader);
+              publish(leader);
               goOn();
             },
             this::fail);
   }
 
-  private boolean isTold(Place leader) {
+  private boolean isTold(Candidate leader) {
     return leader.fencingToken() == toldToken && leader.entry().modRevision() == toldRevision;
   }
 
-  private void tell(@Nullable Place leader) {
+  private void publish(@Nullable Candidate leader) {
     toldToken = leader == null ? 0 : leader.fencingToken();
     toldRevision = leader == null ? 0 : leader.entry().modRevision();
     if (reply.over()) {

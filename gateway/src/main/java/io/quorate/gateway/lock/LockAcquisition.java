@@ -10,7 +10,7 @@ import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadResult;
-import io.quorate.proto.queue.Place;
+import io.quorate.proto.queue.Candidate;
 import io.quorate.proto.queue.Queue.Standing;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -42,7 +42,7 @@ final class LockAcquisition {
   private final int tenantId;
   private final Runnable access;
   private final long waitUntilNanos;
-  private final Promise<Place> promise = Promise.promise();
+  private final Promise<Candidate> promise = Promise.promise();
 
   /** 0 until one is granted. */
   private long leaseId;
@@ -87,7 +87,7 @@ final class LockAcquisition {
   }
 
   /** Completes with the caller's queue entry once that is first. */
-  Future<Place> future() {
+  Future<Candidate> future() {
     return promise.future();
   }
 
@@ -117,7 +117,7 @@ final class LockAcquisition {
         .read(tenantId, options.name())
         .onComplete(
             snapshot -> {
-              Place holder = snapshot.queue().holder();
+              Candidate holder = snapshot.queue().holder();
               Standing standing = snapshot.queue().standing(leaseId);
               mayHold = standing instanceof Standing.Holds;
               if (options.waitMs() > 0
@@ -212,7 +212,7 @@ final class LockAcquisition {
   }
 
   /** Completes the acquisition; after a wait, first renews an implicit lease to its full TTL. */
-  private void turn(Place own) {
+  private void turn(Candidate own) {
     if (!options.isOwnLease() || !hasWaited) {
       complete(own);
       return;
@@ -234,7 +234,7 @@ final class LockAcquisition {
   }
 
   /** Long polls until the predecessor's key is deleted; no other entry affects its turn. */
-  private void follow(Place before, long revision) {
+  private void follow(Candidate before, long revision) {
     queues
         .awaitDeletion(tenantId, before.key(), revision)
         .onComplete(
@@ -254,14 +254,14 @@ final class LockAcquisition {
             failure -> later(() -> followStill(before, revision)));
   }
 
-  private void followStill(Place before, long revision) {
+  private void followStill(Candidate before, long revision) {
     if (isWaiting) {
       follow(before, revision);
     }
   }
 
   /** Checks that its own key still exists, since the long poll covers only the predecessor. */
-  private void checkOwnPlace(Place before, long revision) {
+  private void checkOwnPlace(Candidate before, long revision) {
     dispatcher
         .get(tenantId, options.name().key(leaseId), 0, true, false, plane.deadline())
         .onComplete(
@@ -387,7 +387,7 @@ final class LockAcquisition {
         plane.deadline());
   }
 
-  private void complete(Place own) {
+  private void complete(Candidate own) {
     if (!over) {
       finish();
       promise.complete(own);

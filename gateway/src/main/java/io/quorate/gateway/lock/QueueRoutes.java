@@ -13,7 +13,7 @@ import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.bytes.PercentDecoder;
 import io.quorate.proto.op.Limits;
-import io.quorate.proto.queue.Place;
+import io.quorate.proto.queue.Candidate;
 import io.quorate.proto.queue.QueueName;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -154,7 +154,7 @@ public record QueueRoutes(DataPlane plane, Queues queues, QueueName.Kind kind, S
     }
   }
 
-  private static JsonObject lock(QueueName name, List<Place> places, boolean withQueue) {
+  private static JsonObject lock(QueueName name, List<Candidate> places, boolean withQueue) {
     JsonObject lock =
         new JsonObject()
             .put("name", JsonWriter.value(name.name()))
@@ -173,7 +173,7 @@ public record QueueRoutes(DataPlane plane, Queues queues, QueueName.Kind kind, S
         new JsonObject()
             .put("name", JsonWriter.value(name.name()))
             .put("candidates", led.candidates());
-    Place leader = led.leader();
+    Candidate leader = led.leader();
     if (leader != null) {
       election.put(
           "leader",
@@ -184,11 +184,11 @@ public record QueueRoutes(DataPlane plane, Queues queues, QueueName.Kind kind, S
     return election;
   }
 
-  private static JsonObject json(QueueName name, Place place) {
+  private static JsonObject json(QueueName name, Candidate place) {
     return json(place).put("name", JsonWriter.value(name.name()));
   }
 
-  static JsonObject json(Place place) {
+  static JsonObject json(Candidate place) {
     return new JsonObject()
         .put("key", JsonWriter.value(place.key()))
         .put("lease", Long.toString(place.leaseId()))

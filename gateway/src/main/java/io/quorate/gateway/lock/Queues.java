@@ -22,7 +22,7 @@ import io.quorate.proto.op.Refusals;
 import io.quorate.proto.op.RequestId;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
-import io.quorate.proto.queue.Place;
+import io.quorate.proto.queue.Candidate;
 import io.quorate.proto.queue.Queue.Standing;
 import io.quorate.proto.queue.QueueName;
 import io.quorate.proto.routing.RoutingTable;
@@ -187,7 +187,7 @@ public final class Queues {
   }
 
   private Future<Leadership> rewrite(
-      RequestKey requestKey, QueueName name, Place own, byte[] value) {
+      RequestKey requestKey, QueueName name, Candidate own, byte[] value) {
     Compare isSameKey =
         new Compare.OfNumber(
             own.key(), Compare.Field.CREATE_REVISION, Compare.Relation.EQUAL, own.fencingToken());
@@ -208,23 +208,23 @@ public final class Queues {
   }
 
   /** A leader whose key was written at that revision. */
-  record Leadership(Place place, long modRevision) {}
+  record Leadership(Candidate place, long modRevision) {}
 
   /**
    * An election as of one revision.
    *
    * @param leader with its value; null when there is none
    */
-  record Led(@Nullable Place leader, int candidates) {}
+  record Led(@Nullable Candidate leader, int candidates) {}
 
   /** Reads a lock's holder and waiters, if the caller may. */
-  Future<List<Place>> places(Principal caller, QueueName name) {
+  Future<List<Candidate>> places(Principal caller, QueueName name) {
     Authorizer.requireRead(caller, name);
     return read(caller.tenantId(), name).map(snapshot -> snapshot.queue().places());
   }
 
   /** The places behind the holder that a response lists. */
-  static Stream<Place> waiters(List<Place> places) {
+  static Stream<Candidate> waiters(List<Candidate> places) {
     return places.stream().skip(1).limit(MAX_SHOWN);
   }
 
@@ -236,7 +236,7 @@ public final class Queues {
         .compose(
             snapshot -> {
               int count = snapshot.queue().places().size();
-              Place first = snapshot.queue().holder();
+              Candidate first = snapshot.queue().holder();
               if (first == null) {
                 return Future.succeededFuture(new Led(null, 0));
               }
@@ -246,13 +246,13 @@ public final class Queues {
   }
 
   /** Reads the value that a queue entry had at a revision. */
-  Future<Place> withValue(int tenantId, Place place, long revision) {
+  Future<Candidate> withValue(int tenantId, Candidate place, long revision) {
     return dispatcher()
         .get(tenantId, place.key(), revision, false, false, plane.deadline())
         .map(
             result -> {
               if (result instanceof ReadResult.Found found) {
-                return new Place(place.leaseId(), found.entry());
+                return new Candidate(place.leaseId(), found.entry());
               }
               throw Refusals.of(result);
             });

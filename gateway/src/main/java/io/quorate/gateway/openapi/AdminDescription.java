@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import io.quorate.client.admin.Schema;
 import io.quorate.client.admin.UserRequests.Page;
 import io.quorate.proto.admin.AdminAction;
-import io.quorate.proto.admin.AdminAction.Place;
+import io.quorate.proto.admin.AdminAction.Location;
 import io.quorate.proto.admin.Member;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
@@ -56,12 +56,12 @@ final class AdminDescription {
             .put("summary", action.route().summary());
     putText(operation, "description", action.route().description());
     JsonArray parameters = new JsonArray();
-    action.membersIn(Place.PATH).forEach(member -> parameters.add(parameter(member, "path")));
-    action.membersIn(Place.QUERY).forEach(member -> parameters.add(parameter(member, "query")));
+    action.membersIn(Location.PATH).forEach(member -> parameters.add(parameter(member, "path")));
+    action.membersIn(Location.QUERY).forEach(member -> parameters.add(parameter(member, "query")));
     if (!parameters.isEmpty()) {
       operation.put("parameters", parameters);
     }
-    List<Member> body = action.membersIn(Place.BODY);
+    List<Member> body = action.membersIn(Location.BODY);
     if (!body.isEmpty()) {
       operation.put("requestBody", requestBody(body));
     }
@@ -121,8 +121,8 @@ final class AdminDescription {
         (status, name) -> {
           boolean isPossible =
               switch (status) {
-                case 400 -> !isRead || names(action, Place.QUERY);
-                case 404 -> names(action, Place.PATH) || names(action, Place.QUERY);
+                case 400 -> !isRead || names(action, Location.QUERY);
+                case 404 -> names(action, Location.PATH) || names(action, Location.QUERY);
                 case 409, 413, 415, 422, 429 -> !isRead;
                 default -> true;
               };
@@ -133,7 +133,7 @@ final class AdminDescription {
     return answers;
   }
 
-  private static boolean names(AdminAction<?> action, Place place) {
+  private static boolean names(AdminAction<?> action, Location place) {
     return !action.membersIn(place).isEmpty();
   }
 

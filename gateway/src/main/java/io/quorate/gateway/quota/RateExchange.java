@@ -28,7 +28,7 @@ public final class RateExchange {
   private final String gatewayId = UUID.randomUUID().toString();
   private final Vertx vertx;
   private final long timer;
-  private int underWay;
+  private int inFlight;
   private boolean isHeard = true;
 
   /** Starts the periodic reports on the calling event loop. */
@@ -45,32 +45,32 @@ public final class RateExchange {
   }
 
   private void tick() {
-    if (underWay > 0) {
+    if (inFlight > 0) {
       return;
     }
     List<TenantDemand> demands = meters.demands();
     int from = 0;
     do {
       int to = Math.min(demands.size(), from + MAX_TENANTS);
-      tell(demands.subList(from, to));
+      report(demands.subList(from, to));
       from = to;
     } while (from < demands.size());
   }
 
-  private void tell(List<TenantDemand> demands) {
+  private void report(List<TenantDemand> demands) {
     ShareRequest request =
         ShareRequest.newBuilder().setGatewayId(gatewayId).addAllTenants(demands).build();
-    underWay++;
+    inFlight++;
     Future.succeededFuture(request)
         .compose(catalog::share)
         .onComplete(
             reply -> {
-              underWay--;
+              inFlight--;
               isHeard = true;
               meters.shares(demands, reply);
             },
             failure -> {
-              underWay--;
+              inFlight--;
               if (isHeard) {
                 log.info(
                     "rate-limit coordinator unreachable, keeping current limits error={}",

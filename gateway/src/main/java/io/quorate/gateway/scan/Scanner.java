@@ -227,7 +227,7 @@ public final class Scanner {
     private final Promise<Chunk> promise = Promise.promise();
     private final List<Entry> rows = new ArrayList<>();
     private long bytes;
-    private int underWay;
+    private int inFlight;
 
     Run(Budget budget) {
       this.budget = budget;
@@ -287,7 +287,7 @@ public final class Scanner {
       long shareBytes = (budget.bytes() - bytes) / active;
       int fetchBytes = (int) Math.min(MAX_FETCH_BYTES, Math.max(MIN_FETCH_BYTES, shareBytes));
       long deadline = dispatcher.timer().nanoTime() + budget.fetchTimeoutNanos();
-      underWay = dry.size();
+      inFlight = dry.size();
       for (GroupCursor cursor : dry) {
         ReadOperation.Scan scan =
             cursor.fetch(tenantId, epoch, Math.min(share, Limits.MAX_SCAN_ROWS), fetchBytes);
@@ -316,7 +316,7 @@ public final class Scanner {
       emptyFetches = page.entries().isEmpty() && page.more() ? emptyFetches + 1 : 0;
       if (emptyFetches > MAX_EMPTY_FETCHES) {
         promise.tryFail(ErrorCode.OVERLOADED.error("the scan made no progress; retry it"));
-      } else if (--underWay == 0 && !promise.future().isComplete()) {
+      } else if (--inFlight == 0 && !promise.future().isComplete()) {
         step();
       }
     }

@@ -38,15 +38,15 @@ final class HeaderTimeout extends ChannelInboundHandlerAdapter {
   private final int lookMs;
 
   /** Whether a request head is incomplete: part of it has arrived, or the connection is new. */
-  private boolean isUnderWay;
+  private boolean isInFlight;
 
-  private boolean wasUnderWay;
+  private boolean wasInFlight;
   private boolean isInBody;
   private @Nullable ScheduledFuture<?> looks;
 
   private HeaderTimeout(int lookMs, boolean isAfterHead) {
     this.lookMs = lookMs;
-    this.isUnderWay = !isAfterHead;
+    this.isInFlight = !isAfterHead;
     this.isInBody = isAfterHead;
   }
 
@@ -81,7 +81,7 @@ final class HeaderTimeout extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object bytes) {
-    isUnderWay |= !isInBody;
+    isInFlight |= !isInBody;
     context.fireChannelRead(bytes);
   }
 
@@ -90,19 +90,19 @@ final class HeaderTimeout extends ChannelInboundHandlerAdapter {
       // Upgraded to HTTP/2, where this timeout does not apply.
       context.pipeline().remove(Decoded.class);
       context.pipeline().remove(this);
-    } else if (isUnderWay && wasUnderWay) {
+    } else if (isInFlight && wasInFlight) {
       log.debug("header timeout, closing connection client={}", context.channel().remoteAddress());
       var unused = context.close();
     }
-    wasUnderWay = isUnderWay;
+    wasInFlight = isInFlight;
   }
 
   private final class Decoded extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object part) {
       if (part instanceof HttpRequest) {
-        isUnderWay = false;
-        wasUnderWay = false;
+        isInFlight = false;
+        wasInFlight = false;
         isInBody = true;
       }
       if (part instanceof LastHttpContent) {

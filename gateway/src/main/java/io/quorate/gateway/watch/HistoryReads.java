@@ -34,7 +34,7 @@ final class HistoryReads {
 
   private final Dispatcher dispatcher;
   private final long timeoutNanos;
-  private final Map<Source, NavigableMap<Long, List<Asker>>> underWay = new HashMap<>();
+  private final Map<Source, NavigableMap<Long, List<Asker>>> inFlight = new HashMap<>();
 
   /** Changes of the same keys in the same shards of a group. */
   private record Source(WatchedKeys keys, String groupId, IntBuffer shards, long epoch) {}
@@ -101,7 +101,7 @@ final class HistoryReads {
 
   /** Joins a read that is in flight, or begins one. */
   private void join(Source source, Asker asker, boolean isExact) {
-    NavigableMap<Long, List<Asker>> reads = underWay.getOrDefault(source, new TreeMap<>());
+    NavigableMap<Long, List<Asker>> reads = inFlight.getOrDefault(source, new TreeMap<>());
     Map.Entry<Long, List<Asker>> earlier = reads.floorEntry(asker.after());
     if (earlier == null || (isExact && earlier.getKey() != asker.after())) {
       begin(source, asker);
@@ -113,7 +113,7 @@ final class HistoryReads {
   private void begin(Source source, Asker first) {
     long after = first.after();
     List<Asker> askers = new ArrayList<>(List.of(first));
-    underWay.computeIfAbsent(source, none -> new TreeMap<>()).put(after, askers);
+    inFlight.computeIfAbsent(source, none -> new TreeMap<>()).put(after, askers);
     GroupShards share = first.share();
     dispatcher
         .changes(
@@ -128,7 +128,7 @@ final class HistoryReads {
   }
 
   private void over(Source source, long after) {
-    underWay.computeIfPresent(
+    inFlight.computeIfPresent(
         source,
         (same, reads) -> {
           reads.remove(after);

@@ -220,7 +220,7 @@ final class ClusterViewTest {
               1,
               "disk_full n1"),
           new Row(
-              "an upgrade under way",
+              "an upgrade in flight",
               3,
               c -> c.node("n1", n -> n.setVersion("0.2.0")),
               HealthState.DEGRADED,

@@ -65,7 +65,7 @@ final class DispatcherTest {
   }
 
   @Test
-  void oneFrameIsUnderWayAndTheNextGathers() {
+  void oneFrameIsInFlightAndTheNextGathers() {
     put("a");
     loop.run();
     put("b");
@@ -98,7 +98,7 @@ final class DispatcherTest {
   }
 
   @Test
-  void aScanUnderWayHoldsUpNoGets() {
+  void aScanInFlightHoldsUpNoGets() {
     long deadline = loop.nanoTime() + SECOND_NANOS;
     var scan =
         new ReadOperation.Scan(
@@ -175,7 +175,7 @@ final class DispatcherTest {
     loop.advance(200);
     assertThat(code(plain)).isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
     assertThat(nodes.last().writes()).hasSize(1);
-    assertThat(nodes.last().writes().get(0)).isInstanceOf(Operation.Once.class);
+    assertThat(nodes.last().writes().get(0)).isInstanceOf(Operation.Idempotent.class);
     nodes.last().written();
     assertThat(signed.result()).isEqualTo(new Outcome.Written(7, 7, 1));
   }
@@ -740,7 +740,7 @@ final class DispatcherTest {
 
   private static Stream<Operation.Put> puts(FakeNodes.Call call) {
     return call.writes().stream()
-        .map(write -> write instanceof Operation.Once once ? once.operation() : write)
+        .map(write -> write instanceof Operation.Idempotent idempotent ? idempotent.operation() : write)
         .map(Operation.Put.class::cast);
   }
 

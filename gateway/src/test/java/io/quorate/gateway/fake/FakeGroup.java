@@ -186,10 +186,10 @@ public final class FakeGroup {
     Range range = new Range(operation.tenantId(), operation.shard());
     NavigableMap<byte[], NavigableMap<Long, Version>> keys =
         data.computeIfAbsent(range, ignored -> new TreeMap<>(Arrays::compareUnsigned));
-    if (operation instanceof Operation.Once once) {
-      Outcome before = remembered.get(once.requestId());
-      Outcome outcome = before != null ? before : decide(once.operation());
-      remembered.put(once.requestId(), outcome);
+    if (operation instanceof Operation.Idempotent idempotent) {
+      Outcome before = remembered.get(idempotent.requestId());
+      Outcome outcome = before != null ? before : decide(idempotent.operation());
+      remembered.put(idempotent.requestId(), outcome);
       return outcome;
     }
     if (operation instanceof Operation.Put put) {

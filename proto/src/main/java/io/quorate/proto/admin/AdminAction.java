@@ -40,7 +40,7 @@ public record AdminAction<R>(
   private static final Set<String> IN_QUERY = Set.of("tenant", "dry_run", "plan_id");
 
   /** The part of the HTTP request that carries a member. */
-  public enum Place {
+  public enum Location {
     PATH,
     QUERY,
     BODY
@@ -104,16 +104,16 @@ public record AdminAction<R>(
     return Character.toLowerCase(name.charAt(0)) + name.substring(1);
   }
 
-  public Place placeOf(Member member) {
+  public Location placeOf(Member member) {
     if (path.contains("{" + member.name() + "}")) {
-      return Place.PATH;
+      return Location.PATH;
     }
     boolean isInQuery =
         method.equals("GET") || method.equals("DELETE") || IN_QUERY.contains(member.name());
-    return isInQuery ? Place.QUERY : Place.BODY;
+    return isInQuery ? Location.QUERY : Location.BODY;
   }
 
-  public List<Member> membersIn(Place place) {
+  public List<Member> membersIn(Location place) {
     return members.stream().filter(member -> placeOf(member) == place).toList();
   }
 }

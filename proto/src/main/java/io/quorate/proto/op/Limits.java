@@ -31,16 +31,16 @@ public final class Limits {
   public static final int MAX_ENTRY_READ_BYTES = 8 << 20;
 
   /** Bytes that the gets of a transaction with a request id return; they are kept for retries. */
-  public static final int MAX_REMEMBERED_READ_BYTES = 64 << 10;
+  public static final int MAX_IDEMPOTENT_READ_BYTES = 64 << 10;
 
-  /** Retention of outcomes for retries, within {@link #MAX_REMEMBERED_BYTES}. */
-  public static final long REMEMBERED_MS = 10 * 60_000L;
+  /** Retention of outcomes for retries, within {@link #MAX_DEDUPLICATION_BYTES}. */
+  public static final long DEDUPLICATION_RETENTION_MS = 10 * 60_000L;
 
   /**
    * Capacity of a group's deduplication table, in state and memory: some 100,000 puts. Above it,
    * the tenant with the most bytes is evicted first.
    */
-  public static final int MAX_REMEMBERED_BYTES = 16 << 20;
+  public static final int MAX_DEDUPLICATION_BYTES = 16 << 20;
 
   /** Characters of an idempotency key. */
   public static final int MAX_IDEMPOTENCY_KEY = 255;

@@ -20,7 +20,7 @@ public sealed interface Operation {
     GRANT_LEASE,
     KEEP_LEASE,
     REVOKE_LEASE,
-    ONCE
+    IDEMPOTENT
   }
 
   Kind kind();
@@ -41,7 +41,7 @@ public sealed interface Operation {
       case PUT, GRANT_LEASE -> true;
       case DELETE, DELETE_RANGE, KEEP_LEASE, REVOKE_LEASE -> false;
       case TRANSACT -> ((Transact) this).txn().steps().anyMatch(TxnStep::adds);
-      case ONCE -> ((Once) this).operation().adds();
+      case IDEMPOTENT -> ((Idempotent) this).operation().adds();
     };
   }
 
@@ -166,20 +166,20 @@ public sealed interface Operation {
    *
    * @param fingerprint hash of the operation: a retry must have the same one
    */
-  record Once(RequestId requestId, long fingerprint, Operation operation) implements Operation {
+  record Idempotent(RequestId requestId, long fingerprint, Operation operation) implements Operation {
     private static final int USUAL_BYTES = 256;
 
-    public Once {
-      if (operation instanceof Once) {
+    public Idempotent {
+      if (operation instanceof Idempotent) {
         throw new IllegalArgumentException("idempotent operations can't be nested");
       }
     }
 
-    public static Once of(RequestId requestId, Operation operation) {
+    public static Idempotent of(RequestId requestId, Operation operation) {
       ByteWriter out = new ByteWriter(USUAL_BYTES);
       // The epoch is left out of the fingerprint: it is routing state, not part of the request.
       OperationCodec.write(operation.withEpoch(0), out);
-      return new Once(requestId, XxHash64.hash(out.array(), 0, out.size()), operation);
+      return new Idempotent(requestId, XxHash64.hash(out.array(), 0, out.size()), operation);
     }
 
     @Override
@@ -198,13 +198,13 @@ public sealed interface Operation {
     }
 
     @Override
-    public Once withEpoch(long other) {
-      return new Once(requestId, fingerprint, operation.withEpoch(other));
+    public Idempotent withEpoch(long other) {
+      return new Idempotent(requestId, fingerprint, operation.withEpoch(other));
     }
 
     @Override
     public Kind kind() {
-      return Kind.ONCE;
+      return Kind.IDEMPOTENT;
     }
   }
 }

@@ -32,7 +32,7 @@ public final class OperationCodec {
   private static final int DELETE = 2;
   private static final int DELETE_RANGE = 3;
   private static final int TRANSACT = 4;
-  private static final int ONCE = 5;
+  private static final int IDEMPOTENT = 5;
   private static final int PUT_WITH_LIFETIME = 6;
   private static final int GRANT_LEASE = 7;
   private static final int KEEP_LEASE = 8;
@@ -71,10 +71,10 @@ public final class OperationCodec {
           header(KEEP_LEASE, operation, out).varint(((Operation.OfLease) operation).leaseId());
       case REVOKE_LEASE ->
           header(REVOKE_LEASE, operation, out).varint(((Operation.OfLease) operation).leaseId());
-      case ONCE -> {
-        Operation.Once once = (Operation.Once) operation;
-        out.u8(ONCE).i64(once.requestId().high()).i64(once.requestId().low());
-        yield write(once.operation(), out.i64(once.fingerprint()));
+      case IDEMPOTENT -> {
+        Operation.Idempotent idempotent = (Operation.Idempotent) operation;
+        out.u8(IDEMPOTENT).i64(idempotent.requestId().high()).i64(idempotent.requestId().low());
+        yield write(idempotent.operation(), out.i64(idempotent.fingerprint()));
       }
     };
   }
@@ -83,9 +83,9 @@ public final class OperationCodec {
   public static Operation read(ByteReader in) {
     int kind = in.u8();
     Operation operation;
-    if (kind == ONCE) {
+    if (kind == IDEMPOTENT) {
       RequestId requestId = new RequestId(in.i64(), in.i64());
-      operation = new Operation.Once(requestId, in.i64(), plain(in.u8(), in));
+      operation = new Operation.Idempotent(requestId, in.i64(), plain(in.u8(), in));
     } else {
       operation = plain(kind, in);
     }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Candidates {
   private final QueueName name;
-  private final TreeSet<Place> inOrder = new TreeSet<>(Place.BY_AGE);
-  private final Map<Long, Place> byLease = new HashMap<>();
+  private final TreeSet<Candidate> inOrder = new TreeSet<>(Candidate.BY_AGE);
+  private final Map<Long, Candidate> byLease = new HashMap<>();
 
   public Candidates(QueueName name) {
     this.name = name;
@@ -21,7 +21,7 @@ public final class Candidates {
 
   /** Applies a put of a key. */
   public void put(Entry entry) {
-    Place.of(name, entry)
+    Candidate.of(name, entry)
         .ifPresent(
             place -> {
               leave(place.leaseId());
@@ -36,14 +36,14 @@ public final class Candidates {
   }
 
   private void leave(long leaseId) {
-    Place left = byLease.remove(leaseId);
+    Candidate left = byLease.remove(leaseId);
     if (left != null) {
       inOrder.remove(left);
     }
   }
 
   /** The head of the queue; null if it is empty. */
-  public @Nullable Place first() {
+  public @Nullable Candidate first() {
     return inOrder.isEmpty() ? null : inOrder.first();
   }
 }

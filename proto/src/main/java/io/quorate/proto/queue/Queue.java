@@ -11,19 +11,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param places in that order
  */
-public record Queue(List<Place> places) {
+public record Queue(List<Candidate> places) {
   public Queue {
-    places = places.stream().sorted(Place.BY_AGE).toList();
+    places = places.stream().sorted(Candidate.BY_AGE).toList();
   }
 
   /** Builds the queue from its keys, ignoring those that are not places. */
   public static Queue of(QueueName name, Collection<Entry> entries) {
-    return new Queue(entries.stream().flatMap(entry -> Place.of(name, entry).stream()).toList());
+    return new Queue(entries.stream().flatMap(entry -> Candidate.of(name, entry).stream()).toList());
   }
 
   /** The status of a lease in the queue. */
   public sealed interface Standing {
-    record Holds(Place own) implements Standing {}
+    record Holds(Candidate own) implements Standing {}
 
     /**
      * The lease is waiting.
@@ -31,19 +31,19 @@ public record Queue(List<Place> places) {
      * @param before the predecessor to wait for; when it leaves, others may still be ahead
      * @param ahead the number of places ahead of this one
      */
-    record Waits(Place own, Place before, Place holder, int ahead) implements Standing {}
+    record Waits(Candidate own, Candidate before, Candidate holder, int ahead) implements Standing {}
 
     record Absent() implements Standing {}
   }
 
   /** The lock's holder; null if the lock is free. */
-  public @Nullable Place holder() {
+  public @Nullable Candidate holder() {
     return places.isEmpty() ? null : places.get(0);
   }
 
   public Standing standing(long leaseId) {
     for (int i = 0; i < places.size(); i++) {
-      Place own = places.get(i);
+      Candidate own = places.get(i);
       if (own.leaseId() == leaseId) {
         return i == 0
             ? new Standing.Holds(own)

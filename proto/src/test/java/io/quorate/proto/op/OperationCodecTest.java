@@ -73,11 +73,11 @@ class OperationCodecTest {
         "txn-empty", new Operation.Transact(7, 3, 2, new Txn(List.of(), List.of(), List.of())));
     samples.put(
         "once-put",
-        new Operation.Once(
+        new Operation.Idempotent(
             new RequestId(-2, 3), -5, new Operation.Put(7, 3, 2, Condition.ALWAYS, key, value)));
     samples.put(
         "once-delete",
-        Operation.Once.of(
+        Operation.Idempotent.of(
             RequestId.of(7, "order-7", 1), new Operation.Delete(7, 3, 2, Condition.EXISTS, key)));
     samples.put(
         "put-ttl",

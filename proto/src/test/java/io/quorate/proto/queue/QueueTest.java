@@ -41,7 +41,7 @@ final class QueueTest {
     // By key the order is another one.
     Queue queue = Queue.of(DEPLOY, List.of(place(1, 30), place(2, 10), place(3, 20)));
     assertThat(queue.standing(2)).isEqualTo(new Queue.Standing.Holds(queue.places().get(0)));
-    assertThat(queue.places()).extracting(Place::leaseId).containsExactly(2L, 3L, 1L);
+    assertThat(queue.places()).extracting(Candidate::leaseId).containsExactly(2L, 3L, 1L);
     Queue.Standing.Waits last = (Queue.Standing.Waits) queue.standing(1);
     assertThat(last.before().leaseId()).isEqualTo(3);
     assertThat(last.holder().leaseId()).isEqualTo(2);
@@ -68,7 +68,7 @@ final class QueueTest {
                 key("locks/{deploy}/ffffffffffffffff", 4),
                 key("locks/{deploy}/000000000000000a/b", 5),
                 place(10, 6)));
-    assertThat(queue.places()).extracting(Place::leaseId).containsExactly(10L);
+    assertThat(queue.places()).extracting(Candidate::leaseId).containsExactly(10L);
   }
 
   @Test
@@ -110,16 +110,16 @@ final class QueueTest {
     candidates.put(place(9, 10));
     candidates.put(place(1, 20));
     candidates.put(key("locks/{deploy}/by-hand", 1));
-    assertThat(candidates.first()).extracting(Place::leaseId).isEqualTo(9L);
+    assertThat(candidates.first()).extracting(Candidate::leaseId).isEqualTo(9L);
     candidates.put(new Entry(DEPLOY.key(9), "v".getBytes(UTF_8), 30, 10, 2));
     assertThat(candidates.first()).extracting(place -> place.entry().modRevision()).isEqualTo(30L);
     candidates.delete(DEPLOY.key(9));
     candidates.delete(DEPLOY.key(9));
-    assertThat(candidates.first()).extracting(Place::leaseId).isEqualTo(1L);
+    assertThat(candidates.first()).extracting(Candidate::leaseId).isEqualTo(1L);
     // Who comes back stands at the end.
     candidates.put(place(9, 40));
-    assertThat(candidates.first()).extracting(Place::leaseId).isEqualTo(1L);
+    assertThat(candidates.first()).extracting(Candidate::leaseId).isEqualTo(1L);
     candidates.delete(DEPLOY.key(1));
-    assertThat(candidates.first()).extracting(Place::fencingToken).isEqualTo(40L);
+    assertThat(candidates.first()).extracting(Candidate::fencingToken).isEqualTo(40L);
   }
 }

@@ -10,7 +10,7 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RecordEventsRequest;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.MasterKeySource;
-import io.quorate.storage.command.Command.Transact;
+import io.quorate.storage.command.Command.CatalogUpdate;
 import java.util.Optional;
 
 /**
@@ -29,7 +29,7 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
    * @param refusal why the change is rejected; then only the audit log is written
    */
   public record Decision(
-      Transact transaction, CatalogChanged answer, Optional<QuorateException> refusal) {}
+      CatalogUpdate transaction, CatalogChanged answer, Optional<QuorateException> refusal) {}
 
   /**
    * Plans a change against the given state of the catalog.

@@ -24,7 +24,7 @@ final class ApiKeys {
   private ApiKeys() {}
 
   static ApiKeyRecord create(Identity identity, CreateApiKeyRequest request) {
-    identity.does("api_key.create", "api-key/" + request.getKeyId());
+    identity.auditAs("api_key.create", "api-key/" + request.getKeyId());
     identity.catalog().detail("user", request.getUsername());
     identity.catalog().detail("roles", String.join(",", request.getRolesList()));
     UserRecord user = identity.user(request.getUsername());
@@ -63,7 +63,7 @@ final class ApiKeys {
   }
 
   static ApiKeyRecord delete(Identity identity, DeleteApiKeyRequest request) {
-    identity.does("api_key.delete", "api-key/" + request.getKeyId());
+    identity.auditAs("api_key.delete", "api-key/" + request.getKeyId());
     ApiKeyRecord key = key(identity, request.getKeyId());
     delete(identity, key);
     return key;
@@ -71,7 +71,7 @@ final class ApiKeys {
 
   /** Records the time and client address of a key's last use. */
   static ApiKeyRecord use(Identity identity, UseApiKeyRequest request) {
-    identity.does(AuditLog.NO_LINE, "api-key/" + request.getKeyId());
+    identity.auditAs(AuditLog.NO_LINE, "api-key/" + request.getKeyId());
     ApiKeyRecord key =
         key(identity, request.getKeyId()).toBuilder()
             .setLastUsedAtMs(identity.nowMs())

@@ -16,7 +16,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.catalog.CatalogRecord;
 import io.quorate.storage.command.Command.Guard;
 import io.quorate.storage.command.Command.Mutation;
-import io.quorate.storage.command.Command.Transact;
+import io.quorate.storage.command.Command.CatalogUpdate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -214,7 +214,7 @@ final class CatalogTransaction {
     }
   }
 
-  Transact toCommand() {
+  CatalogUpdate toCommand() {
     List<Guard> expected = new ArrayList<>(guards.size());
     guards.forEach((name, mod) -> expected.add(new Guard(CatalogKeys.bytes(name), mod)));
     List<Mutation> changes = new ArrayList<>(writes.size());
@@ -222,7 +222,7 @@ final class CatalogTransaction {
         (name, value) ->
             changes.add(
                 new Mutation(CatalogKeys.bytes(name), value.isEmpty(), value.orElse(new byte[0]))));
-    return new Transact(expected, changes);
+    return new CatalogUpdate(expected, changes);
   }
 
   /** A parse failure is a broken invariant: this version or an older one wrote the record. */

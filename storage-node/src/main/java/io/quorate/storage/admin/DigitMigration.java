@@ -3,7 +3,7 @@ package io.quorate.storage.admin;
 import io.quorate.proto.audit.AuditLine;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.storage.catalog.CatalogRecord;
-import io.quorate.storage.command.Command.Transact;
+import io.quorate.storage.command.Command.CatalogUpdate;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,7 +28,7 @@ public final class DigitMigration {
   }
 
   /** Plans the next step; empty when all names are migrated. */
-  public static Optional<Transact> plan(CatalogReader reader, long nowMs) {
+  public static Optional<CatalogUpdate> plan(CatalogReader reader, long nowMs) {
     DigitMigration migration = new DigitMigration(reader, nowMs);
     for (String prefix : CatalogKeys.NUMBERED) {
       // The digits of all other scripts come after ASCII.

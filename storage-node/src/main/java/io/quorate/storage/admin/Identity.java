@@ -16,7 +16,7 @@ import java.util.Optional;
 record Identity(String tenant, int expectedId, CatalogTransaction catalog) {
 
   /** Names the change in its audit line. Call before anything can reject the change. */
-  void does(String action, String target) {
+  void auditAs(String action, String target) {
     catalog.describe(action, target).setTenant(tenant);
   }
 

@@ -14,7 +14,7 @@ final class RevocationList {
   static final int ALL_GENERATIONS = Integer.MAX_VALUE;
 
   /** An access token's lifetime, plus two minutes for clock skew. */
-  static final long REMEMBERED_MS = (TokenClaims.ACCESS_SECONDS + 120) * 1_000L;
+  static final long RETENTION_MS = (TokenClaims.ACCESS_SECONDS + 120) * 1_000L;
 
   /** At this size, users can't end their own sessions; user administrators still can. */
   static final int ROOM = 10_000;
@@ -29,7 +29,7 @@ final class RevocationList {
    * @param issuedAtMs when the last token was issued
    */
   static void add(CatalogTransaction catalog, String id, int belowGeneration, long issuedAtMs) {
-    if (issuedAtMs + REMEMBERED_MS <= catalog.nowMs()) {
+    if (issuedAtMs + RETENTION_MS <= catalog.nowMs()) {
       return;
     }
     String name = CatalogKeys.revocation(id);
@@ -43,7 +43,7 @@ final class RevocationList {
         RevocationRecord.newBuilder()
             .setSessionId(id)
             .setBelowGeneration(Math.max(known, belowGeneration))
-            .setUntilMs(catalog.nowMs() + REMEMBERED_MS)
+            .setUntilMs(catalog.nowMs() + RETENTION_MS)
             .build());
   }
 

@@ -33,7 +33,7 @@ final class Sessions {
   private Sessions() {}
 
   static SessionRecord start(Identity identity, StartSessionRequest request) {
-    identity.does("session.start", "user/" + request.getUsername());
+    identity.auditAs("session.start", "user/" + request.getUsername());
     UserRecord user = identity.user(request.getUsername());
     if (user.getDisabled() || !user.getPasswordHash().equals(request.getVerifiedHash())) {
       throw Identity.unauthenticated();
@@ -63,7 +63,7 @@ final class Sessions {
 
   /** Renews a session. Returns empty on token reuse, which revokes the session and is audited. */
   static Optional<SessionRecord> renew(Identity identity, RenewSessionRequest request) {
-    identity.does(AuditLog.NO_LINE, "user/" + request.getUsername());
+    identity.auditAs(AuditLog.NO_LINE, "user/" + request.getUsername());
     UserRecord user =
         identity
             .findUser(request.getUsername())
@@ -91,7 +91,7 @@ final class Sessions {
         && nowMs - session.getRenewedAtMs() < GRACE_MS) {
       return Optional.of(session);
     }
-    identity.does("session.reuse", "user/" + request.getUsername());
+    identity.auditAs("session.reuse", "user/" + request.getUsername());
     identity.catalog().detail("session", session.getSessionId());
     end(identity, session);
     return Optional.empty();
@@ -100,7 +100,7 @@ final class Sessions {
   static int end(Identity identity, EndSessionsRequest request) {
     String username = request.getUsername();
     String sessionId = request.getSessionId();
-    identity.does("session.end", "user/" + username);
+    identity.auditAs("session.end", "user/" + username);
     Actor actor = identity.catalog().actor();
     boolean isOwn =
         actor.getTenant().equals(identity.tenant()) && actor.getSubject().equals(username);

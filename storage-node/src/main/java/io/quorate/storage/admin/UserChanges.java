@@ -33,7 +33,7 @@ final class UserChanges {
 
   static UserRecord create(Identity identity, CreateUserRequest request) {
     String username = request.getUsername();
-    identity.does("user.create", "user/" + username);
+    identity.auditAs("user.create", "user/" + username);
     identity.catalog().detail("roles", String.join(",", request.getRolesList()));
     requireName(username);
     UserRoles.require(identity, request.getRolesList());
@@ -67,7 +67,7 @@ final class UserChanges {
   }
 
   static UserRecord update(Identity identity, UpdateUserRequest request) {
-    identity.does("user.update", "user/" + request.getUsername());
+    identity.auditAs("user.update", "user/" + request.getUsername());
     UserRecord present = identity.user(request.getUsername());
     UserRecord.Builder changed = present.toBuilder();
     if (request.hasRoles()) {
@@ -95,7 +95,7 @@ final class UserChanges {
   }
 
   static UserRecord setPassword(Identity identity, SetPasswordRequest request) {
-    identity.does(
+    identity.auditAs(
         request.getVerifiedHash().isEmpty() ? "user.reset_password" : "user.change_password",
         "user/" + request.getUsername());
     UserRecord present = identity.user(request.getUsername());
@@ -115,7 +115,7 @@ final class UserChanges {
   }
 
   static UserRecord delete(Identity identity, DeleteUserRequest request) {
-    identity.does("user.delete", "user/" + request.getUsername());
+    identity.auditAs("user.delete", "user/" + request.getUsername());
     UserRecord present = identity.user(request.getUsername());
     requireAnotherOwner(identity, present, UserRecord.getDefaultInstance());
     Sessions.endAll(identity, present.getUsername());

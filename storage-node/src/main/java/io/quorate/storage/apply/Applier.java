@@ -89,8 +89,8 @@ final class Applier {
   }
 
   /** The group time of the next expiration, {@link ExpirationIndex#NEVER} when there is none. */
-  long nextEndMs() {
-    return Math.min(writer.ends().firstMs(), leases.firstMs());
+  long nextExpiryMs() {
+    return Math.min(writer.expirations().firstMs(), leases.firstMs());
   }
 
   /** The number of leases that a tenant has. For any thread. */
@@ -129,7 +129,7 @@ final class Applier {
   private CommandResult apply(Command command) {
     return switch (command.kind()) {
       case DATA -> new CommandResult.Data(apply(((Command.Data) command).operation()));
-      case TRANSACT -> transact((Command.Transact) command);
+      case CATALOG_UPDATE -> updateCatalog((Command.CatalogUpdate) command);
       case EXPIRE -> expire((Command.Expire) command);
       case REMOVE_TENANT -> remove((Command.RemoveTenant) command);
       case ASSIGN_SHARDS -> assign((Command.AssignShards) command);
@@ -160,20 +160,20 @@ final class Applier {
 
   /** Whether the operation is a retry of an applied idempotent write. For any thread. */
   boolean hasApplied(Operation operation) {
-    return operation instanceof Operation.Once once && requests.has(once.requestId());
+    return operation instanceof Operation.Idempotent idempotent && requests.has(idempotent.requestId());
   }
 
   /** A retry of an applied request returns its first outcome. */
-  private Outcome once(Operation.Once once) {
-    AppliedRequest first = requests.find(once.tenantId(), once.requestId());
+  private Outcome idempotent(Operation.Idempotent idempotent) {
+    AppliedRequest first = requests.find(idempotent.tenantId(), idempotent.requestId());
     if (first != null) {
-      return first.fingerprint() == once.fingerprint()
+      return first.fingerprint() == idempotent.fingerprint()
           ? first.outcome()
           : new Outcome.Refused(ErrorCode.IDEMPOTENCY_KEY_REUSED);
     }
-    Outcome outcome = apply(once.operation(), true);
+    Outcome outcome = apply(idempotent.operation(), true);
     if (isFinal(outcome)) {
-      requests.add(once.tenantId(), once.requestId(), once.fingerprint(), outcome);
+      requests.add(idempotent.tenantId(), idempotent.requestId(), idempotent.fingerprint(), outcome);
     }
     return outcome;
   }
@@ -191,7 +191,7 @@ final class Applier {
       case DELETE_RANGE -> deleteRange((Operation.DeleteRange) operation);
       case TRANSACT -> transact((Operation.Transact) operation, isIdempotent);
       case GRANT_LEASE, KEEP_LEASE, REVOKE_LEASE -> lease((Operation.OfLease) operation);
-      case ONCE -> once((Operation.Once) operation);
+      case IDEMPOTENT -> idempotent((Operation.Idempotent) operation);
     };
   }
 
@@ -221,7 +221,7 @@ final class Applier {
       }
       case TRANSACT -> invalid(((Operation.Transact) operation).txn());
       case GRANT_LEASE, KEEP_LEASE, REVOKE_LEASE -> invalid((Operation.OfLease) operation);
-      case ONCE -> invalid(((Operation.Once) operation).operation());
+      case IDEMPOTENT -> invalid(((Operation.Idempotent) operation).operation());
     };
   }
 
@@ -307,7 +307,7 @@ final class Applier {
   }
 
   private Outcome transact(Operation.Transact operation, boolean isIdempotent) {
-    int most = isIdempotent ? Limits.MAX_REMEMBERED_READ_BYTES : Limits.MAX_TXN_READ_BYTES;
+    int most = isIdempotent ? Limits.MAX_IDEMPOTENT_READ_BYTES : Limits.MAX_TXN_READ_BYTES;
     TxnRun.ReadLimits limits = new TxnRun.ReadLimits(most, readBudgetBytes);
     TxnRun run = new TxnRun(store, writer, leases, operation, revision + 1, stampMs, limits);
     Outcome outcome = run.evaluate();
@@ -330,7 +330,7 @@ final class Applier {
   private CommandResult expire(Command.Expire expire) {
     long upToMs = Math.min(expire.upToMs(), stampMs);
     long next = revision + 1;
-    List<byte[]> due = writer.ends().due(upToMs, expire.limit());
+    List<byte[]> due = writer.expirations().due(upToMs, expire.limit());
     due.forEach(storeKey -> writer.delete(storeKey, next));
     LeaseTable.Ended ended = leases.expire(upToMs, expire.limit(), next);
     if (!due.isEmpty() || ended.leases() > 0) {
@@ -339,15 +339,15 @@ final class Applier {
     return new CommandResult.Expired(due.size() + ended.keys(), ended.leases());
   }
 
-  private CommandResult transact(Command.Transact transact) {
-    for (Command.Guard guard : transact.guards()) {
+  private CommandResult updateCatalog(Command.CatalogUpdate update) {
+    for (Command.Guard guard : update.guards()) {
       long present = modRevision(writer.present(StoreKeys.ownKey(guard.key())));
       if (present != guard.modRevision()) {
         return new CommandResult.GuardFailed(guard.key(), present);
       }
     }
     long next = revision + 1;
-    for (Command.Mutation mutation : transact.mutations()) {
+    for (Command.Mutation mutation : update.mutations()) {
       byte[] storeKey = StoreKeys.ownKey(mutation.key());
       Version previous = writer.present(storeKey);
       if (!mutation.delete()) {

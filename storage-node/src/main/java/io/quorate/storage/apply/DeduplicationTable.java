@@ -44,7 +44,7 @@ final class DeduplicationTable {
   private final MvccStore store;
   private final KeyWriter writer;
   private final int capacityBytes;
-  private final Map<RequestId, Place> places = new ConcurrentHashMap<>();
+  private final Map<RequestId, RowSlot> places = new ConcurrentHashMap<>();
   private final Map<Integer, Tenant> tenants = new HashMap<>();
   private final TreeSet<Tenant> byBytes =
       new TreeSet<>(
@@ -62,7 +62,7 @@ final class DeduplicationTable {
   private long bytes;
 
   /** A request's row and its index in that row. */
-  private record Place(RequestRow.Key row, int number) {}
+  private record RowSlot(RequestRow.Key row, int number) {}
 
   private record Row(
       RequestRow.Key key, long stampMs, long steadyMs, int bytes, List<RequestId> requestIds) {}
@@ -78,7 +78,7 @@ final class DeduplicationTable {
   }
 
   DeduplicationTable(MvccStore store, KeyWriter writer) {
-    this(store, writer, Limits.MAX_REMEMBERED_BYTES);
+    this(store, writer, Limits.MAX_DEDUPLICATION_BYTES);
   }
 
   DeduplicationTable(MvccStore store, KeyWriter writer, int capacityBytes) {
@@ -126,7 +126,7 @@ final class DeduplicationTable {
     if (fresh != null) {
       return fresh;
     }
-    Place place = places.get(requestId);
+    RowSlot place = places.get(requestId);
     if (place == null || place.row().tenantId() != tenantId) {
       return null;
     }
@@ -204,7 +204,7 @@ final class DeduplicationTable {
     Tenant tenant = tenants.computeIfAbsent(row.key().tenantId(), Tenant::new);
     int number = 0;
     for (RequestId requestId : row.requestIds()) {
-      places.put(requestId, new Place(row.key(), number++));
+      places.put(requestId, new RowSlot(row.key(), number++));
     }
     byBytes.remove(tenant);
     tenant.rows.addLast(row);
@@ -269,7 +269,7 @@ final class DeduplicationTable {
   private void expire(int most, long steadyMs, long revision) {
     for (int i = 0; i < most && !rows.isEmpty(); i++) {
       Row oldest = rows.values().iterator().next();
-      if (oldest.steadyMs() + Limits.REMEMBERED_MS > steadyMs) {
+      if (oldest.steadyMs() + Limits.DEDUPLICATION_RETENTION_MS > steadyMs) {
         return;
       }
       remove(oldest, revision);

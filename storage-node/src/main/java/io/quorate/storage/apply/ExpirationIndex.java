@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * starts there. On the apply thread.
  *
  * <pre>
- * key   = expiresAtMs:i64 tenant:i32 shard:u16 key    (of tenant 0, shard {@link StoreKeys#ENDS})
+ * key   = expiresAtMs:i64 tenant:i32 shard:u16 key    (of tenant 0, shard {@link StoreKeys#EXPIRATIONS})
  * value = format:u8=1
  * </pre>
  */
@@ -102,10 +102,10 @@ final class ExpirationIndex {
   private static byte[] row(long expiresAtMs, byte[] storeKey) {
     byte[] name =
         new ByteWriter(TIME_BYTES + storeKey.length).i64(expiresAtMs).raw(storeKey).toByteArray();
-    return StoreKeys.of(StoreKeys.OWN_TENANT, StoreKeys.ENDS, name);
+    return StoreKeys.of(StoreKeys.OWN_TENANT, StoreKeys.EXPIRATIONS, name);
   }
 
   private static byte[] end() {
-    return StoreKeys.endOf(StoreKeys.OWN_TENANT, StoreKeys.ENDS, NOTHING);
+    return StoreKeys.endOf(StoreKeys.OWN_TENANT, StoreKeys.EXPIRATIONS, NOTHING);
   }
 }

@@ -81,7 +81,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
       StoreHandle handle,
       Position position,
       Ownership ownership,
-      long nextEndMs,
+      long nextExpiryMs,
       @Nullable Checkpoint lastCheckpoint,
       @Nullable TimeMark lastTimeMark) {}
 
@@ -133,8 +133,8 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   }
 
   /** The group time of the next expiration; Long.MAX_VALUE when there is none. */
-  public long nextEndMs() {
-    return published.nextEndMs();
+  public long nextExpiryMs() {
+    return published.nextExpiryMs();
   }
 
   /** This replica's last checkpoint since it was opened; null when there was none. */
@@ -298,7 +298,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
         handle,
         applier.position(),
         applier.ownership(),
-        applier.nextEndMs(),
+        applier.nextExpiryMs(),
         applier.lastCheckpoint(),
         applier.lastTimeMark());
   }

@@ -15,7 +15,7 @@ final class KeyWriter {
   private final UsageCounts usage;
   private final Consumer<byte[]> changed;
   private final StateChecksum hash = new StateChecksum();
-  private final ExpirationIndex ends;
+  private final ExpirationIndex expirations;
   private long keys;
   private long checksum;
 
@@ -29,7 +29,7 @@ final class KeyWriter {
     this.store = store;
     this.usage = usage;
     this.changed = changed;
-    this.ends = new ExpirationIndex(store, this);
+    this.expirations = new ExpirationIndex(store, this);
     this.keys = store.position().keys();
     this.checksum = store.position().checksum();
   }
@@ -52,8 +52,8 @@ final class KeyWriter {
     return latest == null || latest.isDeleted() ? null : latest;
   }
 
-  ExpirationIndex ends() {
-    return ends;
+  ExpirationIndex expirations() {
+    return expirations;
   }
 
   /** Writes a key without TTL or lease; the key must not have been written at this revision. */
@@ -85,10 +85,10 @@ final class KeyWriter {
       checksum -= hash.ofKey(storeKey, previous);
     }
     checksum += hash.ofKey(storeKey, next);
-    if (next.ends() || (previous != null && previous.ends())) {
-      ends.changed(storeKey, previous, next, next.modRevision());
+    if (next.expires() || (previous != null && previous.expires())) {
+      expirations.changed(storeKey, previous, next, next.modRevision());
     }
-    tell(storeKey, previous, next);
+    notifyListener(storeKey, previous, next);
   }
 
   /** Deletes a key, which must exist. */
@@ -104,13 +104,13 @@ final class KeyWriter {
     store.put(storeKey, previous, Version.tombstone(revision));
     keys -= StoreKeys.isOwn(storeKey) ? 0 : 1;
     checksum -= hash.ofKey(storeKey, previous);
-    if (previous.ends()) {
-      ends.changed(storeKey, previous, null, revision);
+    if (previous.expires()) {
+      expirations.changed(storeKey, previous, null, revision);
     }
-    tell(storeKey, previous, null);
+    notifyListener(storeKey, previous, null);
   }
 
-  private void tell(byte[] storeKey, @Nullable Version previous, @Nullable Version next) {
+  private void notifyListener(byte[] storeKey, @Nullable Version previous, @Nullable Version next) {
     if (!StoreKeys.isOwn(storeKey)) {
       usage.changed(storeKey, previous, next);
       changed.accept(storeKey);

@@ -12,16 +12,16 @@ import java.util.Arrays;
  *
  * <pre>
  * of a lease = tenant:i32 lease:i64            (of tenant 0, shard {@link StoreKeys#LEASES})
- * its value  = format:u8=1 ttlMs:i64 expiresAtMs:i64 ending:u8
+ * its value  = format:u8=1 ttlMs:i64 expiresAtMs:i64 draining:u8
  * of a key   = tenant:i32 lease:i64 shard:u16 key     (shard {@link StoreKeys#LEASE_KEYS})
  * its value  = format:u8=1
  * </pre>
  *
  * @param expiresAtMs the group time at which the lease expires without a keep-alive
- * @param ending the lease was revoked or has expired, and further steps must delete its remaining
+ * @param isDraining the lease was revoked or has expired, and further steps must delete its remaining
  *     keys
  */
-public record LeaseRow(int tenantId, long leaseId, long ttlMs, long expiresAtMs, boolean ending) {
+public record LeaseRow(int tenantId, long leaseId, long ttlMs, long expiresAtMs, boolean isDraining) {
   static final byte[] KEY_ROW_VALUE = {1};
 
   private static final int FORMAT = 1;
@@ -39,7 +39,7 @@ public record LeaseRow(int tenantId, long leaseId, long ttlMs, long expiresAtMs,
 
   byte[] value() {
     ByteWriter out = new ByteWriter(18);
-    return out.u8(FORMAT).i64(ttlMs).i64(expiresAtMs).u8(ending ? 1 : 0).toByteArray();
+    return out.u8(FORMAT).i64(ttlMs).i64(expiresAtMs).u8(isDraining ? 1 : 0).toByteArray();
   }
 
   /** The store key of a tenant's lease. */

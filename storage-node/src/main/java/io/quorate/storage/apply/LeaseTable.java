@@ -37,9 +37,9 @@ final class LeaseTable {
   private final Map<Integer, Integer> counts = new ConcurrentHashMap<>();
 
   /** Leases by expiration time; ending leases come first, since they are already due. */
-  private final TreeSet<LeaseRow> byEnd =
+  private final TreeSet<LeaseRow> byExpiry =
       new TreeSet<>(
-          Comparator.comparingLong(LeaseTable::endOf)
+          Comparator.comparingLong(LeaseTable::expiryOf)
               .thenComparingInt(LeaseRow::tenantId)
               .thenComparingLong(LeaseRow::leaseId));
 
@@ -71,8 +71,8 @@ final class LeaseTable {
         record -> index(LeaseRow.read(record.key(), record.version().value())));
   }
 
-  private static long endOf(LeaseRow lease) {
-    return lease.ending() ? 0 : lease.expiresAtMs();
+  private static long expiryOf(LeaseRow lease) {
+    return lease.isDraining() ? 0 : lease.expiresAtMs();
   }
 
   /** The number of leases that a tenant has. For any thread. */
@@ -82,7 +82,7 @@ final class LeaseTable {
 
   /** The time at which the next lease expires, {@link ExpirationIndex#NEVER} when there is none. */
   long firstMs() {
-    return byEnd.isEmpty() ? ExpirationIndex.NEVER : endOf(byEnd.first());
+    return byExpiry.isEmpty() ? ExpirationIndex.NEVER : expiryOf(byExpiry.first());
   }
 
   /** Why a key of that shard cannot have that lifetime; null when it can. */
@@ -95,7 +95,7 @@ final class LeaseTable {
 
   private @Nullable LeaseRow live(int tenantId, long leaseId) {
     LeaseRow lease = leases.get(new Name(tenantId, leaseId));
-    return lease == null || lease.ending() ? null : lease;
+    return lease == null || lease.isDraining() ? null : lease;
   }
 
   /**
@@ -110,7 +110,7 @@ final class LeaseTable {
       case GRANT_LEASE -> grant((Operation.GrantLease) operation, stampMs, revision);
       case KEEP_LEASE -> lease == null ? notFound : begin(lease, stampMs, revision);
       case REVOKE_LEASE -> lease == null ? notFound : revoke(lease, revision);
-      case PUT, DELETE, DELETE_RANGE, TRANSACT, ONCE ->
+      case PUT, DELETE, DELETE_RANGE, TRANSACT, IDEMPOTENT ->
           throw new IllegalArgumentException("not an operation of a lease: " + operation.kind());
     };
   }
@@ -147,8 +147,8 @@ final class LeaseTable {
   Ended expire(long upToMs, int limit, long revision) {
     int ended = 0;
     int keys = 0;
-    while (ended < limit && keys < limit && !byEnd.isEmpty() && endOf(byEnd.first()) <= upToMs) {
-      LeaseRow lease = byEnd.first();
+    while (ended < limit && keys < limit && !byExpiry.isEmpty() && expiryOf(byExpiry.first()) <= upToMs) {
+      LeaseRow lease = byExpiry.first();
       keys += end(lease, revision);
       ended++;
       if (leases.containsKey(Name.of(lease))) {
@@ -162,7 +162,7 @@ final class LeaseTable {
   /** Removes up to {@code limit} leases of a tenant that has no keys left; returns how many. */
   int endAll(int tenantId, int limit, long revision) {
     List<LeaseRow> ended =
-        byEnd.stream().filter(lease -> lease.tenantId() == tenantId).limit(limit).toList();
+        byExpiry.stream().filter(lease -> lease.tenantId() == tenantId).limit(limit).toList();
     ended.forEach(lease -> remove(lease, revision));
     return ended.size();
   }
@@ -180,7 +180,7 @@ final class LeaseTable {
     }
     if (rows.size() == count) {
       remove(lease, revision);
-    } else if (!lease.ending()) {
+    } else if (!lease.isDraining()) {
       write(
           new LeaseRow(lease.tenantId(), lease.leaseId(), lease.ttlMs(), lease.expiresAtMs(), true),
           revision);
@@ -198,15 +198,15 @@ final class LeaseTable {
     if (before == null) {
       counts.merge(lease.tenantId(), 1, Integer::sum);
     } else {
-      byEnd.remove(before);
+      byExpiry.remove(before);
     }
-    byEnd.add(lease);
+    byExpiry.add(lease);
   }
 
   private void remove(LeaseRow lease, long revision) {
     writer.delete(lease.storeKey(), revision);
     leases.remove(Name.of(lease));
-    byEnd.remove(lease);
+    byExpiry.remove(lease);
     counts.computeIfPresent(lease.tenantId(), (id, count) -> count == 1 ? null : count - 1);
   }
 }

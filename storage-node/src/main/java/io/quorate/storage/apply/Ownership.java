@@ -13,7 +13,7 @@ public record Ownership(Map<Integer, long[]> epochs) {
   /** Progress of a tenant's removal from the group. A removal is irreversible. */
   public enum Removal {
     NONE,
-    UNDER_WAY,
+    IN_FLIGHT,
     DONE
   }
 
@@ -53,7 +53,7 @@ public record Ownership(Map<Integer, long[]> epochs) {
 
   public Removal removal(int tenantId) {
     long[] shards = epochs.get(tenantId);
-    return shards == REMOVED ? Removal.DONE : shards == REMOVING ? Removal.UNDER_WAY : Removal.NONE;
+    return shards == REMOVED ? Removal.DONE : shards == REMOVING ? Removal.IN_FLIGHT : Removal.NONE;
   }
 
   /** A copy in which the tenant is permanently removed and has no shards. */

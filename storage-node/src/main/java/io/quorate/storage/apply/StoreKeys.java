@@ -28,7 +28,7 @@ public final class StoreKeys {
   static final int OWN_KEYS = 0;
   static final int OWNERSHIP = 1;
   static final int REQUESTS = 2;
-  static final int ENDS = 3;
+  static final int EXPIRATIONS = 3;
   static final int LEASES = 4;
   static final int LEASE_KEYS = 5;
   static final int TIME_MARK = 6;

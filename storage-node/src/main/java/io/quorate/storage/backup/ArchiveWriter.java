@@ -33,7 +33,7 @@ final class ArchiveWriter {
   private static final long PRUNE_EVERY_MS = TimeUnit.HOURS.toMillis(6);
   private static final long LOOK_FOR_RIVALS_EVERY_MS = TimeUnit.MINUTES.toMillis(1);
 
-  private final Archive archive;
+  private final ChangeArchive archive;
   private final Group group;
   private final BackgroundThrottle throttle;
   private final BooleanSupplier cancelled;
@@ -49,7 +49,7 @@ final class ArchiveWriter {
   private volatile long rivalAtMs;
 
   ArchiveWriter(
-      Archive archive,
+      ChangeArchive archive,
       Group group,
       BackgroundThrottle throttle,
       BooleanSupplier cancelled,
@@ -140,9 +140,9 @@ final class ArchiveWriter {
     Optional<HistoryPoint> own = Optional.empty();
     boolean isBranch = false;
     long fromMs = markMs(view, view.position().compactRevision()).orElse(0L);
-    Archive.Listing listing;
+    ChangeArchive.Listing listing;
     do {
-      listing = archive.list(fromMs - Archive.CLOCK_SLACK_MS);
+      listing = archive.list(fromMs - ChangeArchive.CLOCK_SLACK_MS);
       for (Segment segment : listing.segments()) {
         if (Segment.isOwn(view, segment.to())) {
           own =
@@ -153,7 +153,7 @@ final class ArchiveWriter {
         } else {
           isBranch |= isForeign(view, segment.to());
         }
-        fromMs = segment.endMs() + 1 + Archive.CLOCK_SLACK_MS;
+        fromMs = segment.endMs() + 1 + ChangeArchive.CLOCK_SLACK_MS;
       }
     } while (listing.isTruncated() && !listing.segments().isEmpty());
     if (isBranch && isMeta()) {
@@ -210,7 +210,7 @@ final class ArchiveWriter {
         archive.store().backupIds().stream()
             .flatMap(id -> BackupId.parse(id).stream())
             .filter(id -> id.isOf(archive.clusterId()))
-            .mapToLong(id -> id.earliestMs() - Archive.CLOCK_SLACK_MS)
+            .mapToLong(id -> id.earliestMs() - ChangeArchive.CLOCK_SLACK_MS)
             .min()
             .orElse(0);
     if (archive.deleteBefore(Math.max(oldestMs, nowMs - KEPT_MS))) {

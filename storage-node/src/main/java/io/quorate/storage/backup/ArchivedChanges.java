@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * if the backup is theirs, then those of one unbroken chain of segments. Blocks; not thread-safe.
  */
 final class ArchivedChanges {
-  private final Archive archive;
+  private final ChangeArchive archive;
   private final long savedRevision;
   private final LegacyArchive.Continuation legacy;
   private final HistoryPoint start;
@@ -37,7 +37,7 @@ final class ArchivedChanges {
   private record Removal(long revision, long atMs) {}
 
   ArchivedChanges(BackupStore store, BackupInfo backup, BackupInfo.Part part) throws IOException {
-    archive = new Archive(store, backup.clusterId(), part.groupId());
+    archive = new ChangeArchive(store, backup.clusterId(), part.groupId());
     savedRevision = part.revision();
     Optional<Cut> cut = BackupCuts.of(backup);
     if (cut.isPresent()) {
@@ -77,7 +77,7 @@ final class ArchivedChanges {
       throws IOException {
     long last = until.getRevision();
     List<Segment> path = pathTo(until).orElseThrow(this::unreachable);
-    Archive.ChangeSink changes =
+    ChangeArchive.ChangeSink changes =
         (revision, row) -> {
           BackupStore.throwIfCancelled(cancelled);
           accept(revision, row, sink);

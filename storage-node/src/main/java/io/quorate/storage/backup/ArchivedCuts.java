@@ -32,7 +32,7 @@ final class ArchivedCuts {
   /** Two leaders of one history may seem to overlap by the difference of their clocks. */
   private static final long HANDOVER_MS = 2_000;
 
-  private final Archive archive;
+  private final ChangeArchive archive;
   private final SegmentChain chain;
   private final Map<String, Long> savedRevisions = new TreeMap<>();
 
@@ -49,7 +49,7 @@ final class ArchivedCuts {
   }
 
   ArchivedCuts(BackupStore store, BackupInfo backup) throws IOException {
-    archive = new Archive(store, backup.clusterId(), CatalogKeys.GROUP);
+    archive = new ChangeArchive(store, backup.clusterId(), CatalogKeys.GROUP);
     long savedMs = Instant.parse(backup.createdAt()).toEpochMilli();
     Optional<Cut> cut = BackupCuts.of(backup);
     chain =
@@ -138,7 +138,7 @@ final class ArchivedCuts {
 
   /** A segment's cuts that have all of the backup's groups, and are not older than the backup. */
   private List<CutSpan> read(Segment segment) throws IOException {
-    byte[] cutKey = Archive.cutKey();
+    byte[] cutKey = ChangeArchive.cutKey();
     List<CutSpan> spans = new ArrayList<>();
     archive.read(
         segment,

@@ -69,7 +69,7 @@ public final class Archiver {
       this.group = group;
       this.storeId = cluster.getBackupStore().getStoreId();
       this.firstRevision = group.machine().position().revision();
-      Archive archive = new Archive(store, cluster.getClusterId(), group.groupId());
+      ChangeArchive archive = new ChangeArchive(store, cluster.getClusterId(), group.groupId());
       this.writer =
           new ArchiveWriter(
               archive, group, throttle, () -> hasEnded || stopping.getAsBoolean(), nowMs);

@@ -68,15 +68,15 @@ public record BackupContents(BackupStore store, BackupInfo backup) {
         Row row = rows.next();
         byte[] storeKey = BackupReader.storeKey(backup, part, source, row);
         Version version = row.versions().get(0);
-        long endsMs = version.expiresAtMs();
+        long expiresAtMs = version.expiresAtMs();
         if (StoreKeys.tenantOf(storeKey) == source.tenantId()
             && version.leaseId() == 0
-            && (endsMs == 0 || endsMs > nowMs)) {
+            && (expiresAtMs == 0 || expiresAtMs > nowMs)) {
           Map<String, Object> record = new LinkedHashMap<>();
           record.put("key", StoreKeys.keyOf(storeKey));
           record.put("value", version.value());
-          if (endsMs > 0) {
-            record.put("expires_in_ms", endsMs - nowMs);
+          if (expiresAtMs > 0) {
+            record.put("expires_in_ms", expiresAtMs - nowMs);
           }
           lines.write(ApiJson.MAPPER.writeValueAsBytes(record));
           lines.write('\n');

@@ -70,7 +70,7 @@ public final class BackupReader {
   private record Target(TenantRecord tenant, int shardsBefore, List<ShardRangeRecord> routes) {}
 
   /** Where a key is written. */
-  record Place(ShardRangeRecord route, int shard) {}
+  record Destination(ShardRangeRecord route, int shard) {}
 
   /**
    * Creates a reader for one group.
@@ -295,7 +295,7 @@ public final class BackupReader {
     place(storeKey, key).ifPresent(place -> add(place, key, version, condition));
   }
 
-  private void add(Place place, byte[] key, Version version, Condition condition) {
+  private void add(Destination place, byte[] key, Version version, Condition condition) {
     boolean isGone = isGone(version);
     if (isGone && condition == Condition.ABSENT) {
       return;
@@ -308,7 +308,7 @@ public final class BackupReader {
   }
 
   /** Returns a key's destination, or empty if this group does not restore it. */
-  Optional<Place> place(byte[] storeKey, byte[] key) {
+  Optional<Destination> place(byte[] storeKey, byte[] key) {
     Target target = targets.get(StoreKeys.tenantOf(storeKey));
     if (target == null || !UnsafeByteOperations.unsafeWrap(key).startsWith(work.getPrefix())) {
       return Optional.empty();
@@ -317,7 +317,7 @@ public final class BackupReader {
     return target.routes().stream()
         .filter(route -> route.getFirstShard() <= shard && shard <= route.getLastShard())
         .findFirst()
-        .map(route -> new Place(route, shard));
+        .map(route -> new Destination(route, shard));
   }
 
   /** Whether a key is skipped: it is deleted, has a lease, or has expired. */
@@ -332,7 +332,7 @@ public final class BackupReader {
    *
    * @param version null: the key is deleted
    */
-  void write(Place place, byte[] key, @Nullable Version version, Condition condition) {
+  void write(Destination place, byte[] key, @Nullable Version version, Condition condition) {
     int tenantId = place.route().getTenantId();
     int shard = place.shard();
     long epoch = place.route().getEpoch();

@@ -201,7 +201,7 @@ final class InPlaceRestore {
       return false;
     }
     Version saved = view.get(storeKey, savedRevision);
-    return saved != null && !saved.ends();
+    return saved != null && !saved.expires();
   }
 
   /**
@@ -220,8 +220,8 @@ final class InPlaceRestore {
         wanted != null
             && !wanted.isDeleted()
             && Arrays.equals(wanted.value(), present.value())
-            && wanted.ends() == present.ends()
-            && (!present.ends() || wanted.modRevision() == present.modRevision());
+            && wanted.expires() == present.expires()
+            && (!present.expires() || wanted.modRevision() == present.modRevision());
     if (!isSame) {
       Version next = wanted == null || BackupReader.isGone(wanted) ? null : wanted;
       byte[] key = StoreKeys.keyOf(row.key());

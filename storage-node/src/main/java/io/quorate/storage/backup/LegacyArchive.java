@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  * Unix milliseconds at which the group was at that revision. An empty file {@code <time>.timeline}
  * says that the group was recovered then, and reused revisions.
  */
-record LegacyArchive(Archive archive) {
+record LegacyArchive(ChangeArchive archive) {
   private static final Pattern NAME =
       Pattern.compile("(\\d{19})\\.(\\d{19})\\.(\\d{19})\\.[a-z0-9-]+\\.qsnap");
   private static final Pattern TIMELINE = Pattern.compile("(\\d{19})\\.timeline");
@@ -79,7 +79,7 @@ record LegacyArchive(Archive archive) {
     List<String> names = List.of("");
     do {
       String last = names.get(names.size() - 1);
-      names = archive.store().files().list(directory(), last, Archive.MAX_LISTED);
+      names = archive.store().files().list(directory(), last, ChangeArchive.MAX_LISTED);
       for (String name : names) {
         Matcher timeline = TIMELINE.matcher(name);
         Optional<LegacyFile> file = LegacyFile.parse(name).filter(one -> one.to() >= revision);
@@ -87,13 +87,13 @@ record LegacyArchive(Archive archive) {
           long ms = Long.parseLong(timeline.group(1));
           startMs = ms <= savedMs ? Math.max(startMs, ms) : startMs;
           recoveredMs = ms > savedMs ? Math.min(recoveredMs, ms) : recoveredMs;
-        } else if (files.size() < Archive.MAX_LISTED) {
+        } else if (files.size() < ChangeArchive.MAX_LISTED) {
           file.ifPresent(files::add);
         } else {
           hasMore |= file.isPresent();
         }
       }
-    } while (names.size() == Archive.MAX_LISTED);
+    } while (names.size() == ChangeArchive.MAX_LISTED);
 
     files.sort(Comparator.comparingLong(LegacyFile::to).thenComparingLong(LegacyFile::endMs));
     List<LegacyFile> path = new ArrayList<>();
@@ -185,7 +185,7 @@ record LegacyArchive(Archive archive) {
   }
 
   /** Passes on the changes after one revision up to another, each once. */
-  void forEachChange(List<LegacyFile> files, long after, long until, Archive.ChangeSink sink)
+  void forEachChange(List<LegacyFile> files, long after, long until, ChangeArchive.ChangeSink sink)
       throws IOException {
     long reached = after;
     for (LegacyFile file : files) {
@@ -212,12 +212,12 @@ record LegacyArchive(Archive archive) {
    */
   boolean deleteBefore(long ms) throws IOException {
     int deleted = 0;
-    for (String name : archive.store().files().list(directory(), "", Archive.MAX_DELETED)) {
+    for (String name : archive.store().files().list(directory(), "", ChangeArchive.MAX_DELETED)) {
       if (LegacyFile.parse(name).filter(file -> file.endMs() < ms).isPresent()) {
         archive.store().files().delete(directory(), name);
         deleted++;
       }
     }
-    return deleted == Archive.MAX_DELETED;
+    return deleted == ChangeArchive.MAX_DELETED;
   }
 }

@@ -190,7 +190,7 @@ public final class PointInTime {
         throw changes.unreachable();
       } else if (later.isEmpty()) {
         LegacyArchive.Reached reached =
-            new LegacyArchive(new Archive(store, backup.clusterId(), part.groupId()))
+            new LegacyArchive(new ChangeArchive(store, backup.clusterId(), part.groupId()))
                 .revisionAt(part.revision(), store.savedMs(backup, part), ms);
         cut.putGroups(part.groupId(), Segment.point(reached.revision(), 0))
             .setAtMs(Math.min(cut.getAtMs(), reached.ms()));
@@ -259,6 +259,6 @@ public final class PointInTime {
   static QuorateException tooFar() {
     return ErrorCode.ARCHIVE_INCOMPLETE.error(
         "a group has archived more than %s files between this backup and that time: choose a later backup"
-            .formatted(Archive.MAX_LISTED));
+            .formatted(ChangeArchive.MAX_LISTED));
   }
 }

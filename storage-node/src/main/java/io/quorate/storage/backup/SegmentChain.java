@@ -21,19 +21,19 @@ import java.util.stream.Collectors;
  * mixes branches. Blocks; not thread-safe.
  */
 final class SegmentChain {
-  private final Archive archive;
+  private final ChangeArchive archive;
   private final HistoryPoint start;
   private final long startMs;
-  private final Archive.Listing listing;
+  private final ChangeArchive.Listing listing;
 
   /** The segments that continue the start, each with the one that it follows, if any. */
   private final Map<Segment, Optional<Segment>> parents = new HashMap<>();
 
-  private SegmentChain(Archive archive, HistoryPoint start, long startMs) throws IOException {
+  private SegmentChain(ChangeArchive archive, HistoryPoint start, long startMs) throws IOException {
     this.archive = archive;
     this.start = start;
     this.startMs = startMs;
-    this.listing = archive.list(startMs - Archive.CLOCK_SLACK_MS);
+    this.listing = archive.list(startMs - ChangeArchive.CLOCK_SLACK_MS);
   }
 
   /**
@@ -41,7 +41,7 @@ final class SegmentChain {
    *
    * @param startMs a time at which the group was at that point, or an earlier one
    */
-  static SegmentChain after(Archive archive, HistoryPoint start, long startMs) throws IOException {
+  static SegmentChain after(ChangeArchive archive, HistoryPoint start, long startMs) throws IOException {
     SegmentChain chain = new SegmentChain(archive, start, startMs);
     List<Segment> roots = new ArrayList<>();
     for (Segment segment : chain.listing.segments()) {
@@ -56,7 +56,7 @@ final class SegmentChain {
   }
 
   /** Links the segments that began before the group had time marks, and those after them. */
-  static SegmentChain afterUpgrade(Archive archive, long startMs) throws IOException {
+  static SegmentChain afterUpgrade(ChangeArchive archive, long startMs) throws IOException {
     SegmentChain chain = new SegmentChain(archive, HistoryPoint.getDefaultInstance(), startMs);
     chain.link(
         chain.listing.segments().stream().filter(one -> one.from().getHistoryId() == 0).toList());

@@ -51,7 +51,7 @@ final class WriteBatch {
   private final LongSupplier nanoTime;
 
   /** Coalesces the writes to a key: the last one wins. */
-  private final Map<Place, Operation> writes = new LinkedHashMap<>();
+  private final Map<TenantKey, Operation> writes = new LinkedHashMap<>();
 
   private int bytes;
   private int readKeys;
@@ -60,7 +60,7 @@ final class WriteBatch {
   private int fullKeys = FIRST_KEYS;
 
   /** A key of a tenant. */
-  private record Place(int tenantId, String key) {}
+  private record TenantKey(int tenantId, String key) {}
 
   /**
    * @param cancelled checked before each batch; true makes it throw {@link CancellationException}
@@ -75,7 +75,7 @@ final class WriteBatch {
 
   /** Adds a write, and writes the batch when it is full. */
   void add(Operation write, byte[] key, int valueBytes) {
-    writes.put(new Place(write.tenantId(), new String(key, StandardCharsets.ISO_8859_1)), write);
+    writes.put(new TenantKey(write.tenantId(), new String(key, StandardCharsets.ISO_8859_1)), write);
     bytes += key.length + valueBytes;
     if (writes.size() >= fullKeys || bytes >= MAX_BYTES) {
       flush();

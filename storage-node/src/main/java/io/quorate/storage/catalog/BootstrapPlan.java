@@ -15,7 +15,7 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.storage.command.Command.Guard;
 import io.quorate.storage.command.Command.Mutation;
-import io.quorate.storage.command.Command.Transact;
+import io.quorate.storage.command.Command.CatalogUpdate;
 import io.quorate.storage.config.NodeConfig;
 import io.quorate.storage.controller.placement.Placement;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ public record BootstrapPlan(
     metaMembers = List.copyOf(metaMembers);
   }
 
-  public Transact transaction() {
+  public CatalogUpdate transaction() {
     List<Mutation> puts = new ArrayList<>();
     put(
         puts,
@@ -69,7 +69,7 @@ public record BootstrapPlan(
     tenant(puts, Principal.SYSTEM_TENANT_ID, Principal.SYSTEM_TENANT, 0, Role.ADMIN);
     tenant(puts, DEFAULT_TENANT_ID, DEFAULT_TENANT, bootstrap.defaultShards(), Role.OWNER);
     Guard empty = new Guard(CatalogKeys.bytes(CatalogKeys.CLUSTER), 0);
-    return new Transact(List.of(empty), puts);
+    return new CatalogUpdate(List.of(empty), puts);
   }
 
   private void groups(List<Mutation> puts) {

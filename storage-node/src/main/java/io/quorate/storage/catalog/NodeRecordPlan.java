@@ -4,7 +4,7 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.storage.command.Command.Guard;
 import io.quorate.storage.command.Command.Mutation;
-import io.quorate.storage.command.Command.Transact;
+import io.quorate.storage.command.Command.CatalogUpdate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,7 @@ public final class NodeRecordPlan {
    * @param seen incarnations by node id
    * @param configured nodes as they are configured
    */
-  public static Optional<Transact> plan(
+  public static Optional<CatalogUpdate> plan(
       CatalogContent catalog, Map<String, String> seen, List<NodeRecord> configured) {
     List<Guard> guards = new ArrayList<>();
     List<Mutation> puts = new ArrayList<>();
@@ -50,6 +50,6 @@ public final class NodeRecordPlan {
         puts.add(new Mutation(name, false, next.build().toByteArray()));
       }
     }
-    return puts.isEmpty() ? Optional.empty() : Optional.of(new Transact(guards, puts));
+    return puts.isEmpty() ? Optional.empty() : Optional.of(new CatalogUpdate(guards, puts));
   }
 }

@@ -7,7 +7,7 @@ import io.quorate.proto.catalog.SigningPeriods;
 import io.quorate.proto.secret.MasterKeys;
 import io.quorate.storage.command.Command.Guard;
 import io.quorate.storage.command.Command.Mutation;
-import io.quorate.storage.command.Command.Transact;
+import io.quorate.storage.command.Command.CatalogUpdate;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -32,7 +32,7 @@ public final class SigningKeyPlan {
   private SigningKeyPlan() {}
 
   /** The change that is needed now; empty when there is none. */
-  public static Optional<Transact> plan(
+  public static Optional<CatalogUpdate> plan(
       CatalogContent catalog, Optional<MasterKeys> masterKeys, long nowMs) {
     List<Guard> guards = new ArrayList<>();
     List<Mutation> changes = new ArrayList<>();
@@ -51,7 +51,7 @@ public final class SigningKeyPlan {
                 name, next.isEmpty(), next.map(SigningKeyRecord::toByteArray).orElse(new byte[0])));
       }
     }
-    return changes.isEmpty() ? Optional.empty() : Optional.of(new Transact(guards, changes));
+    return changes.isEmpty() ? Optional.empty() : Optional.of(new CatalogUpdate(guards, changes));
   }
 
   private static boolean isRevoked(SigningKeyRecord key, List<SigningKeyRecord> keys, long nowMs) {

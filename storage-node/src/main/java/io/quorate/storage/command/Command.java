@@ -17,7 +17,7 @@ public sealed interface Command {
     ASSIGN_SHARDS(2),
     COMPACT(3),
     CHECKPOINT(4),
-    TRANSACT(5),
+    CATALOG_UPDATE(5),
     EXPIRE(6),
     REMOVE_TENANT(7),
     RAISE_REVISION(8);
@@ -170,11 +170,11 @@ public sealed interface Command {
    * catalog is written with it. A key is changed at most once, since all changes share one
    * revision.
    */
-  record Transact(List<Guard> guards, List<Mutation> mutations) implements Command {
+  record CatalogUpdate(List<Guard> guards, List<Mutation> mutations) implements Command {
     /** The maximum number of guards, and of mutations, in one transaction. */
     public static final int MAX_KEYS = 10_000;
 
-    public Transact {
+    public CatalogUpdate {
       guards = List.copyOf(guards);
       mutations = List.copyOf(mutations);
       if (guards.size() > MAX_KEYS || mutations.size() > MAX_KEYS) {
@@ -190,7 +190,7 @@ public sealed interface Command {
 
     @Override
     public Kind kind() {
-      return Kind.TRANSACT;
+      return Kind.CATALOG_UPDATE;
     }
   }
 

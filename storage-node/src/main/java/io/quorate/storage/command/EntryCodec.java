@@ -78,7 +78,7 @@ public final class EntryCodec {
             Command.Checkpoint checkpoint = (Command.Checkpoint) command;
             yield out.varint(checkpoint.previousIndex()).i64(checkpoint.previousChecksum());
           }
-          case TRANSACT -> transact((Command.Transact) command, out);
+          case CATALOG_UPDATE -> catalogUpdate((Command.CatalogUpdate) command, out);
           case EXPIRE -> {
             Command.Expire expire = (Command.Expire) command;
             yield out.varint(expire.upToMs()).varint(expire.limit());
@@ -104,7 +104,7 @@ public final class EntryCodec {
             case ASSIGN_SHARDS -> assign(in);
             case COMPACT -> new Command.Compact(in.varint());
             case CHECKPOINT -> new Command.Checkpoint(in.varint(), in.i64());
-            case TRANSACT -> transact(in);
+            case CATALOG_UPDATE -> catalogUpdate(in);
             case EXPIRE ->
                 new Command.Expire(in.varint(), in.boundedVarint("limit", Limits.MAX_EXPIRE_STEP));
             case REMOVE_TENANT ->
@@ -129,10 +129,10 @@ public final class EntryCodec {
         in.flag());
   }
 
-  private static ByteWriter transact(Command.Transact transact, ByteWriter out) {
-    out.list(transact.guards(), (guard, to) -> to.bytes(guard.key()).varint(guard.modRevision()));
+  private static ByteWriter catalogUpdate(Command.CatalogUpdate update, ByteWriter out) {
+    out.list(update.guards(), (guard, to) -> to.bytes(guard.key()).varint(guard.modRevision()));
     return out.list(
-        transact.mutations(),
+        update.mutations(),
         (mutation, to) -> {
           to.u8(mutation.delete() ? 1 : 0).bytes(mutation.key());
           if (!mutation.delete()) {
@@ -141,13 +141,13 @@ public final class EntryCodec {
         });
   }
 
-  private static Command transact(ByteReader in) {
-    return new Command.Transact(
+  private static Command catalogUpdate(ByteReader in) {
+    return new Command.CatalogUpdate(
         in.list(
             "guards",
-            Command.Transact.MAX_KEYS,
+            Command.CatalogUpdate.MAX_KEYS,
             guard -> new Command.Guard(guard.bytes("key", Limits.MAX_KEY_BYTES), guard.varint())),
-        in.list("mutations", Command.Transact.MAX_KEYS, EntryCodec::mutation));
+        in.list("mutations", Command.CatalogUpdate.MAX_KEYS, EntryCodec::mutation));
   }
 
   private static Command.Mutation mutation(ByteReader in) {

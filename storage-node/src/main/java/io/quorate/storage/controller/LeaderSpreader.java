@@ -47,7 +47,7 @@ public final class LeaderSpreader {
   private long lastSlot;
   private Set<String> draining = Set.of();
   private Set<String> joining = Set.of();
-  private CompletionStage<?> underWay = CompletableFuture.completedStage(null);
+  private CompletionStage<?> inFlight = CompletableFuture.completedStage(null);
 
   public LeaderSpreader(String nodeId) {
     this.nodeId = nodeId;
@@ -71,7 +71,7 @@ public final class LeaderSpreader {
     if (!isDraining) {
       spreadNew(replicas, view);
     }
-    if (underWay.toCompletableFuture().isDone() && (isDraining || isOwnNewSlot(view))) {
+    if (inFlight.toCompletableFuture().isDone() && (isDraining || isOwnNewSlot(view))) {
       balance(replicas, view, isDraining);
     }
   }
@@ -120,7 +120,7 @@ public final class LeaderSpreader {
 
   private void spreadNew(Replicas replicas, CatalogView view) {
     for (Iterator<Map.Entry<String, Long>> i = pending.entrySet().iterator(); i.hasNext(); ) {
-      if (!underWay.toCompletableFuture().isDone()) {
+      if (!inFlight.toCompletableFuture().isDone()) {
         return;
       }
       Map.Entry<String, Long> entry = i.next();
@@ -140,7 +140,7 @@ public final class LeaderSpreader {
 
   private void transfer(RaftReplica replica, String target) {
     String groupId = replica.groupId();
-    underWay =
+    inFlight =
         replica
             .transferLeadership(target)
             .handle(

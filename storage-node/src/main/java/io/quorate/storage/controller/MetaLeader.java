@@ -9,7 +9,7 @@ import io.quorate.storage.catalog.BootstrapPlan;
 import io.quorate.storage.catalog.CatalogContent;
 import io.quorate.storage.catalog.NodeRecordPlan;
 import io.quorate.storage.catalog.SigningKeys;
-import io.quorate.storage.command.Command.Transact;
+import io.quorate.storage.command.Command.CatalogUpdate;
 import io.quorate.storage.config.NodeConfig;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.health.NodeStates;
@@ -81,7 +81,7 @@ public final class MetaLeader {
       return;
     }
     long nowMs = System.currentTimeMillis();
-    Optional<Transact> migration = migration(meta, catalog.view().getRevision(), nowMs);
+    Optional<CatalogUpdate> migration = migration(meta, catalog.view().getRevision(), nowMs);
     if (migration.isPresent()) {
       step.begin(meta.propose(migration.get()), "migrating names with digits that are not ASCII");
     } else {
@@ -106,11 +106,11 @@ public final class MetaLeader {
   }
 
   /** Checks once per catalog revision: the previous leader may have run an earlier version. */
-  private Optional<Transact> migration(Group meta, long revision, long nowMs) {
+  private Optional<CatalogUpdate> migration(Group meta, long revision, long nowMs) {
     if (revision == migratedRevision) {
       return Optional.empty();
     }
-    Optional<Transact> step =
+    Optional<CatalogUpdate> step =
         meta.readOwnLocally(keys -> DigitMigration.plan(new StoredCatalog(keys), nowMs));
     if (step.isEmpty()) {
       migratedRevision = revision;

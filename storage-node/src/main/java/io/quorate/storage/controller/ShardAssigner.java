@@ -21,7 +21,7 @@ public final class ShardAssigner {
   private static final Logger LOG = LoggerFactory.getLogger(ShardAssigner.class);
 
   private final LeaderSpreader spreader;
-  private final Map<String, CompletableFuture<Void>> underWay = new HashMap<>();
+  private final Map<String, CompletableFuture<Void>> inFlight = new HashMap<>();
 
   ShardAssigner(LeaderSpreader spreader) {
     this.spreader = spreader;
@@ -33,7 +33,7 @@ public final class ShardAssigner {
   }
 
   void tick(Group group, CatalogView view) {
-    CompletableFuture<Void> before = underWay.get(group.groupId());
+    CompletableFuture<Void> before = inFlight.get(group.groupId());
     if (!group.replica().isLeader() || (before != null && !before.isDone())) {
       return;
     }
@@ -46,7 +46,7 @@ public final class ShardAssigner {
         missing.stream()
             .map(assign -> group.propose(assign).toCompletableFuture())
             .toArray(CompletableFuture<?>[]::new);
-    underWay.put(
+    inFlight.put(
         group.groupId(),
         CompletableFuture.allOf(proposals)
             .whenComplete(

@@ -28,10 +28,10 @@ final class TenantDataPurger {
   /** After this many steps, the next tick selects the tenant again. */
   private static final int MAX_CONSECUTIVE_STEPS = 100;
 
-  private final Map<String, CompletableFuture<Void>> underWay = new HashMap<>();
+  private final Map<String, CompletableFuture<Void>> inFlight = new HashMap<>();
 
   void tick(Group group, CatalogView view) {
-    CompletableFuture<Void> before = underWay.get(group.groupId());
+    CompletableFuture<Void> before = inFlight.get(group.groupId());
     if (view.getRemovedTenantsCount() == 0
         || group.groupId().equals(CatalogKeys.GROUP)
         || !group.replica().isLeader()
@@ -40,7 +40,7 @@ final class TenantDataPurger {
     }
     for (RemovedTenant tenant : view.getRemovedTenantsList()) {
       if (!isRemoved(group, tenant.getTenantId())) {
-        underWay.put(
+        inFlight.put(
             group.groupId(),
             steps(group, tenant.getTenantId(), MAX_CONSECUTIVE_STEPS)
                 .exceptionally(

@@ -142,7 +142,7 @@ public final class CutRecorder {
             .build()
             .toByteArray();
     return meta.propose(
-            new Command.Transact(
+            new Command.CatalogUpdate(
                 List.of(new Command.Guard(key(), modRevision)),
                 List.of(new Command.Mutation(key(), false, value))))
         .thenApply(

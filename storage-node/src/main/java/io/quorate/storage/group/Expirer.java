@@ -52,7 +52,7 @@ public final class Expirer implements AutoCloseable {
 
   // Guarded by this.
   private @Nullable Runnable disarm;
-  private boolean isUnderWay;
+  private boolean isInFlight;
   private boolean isClosed;
 
   public Expirer(Group group, Timer timer) {
@@ -64,7 +64,7 @@ public final class Expirer implements AutoCloseable {
   public void start() {
     group.onPublished(
         position -> {
-          if (group.machine().nextEndMs() != seenMs) {
+          if (group.machine().nextExpiryMs() != seenMs) {
             look();
           }
         });
@@ -85,23 +85,23 @@ public final class Expirer implements AutoCloseable {
 
   /** Whether to propose a step now; sets the timer if one is due later. */
   private synchronized boolean isDue() {
-    if (isUnderWay || isClosed) {
+    if (isInFlight || isClosed) {
       return false;
     }
     stopTimer();
-    long endMs = group.machine().nextEndMs();
-    seenMs = endMs;
-    if (endMs == Long.MAX_VALUE || !clock.isLeading() || group.machine().failure() != null) {
+    long expiryMs = group.machine().nextExpiryMs();
+    seenMs = expiryMs;
+    if (expiryMs == Long.MAX_VALUE || !clock.isLeading() || group.machine().failure() != null) {
       return false;
     }
     long keepTimeMs = group.machine().position().stampMs() + KEEP_TIME_MS;
-    long lookMs = Math.min(endMs + 1, keepTimeMs);
+    long lookMs = Math.min(expiryMs + 1, keepTimeMs);
     long delayMs = clock.delayMsUntil(lookMs);
     if (delayMs > 0) {
       disarm = timer.after(delayMs, this::look);
       return false;
     }
-    isUnderWay = true;
+    isInFlight = true;
     return true;
   }
 
@@ -114,7 +114,7 @@ public final class Expirer implements AutoCloseable {
         .whenComplete(
             (result, error) -> {
               synchronized (this) {
-                isUnderWay = false;
+                isInFlight = false;
               }
               if (error == null) {
                 look();

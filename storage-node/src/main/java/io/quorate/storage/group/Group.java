@@ -260,7 +260,7 @@ public final class Group implements AutoCloseable {
     boolean isDue =
         last == null ? machine.position().revision() > 0 : last.isAheadOf(clock.wallMs());
     if (isDue && clock.isLeading() && isMarking.compareAndSet(false, true)) {
-      propose(new Command.Transact(List.of(), List.of()))
+      propose(new Command.CatalogUpdate(List.of(), List.of()))
           .whenComplete(
               (result, error) -> {
                 isMarking.set(false);

@@ -6,7 +6,7 @@ import io.quorate.proto.op.Limits;
  * Bounds of one group's queues and replies, which apply backpressure: a request that finds its
  * queue full is rejected as overloaded.
  *
- * @param entriesUnderWay the maximum number of log entries in flight; a second or later one is
+ * @param entriesInFlight the maximum number of log entries in flight; a second or later one is
  *     proposed only when it is large
  * @param entryOperations the maximum number of operations batched into one entry
  * @param entryBytes the maximum number of bytes batched into one entry
@@ -21,7 +21,7 @@ import io.quorate.proto.op.Limits;
  * @param roundTimeoutMs a read-index round that takes longer no longer blocks the next one
  */
 public record GroupLimits(
-    int entriesUnderWay,
+    int entriesInFlight,
     int entryOperations,
     int entryBytes,
     int queuedOperations,

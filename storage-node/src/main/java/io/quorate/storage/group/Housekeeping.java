@@ -63,7 +63,7 @@ public final class Housekeeping implements AutoCloseable {
   private final LongSupplier monotonicMs;
   private final CompactionWindow window;
   private final List<ScheduledFuture<?>> tasks = new ArrayList<>();
-  private final AtomicInteger underWay = new AtomicInteger();
+  private final AtomicInteger inFlight = new AtomicInteger();
   private boolean hasCheckpointed;
   private long lastCheckpointMs;
   // The wall clock less the monotonic time, when the replica was opened.
@@ -121,7 +121,7 @@ public final class Housekeeping implements AutoCloseable {
       ledSinceMs = nowMs;
       return;
     }
-    if (underWay.get() > 0) {
+    if (inFlight.get() > 0) {
       // A stalled group would otherwise queue one command of each kind per tick.
       return;
     }
@@ -174,12 +174,12 @@ public final class Housekeeping implements AutoCloseable {
   }
 
   private void propose(Command command) {
-    underWay.incrementAndGet();
+    inFlight.incrementAndGet();
     group
         .propose(command)
         .whenComplete(
             (result, error) -> {
-              underWay.decrementAndGet();
+              inFlight.decrementAndGet();
               if (error != null) {
                 // The next tick retries if it is still needed.
                 LOG.debug("group {}: {} was not applied", group.groupId(), command, error);

@@ -36,7 +36,7 @@ record LeaseReader(StateView view, long nowMs, int maxBytes) {
     byte[] storeKey = LeaseRow.storeKey(operation.tenantId(), operation.leaseId());
     Version version = view.get(storeKey, view.position().revision());
     LeaseRow lease = version == null ? null : LeaseRow.read(storeKey, version.value());
-    if (lease == null || lease.ending()) {
+    if (lease == null || lease.isDraining()) {
       return new ReadResult.Refused(
           ErrorCode.LEASE_NOT_FOUND, "there is no lease " + operation.leaseId());
     }
@@ -69,9 +69,9 @@ record LeaseReader(StateView view, long nowMs, int maxBytes) {
     ShardCursor cursor = new ShardCursor(view, view.position().revision(), start, end, RECORDS);
     for (KeyVersion row = cursor.peek(); row != null; row = cursor.peek()) {
       LeaseRow lease = LeaseRow.read(row.key(), row.version().value());
-      if (!lease.ending() && leases.size() == limit) {
+      if (!lease.isDraining() && leases.size() == limit) {
         return new ReadResult.LeasePage(leases, true);
-      } else if (!lease.ending()) {
+      } else if (!lease.isDraining()) {
         leases.add(state(lease));
       }
       cursor.advance();

@@ -21,8 +21,8 @@ record PendingCommand(Command command, CompletableFuture<CommandResult> result)
   @Override
   public long bytes() {
     long bytes = OVERHEAD_BYTES;
-    if (command instanceof Command.Transact transact) {
-      for (Command.Mutation mutation : transact.mutations()) {
+    if (command instanceof Command.CatalogUpdate update) {
+      for (Command.Mutation mutation : update.mutations()) {
         bytes += OVERHEAD_BYTES + mutation.key().length + mutation.value().length;
       }
     }

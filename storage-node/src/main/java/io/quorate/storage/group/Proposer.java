@@ -37,8 +37,8 @@ final class Proposer {
 
   // Guarded by this.
   private final WriteQueue queue;
-  private final Set<EntryInFlight> underWay = new LinkedHashSet<>();
-  private int entries; // dequeued and not yet completed; underWay lags behind it
+  private final Set<EntryInFlight> inFlight = new LinkedHashSet<>();
+  private int entries; // dequeued and not yet completed; inFlight lags behind it
   private final Set<Hold> holds = new LinkedHashSet<>();
   private @Nullable ErrorCode ended;
 
@@ -85,7 +85,7 @@ final class Proposer {
       }
       ended = code;
       refused = queue.clear();
-      lost = List.copyOf(underWay);
+      lost = List.copyOf(inFlight);
     }
     refused.forEach(pending -> pending.failed(code, detail));
     lost.forEach(entry -> entry.lost(detail));
@@ -129,7 +129,7 @@ final class Proposer {
 
   private boolean mayPropose() {
     return entries == 0
-        || (entries < limits.entriesUnderWay()
+        || (entries < limits.entriesInFlight()
             && (queue.operations() >= limits.entryOperations() / WORTHWHILE_PART
                 || queue.bytes() >= limits.entryBytes() / WORTHWHILE_PART));
   }
@@ -145,7 +145,7 @@ final class Proposer {
     synchronized (this) {
       refused = ended != null;
       if (!refused) {
-        underWay.add(entry);
+        inFlight.add(entry);
       }
     }
     if (refused) {
@@ -172,7 +172,7 @@ final class Proposer {
     List<QueuedCommands> next;
     List<Hold> drained;
     synchronized (this) {
-      underWay.remove(entry);
+      inFlight.remove(entry);
       entries--;
       drained = entries == 0 && !holds.isEmpty() ? List.copyOf(holds) : List.of();
       next = takeNext();

@@ -55,7 +55,7 @@ final class ReadRounds {
   private int gatheringReads;
   private @Nullable Round current;
   // The current round and the overdue ones, until they complete.
-  private final Set<Round> underWay = new LinkedHashSet<>();
+  private final Set<Round> inFlight = new LinkedHashSet<>();
   private @Nullable ErrorCode ended;
 
   /**
@@ -104,7 +104,7 @@ final class ReadRounds {
       ended = code;
       refused = gathering;
       gathering = new ArrayList<>();
-      open = List.copyOf(underWay);
+      open = List.copyOf(inFlight);
     }
     refused.forEach(read -> read.failed(code, detail));
     open.forEach(round -> round.fail(code, detail));
@@ -115,7 +115,7 @@ final class ReadRounds {
       current = null;
     } else {
       current = new Round(gathering);
-      underWay.add(current);
+      inFlight.add(current);
       gathering = new ArrayList<>();
       gatheringReads = 0;
     }
@@ -138,7 +138,7 @@ final class ReadRounds {
   private void ended(Round round) {
     Round start = null;
     synchronized (this) {
-      underWay.remove(round);
+      inFlight.remove(round);
       if (current == round) {
         start = next();
       }

@@ -31,18 +31,18 @@ final class WriteQueue {
   /** Requests without a start tag yet, in arrival order. */
   private final Deque<QueuedCommands> arrivals = new ArrayDeque<>();
 
-  private final TreeSet<Place> places =
-      new TreeSet<>(Comparator.comparingLong(Place::start).thenComparingLong(Place::number));
+  private final TreeSet<Ticket> places =
+      new TreeSet<>(Comparator.comparingLong(Ticket::start).thenComparingLong(Ticket::number));
 
   /** The finish tag of each tenant's last operations. */
-  private final Map<Integer, Long> ends = new HashMap<>();
+  private final Map<Integer, Long> finishTags = new HashMap<>();
 
   private long served;
   private long number;
   private int operations;
   private long bytes;
 
-  private record Place(long start, long number, QueuedCommands pending) {}
+  private record Ticket(long start, long number, QueuedCommands pending) {}
 
   WriteQueue(GroupLimits limits) {
     this.limits = limits;
@@ -81,7 +81,7 @@ final class WriteQueue {
       QueuedCommands last = places.pollLast().pending();
       left(last);
       // Refund the cost, since the request was not served.
-      last.costs((tenantId, cost) -> ends.merge(tenantId, -cost, Long::sum));
+      last.costs((tenantId, cost) -> finishTags.merge(tenantId, -cost, Long::sum));
       refused.add(last);
     }
     return refused;
@@ -104,7 +104,7 @@ final class WriteQueue {
     int count = 0;
     long size = 0;
     do {
-      Place next = places.pollFirst();
+      Ticket next = places.pollFirst();
       served = Math.max(served, next.start());
       taken.add(next.pending());
       left(next.pending());
@@ -115,7 +115,7 @@ final class WriteQueue {
         && size + places.first().pending().bytes() <= limits.entryBytes());
     if (places.isEmpty()) {
       served = 0;
-      ends.clear();
+      finishTags.clear();
     }
     return taken;
   }
@@ -126,7 +126,7 @@ final class WriteQueue {
     places.forEach(place -> all.add(place.pending()));
     arrivals.clear();
     places.clear();
-    ends.clear();
+    finishTags.clear();
     operations = 0;
     bytes = 0;
     return all;
@@ -137,11 +137,11 @@ final class WriteQueue {
     long[] start = {Long.MAX_VALUE};
     pending.costs(
         (tenantId, cost) -> {
-          long begin = Math.max(served, ends.getOrDefault(tenantId, 0L));
-          ends.put(tenantId, begin + cost);
+          long begin = Math.max(served, finishTags.getOrDefault(tenantId, 0L));
+          finishTags.put(tenantId, begin + cost);
           start[0] = Math.min(start[0], begin);
         });
-    places.add(new Place(start[0] == Long.MAX_VALUE ? served : start[0], number++, pending));
+    places.add(new Ticket(start[0] == Long.MAX_VALUE ? served : start[0], number++, pending));
   }
 
   private void left(QueuedCommands pending) {

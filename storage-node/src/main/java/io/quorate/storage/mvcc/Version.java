@@ -55,7 +55,7 @@ public record Version(
   }
 
   /** Whether the key has a TTL or a lease. */
-  public boolean ends() {
+  public boolean expires() {
     return (expiresAtMs | leaseId) != 0;
   }
 

@@ -35,7 +35,7 @@ enum UsageGrowth {
               .steps()
               .map(step -> of(step, present))
               .reduce(NONE, BinaryOperator.maxBy(Comparator.naturalOrder()));
-      case ONCE -> of(((Operation.Once) operation).operation(), present);
+      case IDEMPOTENT -> of(((Operation.Idempotent) operation).operation(), present);
       case DELETE, DELETE_RANGE, GRANT_LEASE, KEEP_LEASE, REVOKE_LEASE -> NONE;
     };
   }

@@ -15,7 +15,7 @@ import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.storage.catalog.CatalogRecord;
-import io.quorate.storage.command.Command.Transact;
+import io.quorate.storage.command.Command.CatalogUpdate;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
@@ -83,7 +83,7 @@ class DigitMigrationTest {
   }
 
   private void migrate() {
-    Optional<Transact> step = DigitMigration.plan(catalog, MapCatalog.NOW_MS);
+    Optional<CatalogUpdate> step = DigitMigration.plan(catalog, MapCatalog.NOW_MS);
     assertThat(step).isPresent();
     for (int steps = 0; step.isPresent(); steps++) {
       assertThat(steps).isLessThan(10);

@@ -10,7 +10,7 @@ import io.quorate.storage.admin.Administration.Decision;
 import io.quorate.storage.catalog.CatalogRecord;
 import io.quorate.storage.command.Command.Guard;
 import io.quorate.storage.command.Command.Mutation;
-import io.quorate.storage.command.Command.Transact;
+import io.quorate.storage.command.Command.CatalogUpdate;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -46,15 +46,15 @@ final class MapCatalog implements CatalogReader {
   }
 
   /** Whether all guards held and the changes were made. */
-  boolean apply(Transact transact) {
-    for (Guard guard : transact.guards()) {
+  boolean apply(CatalogUpdate update) {
+    for (Guard guard : update.guards()) {
       long present = get(text(guard.key())).map(CatalogRecord::modRevision).orElse(0L);
       if (present != guard.modRevision()) {
         return false;
       }
     }
     revision++;
-    for (Mutation mutation : transact.mutations()) {
+    for (Mutation mutation : update.mutations()) {
       String name = text(mutation.key());
       if (mutation.delete()) {
         records.remove(name);

@@ -122,7 +122,7 @@ class SessionsTest {
   void aRevocationIsForgottenWhenAllItsTokensHaveExpired() {
     SessionRecord session = acme.signIn("ada");
     acme.change(end("ada", ""));
-    acme.nowMs += RevocationList.REMEMBERED_MS - 1;
+    acme.nowMs += RevocationList.RETENTION_MS - 1;
     acme.signIn("ada");
     assertThat(acme.isGood(session)).isFalse();
     acme.nowMs++;

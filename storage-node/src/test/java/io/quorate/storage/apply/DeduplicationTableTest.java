@@ -97,7 +97,7 @@ class DeduplicationTableTest {
   @Test
   void itIsForgottenByTheTimeOfTheLog() {
     requests = new DeduplicationTable(store, writer, 1_000 * TEN);
-    int seconds = (int) (Limits.REMEMBERED_MS / 1_000);
+    int seconds = (int) (Limits.DEDUPLICATION_RETENTION_MS / 1_000);
     for (int i = 0; i < seconds; i++) {
       add(1, i, i * 1_000L);
     }
@@ -197,7 +197,7 @@ class DeduplicationTableTest {
             new io.quorate.proto.op.StepResult.Got(
                 new io.quorate.proto.op.Entry(
                     key.getBytes(java.nio.charset.StandardCharsets.UTF_8),
-                    new byte[Limits.MAX_REMEMBERED_READ_BYTES - 1_000],
+                    new byte[Limits.MAX_IDEMPOTENT_READ_BYTES - 1_000],
                     1,
                     1,
                     1)));

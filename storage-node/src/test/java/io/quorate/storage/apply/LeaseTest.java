@@ -86,7 +86,7 @@ class LeaseTest {
     long rows = 0;
     for (Row row : fixture.content().rows()) {
       byte[] key = row.key();
-      boolean isEnd = key[3] == 0 && key[5] >= StoreKeys.ENDS && key[5] <= StoreKeys.LEASE_KEYS;
+      boolean isEnd = key[3] == 0 && key[5] >= StoreKeys.EXPIRATIONS && key[5] <= StoreKeys.LEASE_KEYS;
       rows += isEnd && !row.versions().get(0).isDeleted() ? 1 : 0;
     }
     return rows;
@@ -95,7 +95,7 @@ class LeaseTest {
   @Test
   void aKeyEndsAtItsTimeAndNotBefore() {
     put("a", Lifetime.ofTtl(TTL_MS));
-    assertThat(fixture.machine().nextEndMs()).isEqualTo(1_000 + TTL_MS);
+    assertThat(fixture.machine().nextExpiryMs()).isEqualTo(1_000 + TTL_MS);
     fixture.stampMs += TTL_MS - 1;
     assertThat(expire()).isEqualTo(new Expired(0, 0));
     assertThat(exists("a")).isTrue();
@@ -104,7 +104,7 @@ class LeaseTest {
     assertThat(expire()).isEqualTo(new Expired(1, 0));
     assertThat(exists("a")).isFalse();
     assertThat(ownRows()).isZero();
-    assertThat(fixture.machine().nextEndMs()).isEqualTo(Long.MAX_VALUE);
+    assertThat(fixture.machine().nextExpiryMs()).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test
@@ -226,7 +226,7 @@ class LeaseTest {
     long revision = fixture.machine().position().revision();
     assertThat(revoke(7))
         .isEqualTo(new Outcome.Deleted(revision + 1, Limits.MAX_DELETE_STEP, true));
-    assertThat(fixture.machine().nextEndMs()).as("at once").isZero();
+    assertThat(fixture.machine().nextExpiryMs()).as("at once").isZero();
     assertThat(put("late", Lifetime.ofLease(7))).isEqualTo(NOT_FOUND);
     assertThat(keep(7)).isEqualTo(NOT_FOUND);
     assertThat(grant(7)).isEqualTo(new Outcome.Refused(ErrorCode.LEASE_EXISTS));
@@ -261,7 +261,7 @@ class LeaseTest {
     }
     fixture.stampMs += 1_000;
     int steps = 0;
-    while (fixture.machine().nextEndMs() <= fixture.stampMs) {
+    while (fixture.machine().nextExpiryMs() <= fixture.stampMs) {
       assertThat(expire()).isEqualTo(new Expired(200, 0));
       steps++;
     }
@@ -284,18 +284,18 @@ class LeaseTest {
   void theNextEndIsKnownWhateverHappensToTheFirst() {
     put("a", Lifetime.ofTtl(2_000));
     put("b", Lifetime.ofTtl(3_000));
-    assertThat(fixture.machine().nextEndMs()).isEqualTo(3_000);
+    assertThat(fixture.machine().nextExpiryMs()).isEqualTo(3_000);
     put("a", Lifetime.ofTtl(9_000));
-    assertThat(fixture.machine().nextEndMs()).isEqualTo(4_000);
+    assertThat(fixture.machine().nextExpiryMs()).isEqualTo(4_000);
     put("b", Lifetime.FOREVER);
-    assertThat(fixture.machine().nextEndMs()).isEqualTo(10_000);
+    assertThat(fixture.machine().nextExpiryMs()).isEqualTo(10_000);
     put("c", Lifetime.ofTtl(1_500));
-    assertThat(fixture.machine().nextEndMs()).isEqualTo(2_500);
+    assertThat(fixture.machine().nextExpiryMs()).isEqualTo(2_500);
     grant(7);
     fixture.restartTrusted();
-    assertThat(fixture.machine().nextEndMs()).isEqualTo(2_500);
+    assertThat(fixture.machine().nextExpiryMs()).isEqualTo(2_500);
     fixture.apply(new Operation.Delete(1, 0, 1, Condition.ALWAYS, bytes("c")));
-    assertThat(fixture.machine().nextEndMs()).isEqualTo(1_000 + TTL_MS);
+    assertThat(fixture.machine().nextExpiryMs()).isEqualTo(1_000 + TTL_MS);
   }
 
   @Test
@@ -341,7 +341,7 @@ class LeaseTest {
     put(1, 3, "k", Lifetime.ofTtl(TTL_MS));
     Row end = null;
     for (Row each : fixture.content().rows()) {
-      end = each.key()[3] == 0 && each.key()[5] == StoreKeys.ENDS ? each : end;
+      end = each.key()[3] == 0 && each.key()[5] == StoreKeys.EXPIRATIONS ? each : end;
     }
     assertThat(end).isNotNull();
     assertThat(HexFormat.of().formatHex(end.key()))

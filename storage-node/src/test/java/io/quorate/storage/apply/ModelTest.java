@@ -63,8 +63,8 @@ class ModelTest {
       stampMs = Math.max(stampMs, entryStampMs);
       if (command instanceof Command.Data write) {
         return apply(write.operation());
-      } else if (command instanceof Command.Transact transact) {
-        return apply(transact);
+      } else if (command instanceof Command.CatalogUpdate update) {
+        return apply(update);
       } else if (command instanceof Command.Expire expire) {
         return expire(Math.min(expire.upToMs(), stampMs), expire.limit());
       } else if (command instanceof Command.RemoveTenant remove) {
@@ -89,8 +89,8 @@ class ModelTest {
     }
 
     private Object apply(Operation operation) {
-      if (operation instanceof Operation.Once once) {
-        return apply(once);
+      if (operation instanceof Operation.Idempotent idempotent) {
+        return apply(idempotent);
       }
       String shard = operation.tenantId() + "/" + operation.shard();
       if (isInvalid(operation)) {
@@ -236,17 +236,17 @@ class ModelTest {
     }
 
     /** What was answered before is answered again; the group's own record takes a revision. */
-    private Object apply(Operation.Once once) {
-      Operation operation = once.operation();
-      First known = first.get(once.requestId());
+    private Object apply(Operation.Idempotent idempotent) {
+      Operation operation = idempotent.operation();
+      First known = first.get(idempotent.requestId());
       if (known != null && !isInvalid(operation) && !hasBadTime(operation) && isOwned(operation)) {
-        return known.fingerprint() == once.fingerprint()
+        return known.fingerprint() == idempotent.fingerprint()
             ? known.answer()
             : new Outcome.Refused(ErrorCode.IDEMPOTENCY_KEY_REUSED);
       }
       Object answer = apply(operation);
       if (!(answer instanceof Outcome.Refused)) {
-        first.put(once.requestId(), new First(once.fingerprint(), answer));
+        first.put(idempotent.requestId(), new First(idempotent.fingerprint(), answer));
         revision++;
       }
       return answer;
@@ -266,18 +266,18 @@ class ModelTest {
           && !removed.contains(operation.tenantId());
     }
 
-    private Object apply(Command.Transact transact) {
-      for (Command.Guard guard : transact.guards()) {
+    private Object apply(Command.CatalogUpdate update) {
+      for (Command.Guard guard : update.guards()) {
         Row present = own.get(text(guard.key()));
         if ((present == null ? 0 : present.mod()) != guard.modRevision()) {
           return "guard " + text(guard.key()) + " " + (present == null ? 0 : present.mod());
         }
       }
       boolean changes =
-          transact.mutations().stream()
+          update.mutations().stream()
               .anyMatch(m -> !m.delete() || own.containsKey(text(m.key())));
       revision += changes ? 1 : 0;
-      for (Command.Mutation mutation : transact.mutations()) {
+      for (Command.Mutation mutation : update.mutations()) {
         String key = text(mutation.key());
         if (mutation.delete()) {
           own.remove(key);

@@ -114,7 +114,7 @@ final class RandomCommands {
     RequestId requestId = new RequestId(operation.tenantId(), random.nextInt(20));
     Operation first = firstById.computeIfAbsent(requestId, ignored -> operation);
     Operation sent = random.nextInt(4) == 0 ? operation : first;
-    return Operation.Once.of(requestId, sent.withEpoch(operation.epoch()));
+    return Operation.Idempotent.of(requestId, sent.withEpoch(operation.epoch()));
   }
 
   /** So few leases that keys meet them, granted or not. Some are of a shard. */
@@ -212,7 +212,7 @@ final class RandomCommands {
             new Command.Mutation(key(i), delete, delete ? new byte[0] : new byte[] {(byte) count}));
       }
     }
-    return new Command.Transact(guards, mutations);
+    return new Command.CatalogUpdate(guards, mutations);
   }
 
   private int tenant() {

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Which entries get a time mark, and what it holds. */
 class TimeMarkTest {
   private static final long START_MS = 1_700_000_000_000L;
-  private static final Command NOTHING = new Command.Transact(List.of(), List.of());
+  private static final Command NOTHING = new Command.CatalogUpdate(List.of(), List.of());
   private static final Command WRITE =
-      new Command.Transact(
+      new Command.CatalogUpdate(
           List.of(), List.of(new Command.Mutation(new byte[] {1}, false, new byte[] {2})));
 
   @TempDir Path directory;

@@ -284,21 +284,21 @@ class TransactionTest {
   void onceIsOnce() {
     Operation increment =
         new Operation.Transact(1, 0, 1, new Txn(List.of(), List.of(increment("n", 1)), List.of()));
-    Operation.Once once = Operation.Once.of(RequestId.of(1, "first", 0), increment);
-    Outcome first = fixture.apply(once);
-    assertThat(fixture.apply(once)).isEqualTo(first);
+    Operation.Idempotent idempotent = Operation.Idempotent.of(RequestId.of(1, "first", 0), increment);
+    Outcome first = fixture.apply(idempotent);
+    assertThat(fixture.apply(idempotent)).isEqualTo(first);
     fixture.restartTrusted();
-    assertThat(fixture.apply(once.withEpoch(2))).isEqualTo(first);
+    assertThat(fixture.apply(idempotent.withEpoch(2))).isEqualTo(first);
     assertThat(value("n")).isEqualTo("1");
 
-    Operation another = Operation.Once.of(RequestId.of(1, "second", 0), increment);
+    Operation another = Operation.Idempotent.of(RequestId.of(1, "second", 0), increment);
     List<CommandResult> together =
         fixture.apply(new Command.Data(another), new Command.Data(another));
     assertThat(together.get(0)).isEqualTo(together.get(1));
     assertThat(value("n")).isEqualTo("2");
 
     Operation other = new Operation.Put(1, 0, 1, Condition.ALWAYS, bytes("n"), bytes("7"));
-    assertThat(fixture.apply(Operation.Once.of(RequestId.of(1, "first", 0), other)))
+    assertThat(fixture.apply(Operation.Idempotent.of(RequestId.of(1, "first", 0), other)))
         .isEqualTo(new Outcome.Refused(ErrorCode.IDEMPOTENCY_KEY_REUSED));
     assertThat(value("n")).isEqualTo("2");
   }
@@ -307,9 +307,9 @@ class TransactionTest {
   void whatWasRefusedForTheMomentMayBeDoneLater() {
     Operation put = new Operation.Put(1, 0, 1, Condition.ALWAYS, bytes("a"), bytes("1"));
     RequestId id = RequestId.of(1, "id", 0);
-    assertThat(fixture.apply(Operation.Once.of(id, put.withEpoch(0))))
+    assertThat(fixture.apply(Operation.Idempotent.of(id, put.withEpoch(0))))
         .isEqualTo(new Outcome.Refused(ErrorCode.STALE_EPOCH));
-    assertThat(fixture.apply(Operation.Once.of(id, put))).isInstanceOf(Outcome.Written.class);
+    assertThat(fixture.apply(Operation.Idempotent.of(id, put))).isInstanceOf(Outcome.Written.class);
   }
 
   @Test
@@ -318,11 +318,11 @@ class TransactionTest {
     Operation increment =
         new Operation.Transact(
             1, 0, 1, new Txn(List.of(), List.of(increment("word", 1)), List.of()));
-    Operation.Once once = Operation.Once.of(RequestId.of(1, "id", 0), increment);
+    Operation.Idempotent idempotent = Operation.Idempotent.of(RequestId.of(1, "id", 0), increment);
     Outcome refused = new Outcome.StepRefused(true, 0, ErrorCode.NOT_A_COUNTER);
-    assertThat(fixture.apply(once)).isEqualTo(refused);
+    assertThat(fixture.apply(idempotent)).isEqualTo(refused);
     run(put("word", "1"));
-    assertThat(fixture.apply(once)).isEqualTo(refused);
+    assertThat(fixture.apply(idempotent)).isEqualTo(refused);
     assertThat(value("word")).isEqualTo("1");
   }
 

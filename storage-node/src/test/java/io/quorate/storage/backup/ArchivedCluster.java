@@ -63,7 +63,7 @@ final class ArchivedCluster implements AutoCloseable {
             writers.put(
                 groupId,
                 new ArchiveWriter(
-                    new Archive(store, CLUSTER, groupId),
+                    new ChangeArchive(store, CLUSTER, groupId),
                     group,
                     BackgroundThrottle.unlimited(),
                     () -> false,
@@ -120,7 +120,7 @@ final class ArchivedCluster implements AutoCloseable {
     lastCutUntilMs = nowMs;
     propose(
         META,
-        new Command.Transact(
+        new Command.CatalogUpdate(
             List.of(),
             List.of(new Command.Mutation(CatalogKeys.bytes(CatalogKeys.CUT), false, record))));
   }

@@ -67,7 +67,7 @@ class ArchiverTest {
               .toCompletableFuture()
               .join();
       new ArchiveWriter(
-              new Archive(store, "c1c2c3c4", "g1"),
+              new ChangeArchive(store, "c1c2c3c4", "g1"),
               group,
               BackgroundThrottle.unlimited(),
               () -> false,
@@ -89,7 +89,7 @@ class ArchiverTest {
     BackupStore store =
         new BackupStore(
             new BackupConfig(Optional.of(directory), Optional.empty(), MasterKeySource.NONE));
-    Archive archive = new Archive(store, "c1c2c3c4", "g1");
+    ChangeArchive archive = new ChangeArchive(store, "c1c2c3c4", "g1");
     List<Row> stored = new ArrayList<>();
     long startMs = System.currentTimeMillis();
     try (Group group = GroupHarness.group(directory.resolve("group"), () -> false, 86_400_000)) {

@@ -72,7 +72,7 @@ abstract class BackupStoreTest {
       BackupStore unmounted = store(directory.resolve("absent"), MasterKeySource.NONE);
       assertThat(failure(unmounted::list)).isEqualTo(ErrorCode.BACKUP_STORE_NOT_FOUND);
       assertThat(failure(() -> unmounted.read(ID))).isEqualTo(ErrorCode.BACKUP_STORE_NOT_FOUND);
-      Archive archive = new Archive(unmounted, "c1c2c3c4", "g1");
+      ChangeArchive archive = new ChangeArchive(unmounted, "c1c2c3c4", "g1");
       assertThat(failure(() -> unmounted.access(() -> archive.list(0))))
           .as("the archive does not seem empty")
           .isEqualTo(ErrorCode.BACKUP_STORE_NOT_FOUND);

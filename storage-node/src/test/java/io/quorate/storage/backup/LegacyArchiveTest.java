@@ -39,7 +39,7 @@ class LegacyArchiveTest {
   @BeforeEach
   void open() {
     store = new BackupStore(new BackupConfig(Optional.of(directory), Optional.empty(), KEY));
-    archive = new LegacyArchive(new Archive(store, "c1c2c3c4", "g1"));
+    archive = new LegacyArchive(new ChangeArchive(store, "c1c2c3c4", "g1"));
   }
 
   private static String name(long from, long to, long endMs) {
@@ -62,13 +62,13 @@ class LegacyArchiveTest {
         if (revision == (from + to) / 2) {
           byte[] time = ByteBuffer.allocate(8).putLong(endMs - 500).array();
           out.add(
-              Archive.key(revision, new byte[0]),
+              ChangeArchive.key(revision, new byte[0]),
               List.of(new Version(revision, revision, 1, 0, 0, time)));
         }
         byte[] key = StoreKeys.of(2, 0, "key".getBytes(StandardCharsets.UTF_8));
         byte[] value = ("value " + revision).getBytes(StandardCharsets.UTF_8);
         out.add(
-            Archive.key(revision, key),
+            ChangeArchive.key(revision, key),
             List.of(
                 revision % 5 == 0
                     ? Version.tombstone(revision)

@@ -94,7 +94,7 @@ class PointInTimeTest {
   }
 
   private List<Segment> segments(String groupId) throws IOException {
-    return new Archive(store, ArchivedCluster.CLUSTER, groupId).list(0).segments();
+    return new ChangeArchive(store, ArchivedCluster.CLUSTER, groupId).list(0).segments();
   }
 
   @Test

@@ -13,7 +13,7 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.config.Secret;
 import io.quorate.proto.key.Shards;
 import io.quorate.storage.command.Command.Mutation;
-import io.quorate.storage.command.Command.Transact;
+import io.quorate.storage.command.Command.CatalogUpdate;
 import io.quorate.storage.config.NodeConfig;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ class BootstrapPlanTest {
 
   @Test
   void commitsOnAnEmptyCatalogOnly() {
-    Transact plan = plan(3, 4, 16).transaction();
+    CatalogUpdate plan = plan(3, 4, 16).transaction();
 
     assertThat(plan.guards()).hasSize(1);
     assertThat(plan.guards().get(0).modRevision()).isZero();
@@ -91,7 +91,7 @@ class BootstrapPlanTest {
   void recordsAnIncarnationOnceAndGuarded() {
     CatalogContent catalog = apply(plan(3, 4, 16));
 
-    Optional<Transact> change =
+    Optional<CatalogUpdate> change =
         NodeRecordPlan.plan(catalog, Map.of("n1", "other", "n2", "i2", "n9", "i9"), List.of());
     assertThat(change).isPresent();
     assertThat(change.get().mutations()).hasSize(1);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.internal.v1.SigningKeyRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.secret.MasterKeys;
+import io.quorate.storage.command.Command.CatalogUpdate;
 import io.quorate.storage.command.Command.Mutation;
-import io.quorate.storage.command.Command.Transact;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +31,7 @@ class SigningKeyPlanTest {
     return CatalogContent.of(9, records);
   }
 
-  private static Mutation onlyChange(Optional<Transact> plan) {
+  private static Mutation onlyChange(Optional<CatalogUpdate> plan) {
     assertThat(plan).isPresent();
     assertThat(plan.get().guards()).singleElement().matches(guard -> guard.modRevision() == 7);
     assertThat(plan.get().mutations()).hasSize(1);

@@ -57,12 +57,12 @@ class EntryCodecTest {
     samples.put(
         "transact",
         List.of(
-            new Command.Transact(
+            new Command.CatalogUpdate(
                 List.of(new Command.Guard(key, 0), new Command.Guard(value, 41)),
                 List.of(
                     new Command.Mutation(key, false, value),
                     new Command.Mutation(value, true, nothing)))));
-    samples.put("transact-nothing", List.of(new Command.Transact(List.of(), List.of())));
+    samples.put("transact-nothing", List.of(new Command.CatalogUpdate(List.of(), List.of())));
     List<Command> all = new ArrayList<>();
     samples.values().forEach(all::addAll);
     samples.put("all", all);

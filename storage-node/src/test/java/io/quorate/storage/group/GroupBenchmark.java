@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * What a write and a read cost in a group of three replicas in this process, without the network's
  * and the edge's part. CPU time is what counts: wall time is that of a machine that others use.
  *
- * <p>Arguments: frames in flight, operations a frame, entries under way, seconds.
+ * <p>Arguments: frames in flight, operations a frame, entries in flight, seconds.
  */
 final class GroupBenchmark {
   private static final OperatingSystemMXBean SYSTEM =
@@ -62,10 +62,10 @@ final class GroupBenchmark {
     }
   }
 
-  private static GroupLimits limits(int entriesUnderWay) {
+  private static GroupLimits limits(int entriesInFlight) {
     GroupLimits limits = GroupLimits.DEFAULT;
     return new GroupLimits(
-        entriesUnderWay,
+        entriesInFlight,
         limits.entryOperations(),
         limits.entryBytes(),
         limits.queuedOperations(),

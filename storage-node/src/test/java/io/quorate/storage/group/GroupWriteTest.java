@@ -82,7 +82,7 @@ class GroupWriteTest {
   }
 
   @Test
-  void whatComesWhileEntriesAreUnderWayGathersIntoFullOnes() {
+  void whatComesWhileEntriesAreInFlightGathersIntoFullOnes() {
     int before = fixture.replica.proposeCalls();
     fixture.replica.hold();
     List<Answers<Outcome>> answers = new ArrayList<>();
@@ -168,7 +168,7 @@ class GroupWriteTest {
   }
 
   @Test
-  void aFailingReplicaAnswersWhatWaitsAndWhatIsUnderWay() {
+  void aFailingReplicaAnswersWhatWaitsAndWhatIsInFlight() {
     fixture.replica.hold();
     Answers<Outcome> first = fixture.submit(put(0, "a", "1"));
     Answers<Outcome> second = fixture.submit(put(0, "b", "1"));
@@ -236,7 +236,7 @@ class GroupWriteTest {
   /** Its own effect may be what used up the quota. */
   @Test
   void theRetryOfAnAppliedWriteIsAdmitted() {
-    Operation once = Operation.Once.of(new RequestId(7, 8), put(0, "a", "1"));
+    Operation once = Operation.Idempotent.of(new RequestId(7, 8), put(0, "a", "1"));
     List<Outcome> first = fixture.write(once);
     fixture.group.admitBy(
         new Admission() {
@@ -247,7 +247,7 @@ class GroupWriteTest {
           }
         });
     assertThat(fixture.write(once)).isEqualTo(first);
-    assertThat(fixture.write(Operation.Once.of(new RequestId(7, 9), put(0, "a", "1"))))
+    assertThat(fixture.write(Operation.Idempotent.of(new RequestId(7, 9), put(0, "a", "1"))))
         .containsExactly(new Outcome.Refused(ErrorCode.KEY_QUOTA_EXCEEDED));
   }
 
@@ -271,8 +271,8 @@ class GroupWriteTest {
   void transactionsChangeAllTheirKeysOrNone() {
     byte[] key = GroupFixture.utf8("tenant/1");
     Command.Mutation mutation = new Command.Mutation(key, false, GroupFixture.utf8("x"));
-    Command.Transact create =
-        new Command.Transact(List.of(new Command.Guard(key, 0)), List.of(mutation));
+    Command.CatalogUpdate create =
+        new Command.CatalogUpdate(List.of(new Command.Guard(key, 0)), List.of(mutation));
     assertThat(fixture.propose(create)).isEqualTo(new CommandResult.Committed(2));
     assertThat(fixture.propose(create))
         .isInstanceOfSatisfying(

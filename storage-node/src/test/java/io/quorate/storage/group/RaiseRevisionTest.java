@@ -130,8 +130,8 @@ class RaiseRevisionTest {
   /** The lost leader may have given its revision to another client, as a fencing token. */
   @Test
   void theRetryOfAWriteThatMayNotHaveBeenCommittedLearnsNoRevision() {
-    Operation committed = new Operation.Once(new RequestId(1, 1), 1, put(0, "a", "1"));
-    Operation doubtful = new Operation.Once(new RequestId(2, 2), 2, put(0, "b", "2"));
+    Operation committed = new Operation.Idempotent(new RequestId(1, 1), 1, put(0, "a", "1"));
+    Operation doubtful = new Operation.Idempotent(new RequestId(2, 2), 2, put(0, "b", "2"));
     long first = write(committed);
     long certain = position().revision();
     var unused = write(doubtful);

@@ -14,8 +14,8 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.apply.DivergenceException;
 import io.quorate.storage.catalog.KeyRouter;
+import io.quorate.storage.command.Command.CatalogUpdate;
 import io.quorate.storage.command.Command.Mutation;
-import io.quorate.storage.command.Command.Transact;
 import io.quorate.storage.file.DurableFiles;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.identity.IdentityException;
@@ -139,7 +139,7 @@ class ClusterRestartTest {
     try (TestCluster cluster = new TestCluster(directory, "dev", 1, 1)) {
       cluster.startAndAwaitReady();
       byte[] arabicNine = CatalogKeys.bytes(CatalogKeys.AUDIT_LINES + "\u0669/x");
-      Transact old = new Transact(List.of(), List.of(new Mutation(arabicNine, false, new byte[1])));
+      CatalogUpdate old = new CatalogUpdate(List.of(), List.of(new Mutation(arabicNine, false, new byte[1])));
       cluster.group("n1", "meta").orElseThrow().propose(old).toCompletableFuture().join();
       cluster.stopAll();
 

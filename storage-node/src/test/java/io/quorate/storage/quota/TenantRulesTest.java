@@ -93,7 +93,7 @@ class TenantRulesTest {
     assertThat(refusal(put("a", "12345"))).isEqualTo(full);
     assertThat(refusal(transact(new TxnStep.Append("a".getBytes(UTF_8), new byte[1]))))
         .isEqualTo(full);
-    assertThat(refusal(Operation.Once.of(new RequestId(1, 1), put("c", "")))).isEqualTo(full);
+    assertThat(refusal(Operation.Idempotent.of(new RequestId(1, 1), put("c", "")))).isEqualTo(full);
   }
 
   @Test

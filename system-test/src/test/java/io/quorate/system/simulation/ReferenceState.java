@@ -147,8 +147,8 @@ final class ReferenceState {
       assign(assign);
     } else if (command instanceof Command.Compact compact) {
       compactRevision = Math.max(compactRevision, Math.min(compact.revision(), revision));
-    } else if (command instanceof Command.Transact transact) {
-      revision += transact.mutations().isEmpty() ? 0 : 1;
+    } else if (command instanceof Command.CatalogUpdate update) {
+      revision += update.mutations().isEmpty() ? 0 : 1;
     } else if (command instanceof Command.Expire expire) {
       expire(Math.min(expire.upToMs(), stampMs), expire.limit());
     }
@@ -246,14 +246,14 @@ final class ReferenceState {
   }
 
   /** Answered once; what is remembered takes one revision per entry. */
-  private Outcome once(Operation.Once once) {
-    Outcome first = answers.get(once.requestId());
+  private Outcome idempotent(Operation.Idempotent idempotent) {
+    Outcome first = answers.get(idempotent.requestId());
     if (first != null) {
       return first;
     }
-    Outcome outcome = apply(once.operation());
+    Outcome outcome = apply(idempotent.operation());
     if (!(outcome instanceof Outcome.Refused)) {
-      answers.put(once.requestId(), outcome);
+      answers.put(idempotent.requestId(), outcome);
       remembers = true;
     }
     return outcome;
@@ -283,8 +283,8 @@ final class ReferenceState {
     if (since <= 0 || operation.epoch() < since) {
       return new Outcome.Refused(ErrorCode.STALE_EPOCH);
     }
-    if (operation instanceof Operation.Once once) {
-      return once(once);
+    if (operation instanceof Operation.Idempotent idempotent) {
+      return once(idempotent);
     }
     Map<String, List<Row>> shard = rows.computeIfAbsent(place, p -> new TreeMap<>());
     if (operation instanceof Operation.Put put) {

@@ -112,7 +112,7 @@ final class ShardKeeper {
       List<Command> raises = new ArrayList<>();
       for (long i = 0; i < Math.min(MAX_RAISES, target - revision); i++) {
         raises.add(
-            new Command.Transact(
+            new Command.CatalogUpdate(
                 List.of(), List.of(new Command.Mutation(new byte[] {'r'}, false, new byte[0]))));
       }
       propose(now.to(), raises);

@@ -41,7 +41,7 @@ final class SimulatedGateway implements CurrentRouting {
   private Dispatcher dispatcher;
   private WatchHub watches;
   private RoutingTable table;
-  private Map<Integer, Integer> underWay = new HashMap<>();
+  private Map<Integer, Integer> inFlight = new HashMap<>();
   private boolean looking;
 
   SimulatedGateway(Cluster cluster, String id) {
@@ -113,7 +113,7 @@ final class SimulatedGateway implements CurrentRouting {
     dispatcher = opened();
     watches = watching();
     looking = false;
-    underWay = new HashMap<>();
+    inFlight = new HashMap<>();
     lost.forEach(Runnable::run);
   }
 
@@ -122,7 +122,7 @@ final class SimulatedGateway implements CurrentRouting {
     if (call.isComplete()) {
       return;
     }
-    Map<Integer, Integer> present = underWay;
+    Map<Integer, Integer> present = inFlight;
     int count = present.merge(tenantId, 1, Integer::sum);
     world.require(
         count <= LIMITS.tenantOperations(),

@@ -129,7 +129,7 @@ final class Simulation {
     }
     // What ends by itself has ended by then: clients make no key and no lease of more than seconds.
     SimulatedReplica leader = cluster.leaderOf(groupId);
-    return leader != null && leader.group().machine().nextEndMs() == Long.MAX_VALUE;
+    return leader != null && leader.group().machine().nextExpiryMs() == Long.MAX_VALUE;
   }
 
   private static void delete(Path directory) {

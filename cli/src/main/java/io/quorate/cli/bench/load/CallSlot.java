@@ -12,7 +12,7 @@ public final class CallSlot {
   long intendedNanos;
 
   private long sentNanos;
-  private boolean underWay;
+  private boolean inFlight;
   private @Nullable String redirect;
 
   CallSlot(Link link) {
@@ -26,16 +26,16 @@ public final class CallSlot {
   void begin(long intended, long now) {
     intendedNanos = intended;
     sentNanos = now;
-    underWay = true;
+    inFlight = true;
     redirect = null;
   }
 
   void end() {
-    underWay = false;
+    inFlight = false;
   }
 
-  boolean underWaySinceBefore(long nanos) {
-    return underWay && sentNanos - nanos < 0;
+  boolean inFlightSinceBefore(long nanos) {
+    return inFlight && sentNanos - nanos < 0;
   }
 
   /** The address to which the server redirected the operation; null for none. */

@@ -45,7 +45,7 @@ final class LoadLoop implements Link.Owner {
   private final ArrayDeque<CallSlot> free = new ArrayDeque<>();
   private final Set<Link> unflushed = new LinkedHashSet<>();
   private @Nullable Schedule schedule;
-  private int underWay;
+  private int inFlight;
   private boolean tickPending;
 
   LoadLoop(LoopClock timer, OperationStream operations, int links, long timeoutNanos) {
@@ -86,7 +86,7 @@ final class LoadLoop implements Link.Owner {
   public void ended(CallSlot call, @Nullable String error) {
     long now = timer.nanoTime();
     call.end();
-    underWay--;
+    inFlight--;
     Schedule running = schedule;
     if (running == null) {
       return;
@@ -129,7 +129,7 @@ final class LoadLoop implements Link.Owner {
   private void begin(CallSlot call, Schedule running, long now) {
     call.begin(running.take(now), now);
     operations.next(call.operation());
-    underWay++;
+    inFlight++;
     call.link.send(call);
     unflushed.add(call.link);
   }
@@ -155,7 +155,7 @@ final class LoadLoop implements Link.Owner {
     long now = timer.nanoTime();
     for (List<CallSlot> places : calls.values()) {
       for (CallSlot call : places) {
-        if (call.underWaySinceBefore(now - timeoutNanos)) {
+        if (call.inFlightSinceBefore(now - timeoutNanos)) {
           call.link.abandon(call, "no_answer");
         }
       }
@@ -166,7 +166,7 @@ final class LoadLoop implements Link.Owner {
   }
 
   private void finishIfOver(Schedule running, long now) {
-    if (underWay == 0 && running.over(now) && !finished.isDone()) {
+    if (inFlight == 0 && running.over(now) && !finished.isDone()) {
       running.giveUp(now, operations, measured);
       finished.complete(now);
     }

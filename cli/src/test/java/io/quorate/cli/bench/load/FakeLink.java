@@ -39,7 +39,7 @@ final class FakeLink implements Link {
     error = code;
   }
 
-  /** All that is under way ends with it. */
+  /** All that is in flight ends with it. */
   void loseConnection() {
     open = false;
     List<CallSlot> lost = List.copyOf(stalled);

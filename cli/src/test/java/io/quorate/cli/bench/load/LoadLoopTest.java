@@ -93,7 +93,7 @@ class LoadLoopTest {
     assertThat(result.percentileMs(100)).isCloseTo(1, within(0.2));
   }
 
-  /** With one operation under way at a time, a closed loop would see one slow operation of 500. */
+  /** With one operation in flight at a time, a closed loop would see one slow operation of 500. */
   @Test
   void aStalledServerShowsInAnOpenLoop() {
     FakeLink link = link(1, MS / 10);

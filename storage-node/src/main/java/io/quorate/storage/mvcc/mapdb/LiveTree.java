@@ -145,17 +145,17 @@ final class LiveTree {
     TreeRebuild copy =
         new TreeRebuild(
             old, MapDbStores.successor(old), writing, policy.limits(), policy.pace(), closed);
-    tellWritesTo(copy);
+    mirrorWritesTo(copy);
     try {
       copy.run(fresh -> tree = fresh);
     } finally {
-      tellWritesTo(null);
+      mirrorWritesTo(null);
     }
     LOG.info("{}: rebuilt {} bytes as {}", directory, old.fileBytes(), tree.fileBytes());
     old.discard();
   }
 
-  private void tellWritesTo(@Nullable TreeRebuild next) {
+  private void mirrorWritesTo(@Nullable TreeRebuild next) {
     writing.lock();
     try {
       rebuild = next;

@@ -184,7 +184,7 @@ final class MapDbStore implements MvccStore {
     if (isSound && isAlone) {
       closeCleanly();
     } else {
-      letGo();
+      release();
     }
   }
 
@@ -194,7 +194,7 @@ final class MapDbStore implements MvccStore {
       closed = true;
       poison(new IllegalStateException("abandoned"));
       current.endRebuilds(CLOSE_TIMEOUT_MS);
-      letGo();
+      release();
     }
   }
 
@@ -213,7 +213,7 @@ final class MapDbStore implements MvccStore {
   }
 
   /** Releases the files of a failed store, which cannot be reused. */
-  private void letGo() {
+  private void release() {
     try {
       history.discard();
       current.release();

@@ -27,7 +27,7 @@ final class DeferredCallbacks {
   private static final ThreadLocal<DeferredCallbacks> OF_THREAD =
       ThreadLocal.withInitial(DeferredCallbacks::new);
 
-  private final ArrayDeque<Runnable> ends = new ArrayDeque<>();
+  private final ArrayDeque<Runnable> callbacks = new ArrayDeque<>();
   private boolean isOpen;
   private int ran;
 
@@ -53,7 +53,7 @@ final class DeferredCallbacks {
   static void run(Runnable end, Executor elsewhere) {
     DeferredCallbacks mine = OF_THREAD.get();
     if (mine.isOpen) {
-      mine.ends.add(end);
+      mine.callbacks.add(end);
       return;
     }
     try {
@@ -76,7 +76,7 @@ final class DeferredCallbacks {
 
   private void runAll() {
     try {
-      for (Runnable end = ends.poll(); end != null; end = ends.poll()) {
+      for (Runnable end = callbacks.poll(); end != null; end = callbacks.poll()) {
         ran++;
         try {
           end.run();

@@ -65,7 +65,7 @@ public final class JRaftEngine implements AutoCloseable {
    * largest entry, and a follower of an older version closes the connection when more than 8
    * replies wait for an earlier one.
    */
-  private static final int MAX_MESSAGES_UNDER_WAY = 8;
+  private static final int MAX_MESSAGES_IN_FLIGHT = 8;
 
   /** A leader whose applied index lags by more entries than this rejects reads. */
   private static final int MAX_READ_INDEX_LAG = 100_000;
@@ -280,7 +280,7 @@ public final class JRaftEngine implements AutoCloseable {
     raft.setMaxReadIndexLag(MAX_READ_INDEX_LAG);
     raft.setDisruptorBufferSize(QUEUE_SLOTS);
     raft.setApplyBatch(256);
-    raft.setMaxReplicatorInflightMsgs(MAX_MESSAGES_UNDER_WAY);
+    raft.setMaxReplicatorInflightMsgs(MAX_MESSAGES_IN_FLIGHT);
     raft.setMaxBodySize(MAX_APPEND_BYTES);
     raft.setMaxLogsInMemoryBytes(MAX_LOG_BYTES_IN_MEMORY);
     raft.setElectionHeartbeatFactor(HEARTBEATS_PER_ELECTION_TIMEOUT);

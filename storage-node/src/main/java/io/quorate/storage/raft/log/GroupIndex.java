@@ -42,7 +42,7 @@ final class GroupIndex {
   }
 
   /** The location of an entry on disk. */
-  record Place(long segment, int at, int size) {}
+  record EntryLocation(long segment, int at, int size) {}
 
   synchronized long firstIndex() {
     return first;
@@ -90,12 +90,12 @@ final class GroupIndex {
     return configurations.contains(index);
   }
 
-  synchronized @Nullable Place place(long index) {
+  synchronized @Nullable EntryLocation place(long index) {
     if (index < first || index > last) {
       return null;
     }
     long place = places[slot(index)];
-    return place == 0 ? null : new Place(place >>> 32, (int) place, sizes[slot(index)]);
+    return place == 0 ? null : new EntryLocation(place >>> 32, (int) place, sizes[slot(index)]);
   }
 
   /** Indexes of the entries stored in a segment. */

@@ -77,7 +77,7 @@ public final class GroupLog {
   public long bytesAfter(long index) {
     long bytes = 0;
     for (long entry = lastIndex; entry > index && entry >= firstIndex; entry--) {
-      GroupIndex.Place place = group.place(entry);
+      GroupIndex.EntryLocation place = group.place(entry);
       bytes += place == null ? 0 : place.size() + ENTRY_BYTES;
     }
     return bytes;

@@ -228,7 +228,7 @@ final class NodeLog implements AutoCloseable {
       for (int bytes = 0; next < kept.size() && bytes < COPY_BYTES; next++) {
         GroupIndex group = kept.get(next).group();
         long entry = kept.get(next).entry();
-        GroupIndex.Place place = group.place(entry);
+        GroupIndex.EntryLocation place = group.place(entry);
         byte[] read = place != null && place.segment() == segment ? wal.read(group, entry) : null;
         if (read == null) {
           continue; // Dropped or replaced meanwhile.

@@ -149,7 +149,7 @@ final class WriteAheadLog implements AutoCloseable {
   /** Reads a synced entry; null when the log does not have it. */
   byte @Nullable [] read(GroupIndex group, long entry) throws IOException {
     while (true) {
-      GroupIndex.Place place = group.place(entry);
+      GroupIndex.EntryLocation place = group.place(entry);
       if (place == null) {
         return null;
       }

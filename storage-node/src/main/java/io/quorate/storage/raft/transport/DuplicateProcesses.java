@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * an outdated log when the node pauses or restarts. Thread-safe.
  */
 final class DuplicateProcesses {
-  private static final int MAX_REMEMBERED = 1_000;
+  private static final int MAX_ENTRIES = 1_000;
 
   /** A rejected process retries every three seconds for as long as it runs. */
   private static final long RUNNING_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -25,7 +25,7 @@ final class DuplicateProcesses {
   synchronized void add(String processId, DuplicateProcess process) {
     seen.remove(processId);
     seen.put(processId, new Seen(process, System.nanoTime()));
-    if (seen.size() > MAX_REMEMBERED) {
+    if (seen.size() > MAX_ENTRIES) {
       seen.remove(seen.keySet().iterator().next());
     }
   }

@@ -22,7 +22,7 @@ import java.util.List;
  * <p>Runs on its event loop; groups reply on their own threads.
  */
 final class KvKeepAlive extends KvStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse> {
-  private boolean isUnderWay;
+  private boolean isInFlight;
   private boolean hasCallerEnded;
 
   KvKeepAlive(
@@ -49,7 +49,7 @@ final class KvKeepAlive extends KvStream<LeaseKeepAliveRequest, LeaseKeepAliveRe
   protected void start(LeaseKeepAliveRequest message) {
     long leaseId = message.getId();
     grpc.pause();
-    isUnderWay = true;
+    isInFlight = true;
     Authorizer.requireAllLeases(session.callerNow().get());
     KeyRouter.Route route = KvLeases.route(session, leaseId);
     Operation keep =
@@ -73,13 +73,13 @@ final class KvKeepAlive extends KvStream<LeaseKeepAliveRequest, LeaseKeepAliveRe
       message.setError(Records.message(e));
     }
     grpc.response().write(message.build());
-    isUnderWay = false;
+    isInFlight = false;
     grpc.resume();
     endIfDone();
   }
 
   private void endIfDone() {
-    if (hasCallerEnded && !isUnderWay && end()) {
+    if (hasCallerEnded && !isInFlight && end()) {
       grpc.response().end();
     }
   }

@@ -44,7 +44,7 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
   private ScanRequest request = ScanRequest.getDefaultInstance();
   private KeyRange range = new KeyRange(new byte[0], new byte[0]);
   private long rowsLeft;
-  private int pagesUnderWay;
+  private int pagesInFlight;
   private boolean revisionsSent;
   private long asOfMs;
 
@@ -122,7 +122,7 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
     } else if (message.getStale()) {
       throw QuorateException.invalid("set either stale or snapshot");
     } else {
-      pagesUnderWay = 1;
+      pagesInFlight = 1;
       cuts.apply(cursors.stream().map(cursor -> cursor.groupId).toList(), session.tenantId())
           .whenComplete(
               (cut, error) -> context.runOnContext(ignored -> attempt(() -> pin(cut, error))));
@@ -140,7 +140,7 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
       cursor.more = cursor.revision > 0;
     }
     asOfMs = cut.getAtMs();
-    pagesUnderWay = 0;
+    pagesInFlight = 0;
     proceed();
   }
 
@@ -160,7 +160,7 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
   /** Fetches pages and sends chunks, until a read is in flight or the write queue is full. */
   @Override
   protected void proceed() {
-    while (hasRequest() && !hasEnded() && pagesUnderWay == 0 && !grpc.response().writeQueueFull()) {
+    while (hasRequest() && !hasEnded() && pagesInFlight == 0 && !grpc.response().writeQueueFull()) {
       if (rowsLeft > 0 && readMissing()) {
         return;
       }
@@ -175,7 +175,7 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
   /** Requests the next page for each drained cursor; returns whether there were any. */
   private boolean readMissing() {
     List<Cursor> missing = cursors.stream().filter(Cursor::needsPage).toList();
-    pagesUnderWay = missing.size();
+    pagesInFlight = missing.size();
     for (Cursor cursor : missing) {
       read(cursor.groupId, request.getStale(), cursor.page(), reply -> take(cursor, reply));
     }
@@ -183,12 +183,12 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
   }
 
   private void take(Cursor cursor, Reply<ReadResult> reply) {
-    pagesUnderWay--;
+    pagesInFlight--;
     ReadResult result = session.leaders().result(cursor.groupId, reply);
     Authorizer.requireRead(session.callerNow().get(), range.start(), range.end());
     if (result instanceof ReadResult.Page page) {
       cursor.take(page);
-      if (pagesUnderWay == 0) {
+      if (pagesInFlight == 0) {
         proceed();
       }
     } else {

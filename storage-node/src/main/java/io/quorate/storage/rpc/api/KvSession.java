@@ -52,7 +52,7 @@ record KvSession(
     }
     RequestId.requireKey(requestId, "request_id");
     RequestId id = RequestId.of(tenantId(), requestId, part);
-    return KvMessages.encode(Operation.Once.of(id, operation));
+    return KvMessages.encode(Operation.Idempotent.of(id, operation));
   }
 
   /** Runs a single write, and completes the call with its result. */

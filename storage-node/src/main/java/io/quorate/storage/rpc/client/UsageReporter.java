@@ -28,7 +28,7 @@ public final class UsageReporter {
   private final Node node;
 
   // Guarded by this.
-  private boolean underWay;
+  private boolean inFlight;
   private int failures;
 
   /** The node that reports. */
@@ -56,10 +56,10 @@ public final class UsageReporter {
   /** Sends the next report, unless one is in flight. */
   public void tick() {
     synchronized (this) {
-      if (underWay) {
+      if (inFlight) {
         return;
       }
-      underWay = true;
+      inFlight = true;
     }
     boolean sent = false;
     try {
@@ -90,7 +90,7 @@ public final class UsageReporter {
   }
 
   private synchronized void ended() {
-    underWay = false;
+    inFlight = false;
   }
 
   private void onResponse(
@@ -98,13 +98,13 @@ public final class UsageReporter {
     node.onResponse(state, totals);
     synchronized (this) {
       ledger.answered(reported, totals);
-      underWay = false;
+      inFlight = false;
     }
   }
 
   private synchronized void failed(SocketAddress to, Throwable error) {
     LOG.debug("usage report failed, trying the next candidate to={}", to, error);
-    underWay = false;
+    inFlight = false;
     failures++;
     ledger.unanswered();
   }

@@ -47,7 +47,7 @@ class LogKillTest {
     }
   }
 
-  /** The log is as after the last finished step, or as after the one that was under way. */
+  /** The log is as after the last finished step, or as after the one that was in flight. */
   private static void verify(
       SharedLog shared, String group, InMemoryLog reference, int seed, long finished) {
     String what = group + " after kill " + seed + " and " + finished + " steps";

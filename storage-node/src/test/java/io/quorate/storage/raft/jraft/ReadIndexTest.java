@@ -170,9 +170,9 @@ class ReadIndexTest {
     }
   }
 
-  /** What waits or is under way when a replica closes is answered. */
+  /** What waits or is in flight when a replica closes is answered. */
   @Test
-  void roundsUnderWayEndWhenTheReplicaCloses() throws Exception {
+  void roundsInFlightEndWhenTheReplicaCloses() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, List.of(G), FAST)) {
       cluster.write(G, "first");
       RaftReplica replica = cluster.leader(G).replicas.get(G);

@@ -76,7 +76,7 @@ class LogReplayFuzzTest {
     Map<Long, WalSegment> found = new TreeMap<>();
     replay.segments().forEach(segment -> found.put(segment.number(), segment));
     for (long at = group.firstIndex(); at <= group.lastIndex(); at++) {
-      GroupIndex.Place place = group.place(at);
+      GroupIndex.EntryLocation place = group.place(at);
       if (place != null && at <= 2 * ROUNDS) {
         byte[] entry = found.get(place.segment()).read(place.at(), place.size());
         boolean isLastOfPrefix = at == group.lastIndex() && at % 2 == 1;

@@ -46,7 +46,7 @@ class LogReplayTest {
       log.write(LogChange.create(1, "g"));
       for (int i = 0; i < ENTRIES; i++) {
         append(log, "g", 1 + random.nextInt(60), i);
-        GroupIndex.Place place = log.find("g").place(i + 1);
+        GroupIndex.EntryLocation place = log.find("g").place(i + 1);
         ends[i] = place.at() + place.size();
       }
     }

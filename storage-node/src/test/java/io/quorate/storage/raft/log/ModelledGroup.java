@@ -45,7 +45,7 @@ final class ModelledGroup {
     return bytes;
   }
 
-  /** Compares the log with the model, with the change under way or without it. */
+  /** Compares the log with the model, with the change in flight or without it. */
   void open(GroupLog opened) {
     log = opened;
     if (!matches(acknowledged)) {

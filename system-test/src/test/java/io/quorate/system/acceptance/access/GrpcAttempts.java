@@ -80,7 +80,7 @@ final class GrpcAttempts {
 
   /** Under its request_id, which by HTTP is the Idempotency-Key. */
   private void repeatAWrite(SplittableRandom random) {
-    ByteString key = ByteString.copyFromUtf8(TargetTenant.ONCE.substring("/v1/kv/".length()));
+    ByteString key = ByteString.copyFromUtf8(TargetTenant.IDEMPOTENT.substring("/v1/kv/".length()));
     PutRequest put =
         PutRequest.newBuilder()
             .setKey(key)

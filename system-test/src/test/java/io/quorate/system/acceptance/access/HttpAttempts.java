@@ -117,9 +117,9 @@ final class HttpAttempts {
   /** The very write, under its Idempotency-Key: it is done, and not answered from memory. */
   private void repeatAWrite(SplittableRandom random) {
     String once = victim.writeOnce();
-    expect(201, "PUT", TargetTenant.ONCE, TargetTenant.PLAIN, "Idempotency-Key", once);
-    contains(TargetTenant.PLAIN, expect(200, "GET", TargetTenant.ONCE));
-    expect(204, "DELETE", TargetTenant.ONCE);
+    expect(201, "PUT", TargetTenant.IDEMPOTENT, TargetTenant.PLAIN, "Idempotency-Key", once);
+    contains(TargetTenant.PLAIN, expect(200, "GET", TargetTenant.IDEMPOTENT));
+    expect(204, "DELETE", TargetTenant.IDEMPOTENT);
   }
 
   private void batch(SplittableRandom random) {

@@ -18,7 +18,7 @@ final class TargetTenant {
   static final String MARK = "nobody-else-reads-this";
 
   /** A key that it writes and writes again, and its value, which is no secret. */
-  static final String ONCE = "/v1/kv/hidden/once";
+  static final String IDEMPOTENT = "/v1/kv/hidden/once";
 
   static final String PLAIN = "plain";
 
@@ -79,10 +79,10 @@ final class TargetTenant {
     return key(random.nextInt(KEYS));
   }
 
-  /** Writes {@link #PLAIN} to {@link #ONCE}; returns the Idempotency-Key. */
+  /** Writes {@link #PLAIN} to {@link #IDEMPOTENT}; returns the Idempotency-Key. */
   String writeOnce() {
     String once = "the-write-" + writes++;
-    Calls.Answer answer = calls.http("PUT", ONCE, owner, PLAIN, "Idempotency-Key", once);
+    Calls.Answer answer = calls.http("PUT", IDEMPOTENT, owner, PLAIN, "Idempotency-Key", once);
     assertThat(answer.status()).as(answer.toString()).isIn(200, 201);
     return once;
   }

@@ -35,7 +35,7 @@ import java.util.function.BooleanSupplier;
  * history. A data group's segment has the tenants' keys and the records of removed tenants. A
  * segment of {@code meta} has the periodic cuts, each with the previous one as its second version.
  */
-record Archive(BackupStore store, String clusterId, String groupId) {
+record ChangeArchive(BackupStore store, String clusterId, String groupId) {
   /** The most names that are held in memory, and so the most segments that a restore applies. */
   static final int MAX_LISTED = 100_000;
 

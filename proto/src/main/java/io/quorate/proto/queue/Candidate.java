@@ -11,17 +11,17 @@ import java.util.Optional;
  *
  * @param entry the entry's key record, with or without its value
  */
-public record Place(long leaseId, Entry entry) {
+public record Candidate(long leaseId, Entry entry) {
   /** Create revisions tie only if a user puts two queue keys by hand in one transaction. */
-  static final Comparator<Place> BY_AGE =
-      Comparator.comparingLong(Place::fencingToken)
+  static final Comparator<Candidate> BY_AGE =
+      Comparator.comparingLong(Candidate::fencingToken)
           .thenComparing(place -> place.entry().key(), Arrays::compareUnsigned);
 
   /** The place that a key represents; empty if it is not a key of this queue. */
-  public static Optional<Place> of(QueueName queue, Entry entry) {
+  public static Optional<Candidate> of(QueueName queue, Entry entry) {
     var leaseId = queue.leaseId(entry.key());
     return leaseId.isPresent()
-        ? Optional.of(new Place(leaseId.getAsLong(), entry))
+        ? Optional.of(new Candidate(leaseId.getAsLong(), entry))
         : Optional.empty();
   }
 
