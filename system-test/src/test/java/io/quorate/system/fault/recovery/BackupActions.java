@@ -72,6 +72,16 @@ final class BackupActions {
     return List.copyOf(backups);
   }
 
+  /** Waits for a scheduled backup, because a tenant has one backup at a time. */
+  void awaitNoBackup() throws InterruptedException {
+    JudgedGateway gateway = sequence.gateway();
+    for (JsonNode job : gateway.insist("GET", "jobs", "").required("jobs")) {
+      if (job.required("kind").asText().equals("backup.create") && !job.hasNonNull("ended_at")) {
+        var unused = gateway.awaitOk(job);
+      }
+    }
+  }
+
   Pending startBackup(String tenant) throws InterruptedException {
     JudgedGateway gateway = sequence.gateway();
     long sentMs = System.currentTimeMillis();

@@ -119,6 +119,7 @@ final class RecoverySequence implements AutoCloseable {
 
   Backup requireBackup() throws InterruptedException {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      backups.awaitNoBackup();
       Optional<Backup> backup = backups.backUp("default");
       if (backup.isPresent()) {
         return backup.get();
