@@ -60,6 +60,8 @@ public final class BackupStore implements StoredBackups {
   private static final int MAX_MANIFEST_BYTES = 64 << 20;
   private static final int KNOWN_BACKUPS = 1_000;
   private static final int ATTEMPTS = 10;
+  private static final Set<ErrorCode> STORE_ERRORS =
+      Set.of(ErrorCode.BACKUP_STORE_MISSING, ErrorCode.BACKUP_STORE_DENIED, ErrorCode.BACKUP_STORE_FULL, ErrorCode.BACKUP_STORE_FAILED, ErrorCode.BACKUP_STORE_NOT_FOUND, ErrorCode.BACKUP_STORE_MISMATCH);
 
   private final @Nullable BackupFiles files;
   private final Encryption encryption;
@@ -471,7 +473,7 @@ public final class BackupStore implements StoredBackups {
 
   /** Whether an error is about a node's access to the store, not about one backup. */
   public static boolean isOfStore(QuorateException failure) {
-    return failure.code().name().startsWith("BACKUP_STORE_");
+    return STORE_ERRORS.contains(failure.code());
   }
 
   /** Runs a file operation, and maps its failures to error codes. */

@@ -121,7 +121,7 @@ public final class PointInTime {
       OptionalLong next = cuts.firstAfter(ms);
       throw next.isPresent()
           ? unknownBetween(last.getAtMs(), next.getAsLong())
-          : ends(cuts.chain(), last.getAtMs());
+          : notArchivedAfter(cuts.chain(), last.getAtMs());
     }
     return Optional.of(last);
   }
@@ -144,7 +144,7 @@ public final class PointInTime {
     }
     Cut reached = last.orElseGet(saved::orElseThrow);
     if (segments.isEmpty() || (own.isEmpty() && cuts.chain().isBroken())) {
-      throw ends(cuts.chain(), reached.getAtMs());
+      throw notArchivedAfter(cuts.chain(), reached.getAtMs());
     }
     return Optional.of(reached);
   }
@@ -226,7 +226,7 @@ public final class PointInTime {
     return cut.toBuilder().setAtMs(ms).build();
   }
 
-  private static QuorateException ends(SegmentChain cuts, long lastMs) {
+  private static QuorateException notArchivedAfter(SegmentChain cuts, long lastMs) {
     if (cuts.isTruncated()) {
       return tooFar();
     }

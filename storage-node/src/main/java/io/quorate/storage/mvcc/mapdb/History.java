@@ -12,6 +12,30 @@ import org.jspecify.annotations.Nullable;
  * All superseded versions back to the compact revision, and all creations of keys, in {@link
  * Generation}s.
  *
+ * <p>Example: five writes, and the record that each adds. The tree holds only the current versions,
+ * so it ends with {@code a=3} and {@code b=1}.
+ *
+ * <pre>
+ * revision  write      record in the history             generation
+ * 1         put a=1    a absent until 1                  0
+ * 2         put a=2    a=1 from 1 until 2                0
+ * 3         put b=1    b absent until 3                  0, which is then sealed
+ * 4         delete a   a=2 from 2 until 4                1
+ * 5         put a=3    a absent until 5                  1
+ * </pre>
+ *
+ * A read of {@code a} at revision 3 finds a newer version in the tree. It then takes the record of
+ * {@code a} that was superseded first after 3, which is {@code a=2}. At revision 4 that record is
+ * "absent until 5", so the key does not exist. Compaction rewrites nothing, and only drops whole
+ * generations:
+ *
+ * <pre>
+ * compact revision  generations left  readable revisions
+ * 2                 0, 1              2 to 5; generation 0 is needed to read and watch after 2
+ * 3                 1                 3 to 5
+ * 5                 none              5, from the tree alone
+ * </pre>
+ *
  * <p>The apply thread adds, drops and closes; any thread reads the copy-on-write list. A reader
  * finds a generation dropped only if its revision was compacted meanwhile: it skips the generation,
  * and the store checks the revision again after the read.

@@ -11,6 +11,7 @@ import java.util.concurrent.RunnableFuture;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Thread pool for JRaft's asynchronous tasks.
@@ -35,6 +36,8 @@ final class ReplicationExecutor extends ThreadPoolExecutor {
   private static final ReplicationExecutor INSTANCE = new ReplicationExecutor();
   private static final Set<String> REGISTERED = ConcurrentHashMap.newKeySet();
 
+  private final LongAdder inlineTasks = new LongAdder();
+
   private ReplicationExecutor() {
     super(
         IDLE_THREADS,
@@ -57,12 +60,20 @@ final class ReplicationExecutor extends ThreadPoolExecutor {
     return INSTANCE;
   }
 
+  /**
+   * How many tasks ran inline. They are recognized by the names of JRaft's classes and threads, so
+   * a test checks this count: an upgrade of JRaft could otherwise turn the inline path off silently.
+   */
+  static long inlineTasks() {
+    return INSTANCE.inlineTasks.sum();
+  }
+
   @Override
   protected <T> RunnableFuture<T> newTaskFor(Runnable task, T value) {
     return isNewEntry(task) ? new Inline<>(task, value) : super.newTaskFor(task, value);
   }
 
-  static boolean isNewEntry(Runnable task) {
+  private static boolean isNewEntry(Runnable task) {
     return task.getClass().getName().startsWith(NEW_ENTRY_TASKS)
         && Thread.currentThread().getName().startsWith(APPLY_QUEUE_THREAD);
   }
@@ -70,6 +81,7 @@ final class ReplicationExecutor extends ThreadPoolExecutor {
   @Override
   public void execute(Runnable task) {
     if (task instanceof Inline) {
+      inlineTasks.increment();
       task.run();
     } else {
       super.execute(task);

@@ -43,9 +43,13 @@ class ClusterTest {
   void threeNodesElectReplicateAndRead() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3, ONE, FAST)) {
       TestNode leader = cluster.leader(G);
+      long inlineTasks = ReplicationExecutor.inlineTasks();
       for (int i = 0; i < 100; i++) {
         cluster.write(G, "e" + i);
       }
+      assertThat(ReplicationExecutor.inlineTasks())
+          .as("replicators that were notified on the apply queue's thread")
+          .isGreaterThan(inlineTasks);
       TestCluster.read(leader.replicas.get(G)).get(5, TimeUnit.SECONDS);
       assertThat(leader.machines.get(G).entries()).hasSize(100).startsWith("e0", "e1");
       for (TestNode node : cluster.nodes()) {

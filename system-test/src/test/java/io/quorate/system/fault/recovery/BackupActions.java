@@ -75,7 +75,7 @@ final class BackupActions {
   /** Waits for a scheduled backup, because a tenant has one backup at a time. */
   void awaitNoBackup() throws InterruptedException {
     JudgedGateway gateway = sequence.gateway();
-    for (JsonNode job : gateway.insist("GET", "jobs", "").required("jobs")) {
+    for (JsonNode job : gateway.insist("GET", "jobs", "").required("items")) {
       if (job.required("kind").asText().equals("backup.create") && !job.hasNonNull("ended_at")) {
         var unused = gateway.awaitOk(job);
       }
