@@ -284,7 +284,7 @@ final class ReferenceState {
       return new Outcome.Refused(ErrorCode.STALE_EPOCH);
     }
     if (operation instanceof Operation.Idempotent idempotent) {
-      return once(idempotent);
+      return idempotent(idempotent);
     }
     Map<String, List<Row>> shard = rows.computeIfAbsent(place, p -> new TreeMap<>());
     if (operation instanceof Operation.Put put) {
