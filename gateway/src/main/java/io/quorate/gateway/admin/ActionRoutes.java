@@ -1,6 +1,5 @@
 package io.quorate.gateway.admin;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import io.quorate.client.admin.AdminRequest;
 import io.quorate.client.admin.AdminRoute;
 import io.quorate.gateway.audit.AuditTrail;
@@ -150,10 +149,6 @@ public record ActionRoutes(Router router, Access access, AuditTrail trail, Runna
   }
 
   static Buffer json(Object response) {
-    try {
-      return Buffer.buffer(ApiJson.MAPPER.writeValueAsBytes(response));
-    } catch (JsonProcessingException e) {
-      throw new IllegalStateException("not to be written as JSON: " + response.getClass(), e);
-    }
+    return Buffer.buffer(ApiJson.encode(response).toByteArray());
   }
 }

@@ -64,13 +64,13 @@ public record AdminRoutes(
     routes.serve(GetNode.class, call -> node(call.request().node()));
     routes.serve(GetConfiguration.class, call -> configuration());
     new GroupActions(nodes, this::view).mount(routes);
-    MemberActions members = new MemberActions(catalogs, client, this::view, this::newestView);
+    PlanClient planner = new PlanClient(catalogs, nodes);
+    MemberActions members = new MemberActions(planner, client, this::view, this::newestView);
     members.mount(routes);
     BackupActions backups = new BackupActions(catalogs, client);
     backups.mount(routes);
-    RestoreActions restores = new RestoreActions(backups, client, this::view);
-    restores.mount(routes);
-    new RestorePlanner(backups, restores, client, keys, this::view).mount(routes);
+    new RestoreActions(backups, client, this::view).mount(routes);
+    new RestorePreview(backups, planner, client, keys, this::view).mount(routes);
     new MetricsActions(catalogs, nodes, history, clock).mount(routes);
     new IssuerActions(catalogs, client).mount(routes);
     new SigningKeyActions(catalogs, client, clock).mount(routes);

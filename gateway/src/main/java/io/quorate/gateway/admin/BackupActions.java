@@ -33,7 +33,6 @@ import io.quorate.proto.time.TimeSpan;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Actions on backups, which nodes keep in their backup store, and on their schedules. */
@@ -119,7 +118,7 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
    */
   private boolean isOf(Principal caller, BackupInfo backup) {
     return caller.isStaff()
-        || (isOfThisCluster(backup)
+        || (backup.clusterId().equals(catalogs.current().getCluster().getClusterId())
             && backup.tenant().equals(caller.tenant())
             && !backup.tenants().isEmpty()
             && backup.tenants().stream()
@@ -224,17 +223,10 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
             });
   }
 
-  boolean isOfThisCluster(BackupInfo backup) {
-    return backup.clusterId().equals(catalogs.current().getCluster().getClusterId());
-  }
-
-  Stream<TenantRecord> named(String tenant) {
-    return catalogs.current().getTenantsList().stream().filter(t -> t.getName().equals(tenant));
-  }
-
   /** Whether the tenant already has these retention rules, which staff may have set. */
   private boolean isKept(String tenant, BackupSchedule schedule) {
-    return named(tenant)
+    return catalogs.current().getTenantsList().stream()
+        .filter(known -> known.getName().equals(tenant))
         .map(TenantRecord::getBackupSchedule)
         .anyMatch(
             present ->

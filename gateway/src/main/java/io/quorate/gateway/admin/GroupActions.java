@@ -27,6 +27,7 @@ import io.quorate.internal.v1.ListSnapshotsRequest;
 import io.quorate.internal.v1.ListSnapshotsResponse;
 import io.quorate.internal.v1.SnapshotRequest;
 import io.quorate.internal.v1.TransferLeaderRequest;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
@@ -81,7 +82,7 @@ record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
   private Future<GroupInfo> group(String groupId) {
     return views
         .get()
-        .map(view -> view.group(groupId).orElseThrow(() -> MemberActions.noGroup(groupId)));
+        .map(view -> view.group(groupId).orElseThrow(() -> Memberships.noGroup(groupId)));
   }
 
   private Future<Leadership> transfer(GroupInfo group, TransferLeader request) {

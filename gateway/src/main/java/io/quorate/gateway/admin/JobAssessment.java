@@ -9,6 +9,7 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.proto.catalog.BackupWorks;
+import io.quorate.proto.catalog.Memberships;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -210,8 +211,9 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
   }
 
   private boolean isChanging(GroupInfo group) {
-    return observation.catalog().getGroupsList().stream()
-        .anyMatch(known -> known.getGroupId().equals(group.groupId()) && known.hasChange());
+    return Memberships.group(observation.catalog(), group.groupId())
+        .filter(GroupRecord::hasChange)
+        .isPresent();
   }
 
   private static Stream<MemberInfo> voters(GroupInfo group) {

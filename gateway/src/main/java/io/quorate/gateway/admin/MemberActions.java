@@ -27,19 +27,19 @@ import io.quorate.gateway.admin.ActionRoutes.Call;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.json.Timestamps;
 import io.quorate.gateway.problem.Problems;
-import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CancelJobRequest;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.ChangeMembersRequest;
-import io.quorate.internal.v1.CreateGroupRequest;
 import io.quorate.internal.v1.CreateJoinTokenRequest;
-import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.MembersPlanRequest;
+import io.quorate.internal.v1.PlanReply;
 import io.quorate.internal.v1.RaiseRevisionsRequest;
 import io.quorate.internal.v1.RemoveNodeRequest;
 import io.quorate.internal.v1.RestartNodesRequest;
 import io.quorate.internal.v1.UpdateNodeRequest;
+import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.catalog.CatalogKeys;
@@ -47,13 +47,9 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.time.TimeSpan;
 import io.vertx.core.Future;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +62,7 @@ import org.jspecify.annotations.Nullable;
  *     has just joined
  */
 record MemberActions(
-    CatalogSource catalogs,
+    PlanClient planner,
     CatalogClient client,
     Supplier<Future<ClusterView>> views,
     Supplier<Future<ClusterView>> newestViews) {
@@ -74,17 +70,16 @@ record MemberActions(
   private static final int PLAN_ID_BYTES = 16;
 
   void mount(ActionRoutes routes) {
-    serve(routes, AddMember.class, "member.add", (q, plan) -> plan.add(q.node(), q.learner()));
-    serve(routes, RemoveMember.class, "member.remove", (q, plan) -> plan.remove(q.node()));
-    serve(routes, PromoteMember.class, "member.promote", (q, plan) -> plan.vote(q.node(), false));
-    serve(routes, DemoteMember.class, "member.demote", (q, plan) -> plan.vote(q.node(), true));
     serve(
         routes,
-        ReplaceMember.class,
-        "member.replace",
-        (q, plan) -> plan.replace(q.node(), q.with()));
-    serve(routes, RepairMember.class, "member.repair", (q, plan) -> plan.repair(q.node()));
-    serve(routes, RecoverGroup.class, "group.recover", (q, plan) -> plan.recover());
+        AddMember.class,
+        q -> request("member.add", q.node(), null).setLearner(q.learner()));
+    serve(routes, RemoveMember.class, q -> request("member.remove", q.node(), null));
+    serve(routes, PromoteMember.class, q -> request("member.promote", q.node(), null));
+    serve(routes, DemoteMember.class, q -> request("member.demote", q.node(), null));
+    serve(routes, ReplaceMember.class, q -> request("member.replace", q.node(), q.with()));
+    serve(routes, RepairMember.class, q -> request("member.repair", q.node(), null));
+    serve(routes, RecoverGroup.class, q -> request("group.recover", "", null));
     routes.serve(RaiseRevisions.class, this::raiseRevisions);
     routes.serve(CreateGroup.class, this::createGroup);
     routes.serve(DrainNode.class, this::drain);
@@ -98,85 +93,56 @@ record MemberActions(
   }
 
   private <Q extends GroupChangeRequest> void serve(
-      ActionRoutes routes,
-      Class<Q> type,
-      String kind,
-      BiFunction<Q, MembershipPlanner, MembershipPlanner.Change> planning) {
+      ActionRoutes routes, Class<Q> type, Function<Q, MembersPlanRequest.Builder> toRequest) {
     routes.serve(
         type,
-        call ->
-            change(
-                call,
-                kind,
-                "group/" + call.request().group(),
-                List.of(call.request().group()),
-                call.request().planId(),
-                plan -> planning.apply(call.request(), plan)));
+        call -> {
+          Q change = call.request();
+          return change(call, toRequest.apply(change).addGroupIds(change.group()), change.planId());
+        });
   }
 
   private Future<MembershipPlan> drain(Call<DrainNode> call) {
     DrainNode drain = call.request();
-    return newestViews
-        .get()
-        .compose(
-            view -> {
-              if (view.node(drain.node()).isEmpty()) {
-                throw ErrorCode.NODE_NOT_FOUND.error("there is no node " + drain.node());
-              }
-              return change(
-                  call,
-                  "node.drain",
-                  "node/" + drain.node(),
-                  drain.groups().isEmpty() ? groupsOf(drain.node()) : drain.groups(),
-                  drain.planId(),
-                  plan -> plan.drain(drain.node(), drain.with()));
-            });
+    var request = request("node.drain", drain.node(), drain.with()).addAllGroupIds(drain.groups());
+    return change(call, request, drain.planId());
   }
 
-  private List<String> groupsOf(String nodeId) {
-    return catalogs.current().getGroupsList().stream()
-        .filter(group -> group.getReplicasList().contains(nodeId))
-        .map(GroupRecord::getGroupId)
-        .toList();
+  private static MembersPlanRequest.Builder request(
+      String kind, String node, @Nullable String replacement) {
+    var request = MembersPlanRequest.newBuilder().setKind(kind).setNodeId(node);
+    return replacement == null ? request : request.setReplacement(replacement);
+  }
+
+  private Future<PlanReply> plan(MembersPlanRequest.Builder request) {
+    return newestViews.get().compose(view -> planner.members(request, view));
+  }
+
+  private static List<GroupPlan> groupsOf(PlanReply reply) {
+    return ApiJson.decode(reply.getPlan(), MembershipPlan.class).groups();
   }
 
   private Future<MembershipPlan> change(
-      Call<?> call,
-      String kind,
-      String target,
-      List<String> groupIds,
-      @Nullable String planId,
-      Function<MembershipPlanner, MembershipPlanner.Change> planning) {
-    return newestViews
-        .get()
+      Call<?> call, MembersPlanRequest.Builder request, @Nullable String planId) {
+    return plan(request)
         .compose(
-            view -> {
-              Map<String, Integer> replicas = replicas();
-              List<GroupPlan> plans = new ArrayList<>();
-              ChangeMembersRequest.Builder request =
-                  ChangeMembersRequest.newBuilder().setKind(kind).setTarget(target);
-              for (String groupId : groupIds) {
-                GroupRecord group = group(groupId);
-                GroupInfo state = view.group(groupId).orElseThrow(() -> noGroup(groupId));
-                var change = planning.apply(new MembershipPlanner(view, group, state, replicas));
-                plans.add(change.plan());
-                request.addAllSteps(change.steps()).addPlannedFor(group);
-              }
-              String present = idOf(request);
-              if (planId != null && !planId.equals(present)) {
+            reply -> {
+              List<GroupPlan> plans = groupsOf(reply);
+              String current = idOf(reply.getChange().getChangeMembers());
+              if (planId != null && !planId.equals(current)) {
                 throw ErrorCode.CONFLICT.error(
                     "invalid plan_id: members or nodes have changed since the plan was shown, and nothing was done; repeat the command");
               }
               return plans.isEmpty()
-                  ? Future.succeededFuture(new MembershipPlan(plans, null, present))
-                  : decided(call, CatalogChange.newBuilder().setChangeMembers(request))
-                      .map(job -> new MembershipPlan(plans, job.orElse(null), present));
+                  ? Future.succeededFuture(new MembershipPlan(plans, null, current))
+                  : decided(call, reply.getChange().toBuilder())
+                      .map(job -> new MembershipPlan(plans, job.orElse(null), current));
             });
   }
 
   /** The plan id: a hash of the steps and of the members that they start from. */
-  private static String idOf(ChangeMembersRequest.Builder request) {
-    ChangeMembersRequest.Builder named = request.clone().clearPlannedFor();
+  private static String idOf(ChangeMembersRequest request) {
+    ChangeMembersRequest.Builder named = request.toBuilder().clearPlannedFor();
     request
         .getPlannedForList()
         .forEach(
@@ -194,33 +160,12 @@ record MemberActions(
         ? client
             .dryRun(call.actor(), change)
             .<Optional<JobInfo>>map(Optional.empty())
-            // Older nodes don't support dry runs; the gateway's own checks have passed.
+            // Older nodes don't support dry runs; the planner's checks have passed.
             .recover(
                 Problems.on(ErrorCode.INVALID_ARGUMENT, Future.succeededFuture(Optional.empty())))
         : client
             .change(call.actor(), change)
             .map(begun -> Optional.of(JobAssessment.info(begun.getJob())));
-  }
-
-  private Map<String, Integer> replicas() {
-    Map<String, Integer> replicas = new HashMap<>();
-    catalogs
-        .current()
-        .getGroupsList()
-        .forEach(group -> group.getReplicasList().forEach(n -> replicas.merge(n, 1, Integer::sum)));
-    return replicas;
-  }
-
-  private GroupRecord group(String groupId) {
-    return catalogs.current().getGroupsList().stream()
-        .filter(record -> record.getGroupId().equals(groupId))
-        .findFirst()
-        .orElseThrow(() -> noGroup(groupId));
-  }
-
-  static QuorateException noGroup(String groupId) {
-    return ErrorCode.NOT_FOUND.error(
-        "there is no group %s: see quorate cluster groups".formatted(groupId));
   }
 
   private Future<CatalogChanged> update(Call<UpdateNode> call) {
@@ -245,22 +190,18 @@ record MemberActions(
   }
 
   private Future<MembershipPlan> createGroup(Call<CreateGroup> call) {
-    return newestViews
-        .get()
+    return plan(request("group.create", "", null).addAllVoters(call.request().nodes()))
         .compose(
-            view -> {
-              List<String> voters =
-                  MembershipPlanner.ofNewGroup(view, "", replicas()).first(call.request().nodes());
-              CreateGroupRequest create =
-                  CreateGroupRequest.newBuilder().addAllVoters(voters).build();
-              return changed(call, CatalogChange.newBuilder().setCreateGroup(create))
-                  .map(CatalogChanged::getGroup)
-                  .map(
-                      group ->
-                          MembershipPlanner.ofNewGroup(view, group.getGroupId(), Map.of())
-                              .creation(voters))
-                  .map(plan -> new MembershipPlan(List.of(plan), null));
-            });
+            reply ->
+                changed(call, reply.getChange().toBuilder())
+                    .map(created -> named(groupsOf(reply).get(0), created.getGroup().getGroupId())))
+        .map(plan -> new MembershipPlan(List.of(plan), null));
+  }
+
+  /** Adds the id that the catalog has assigned to the plan of a new group. */
+  private static GroupPlan named(GroupPlan plan, String groupId) {
+    return new GroupPlan(
+        groupId, plan.voters(), plan.learners(), 0, plan.failuresTolerated(), 0, plan.warnings());
   }
 
   private Future<JoinTokenInfo> createJoinToken(Call<CreateJoinToken> call) {
@@ -278,7 +219,11 @@ record MemberActions(
   private Future<JobInfo> restart(Call<RestartNodes> call) {
     RestartNodesRequest restart =
         RestartNodesRequest.newBuilder().addAllNodeIds(call.request().nodes()).build();
-    return changed(call, CatalogChange.newBuilder().setRestartNodes(restart))
+    return begin(call, CatalogChange.newBuilder().setRestartNodes(restart));
+  }
+
+  private Future<JobInfo> begin(Call<?> call, CatalogChange.Builder change) {
+    return changed(call, change)
         .map(CatalogChanged::getJob)
         .map(job -> call.request().dryRun() ? JobAssessment.planned(job) : JobAssessment.info(job));
   }
@@ -288,9 +233,7 @@ record MemberActions(
         .get()
         .map(view -> view.groups().stream().mapToLong(GroupInfo::revision).max().orElse(0))
         .map(highest -> RaiseRevisionsRequest.newBuilder().setHighestRevision(highest))
-        .compose(raise -> changed(call, CatalogChange.newBuilder().setRaiseRevisions(raise)))
-        .map(CatalogChanged::getJob)
-        .map(job -> call.request().dryRun() ? JobAssessment.planned(job) : JobAssessment.info(job));
+        .compose(raise -> begin(call, CatalogChange.newBuilder().setRaiseRevisions(raise)));
   }
 
   private Future<List<JobInfo>> jobs() {

@@ -6,6 +6,7 @@ import io.quorate.gateway.json.Timestamps;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ReplicaStatus;
+import io.quorate.proto.catalog.Memberships;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -99,11 +100,6 @@ final class NodeAssessment {
         observation.nodes().get(nodeId) instanceof ClusterObservation.NodeAnswer.Silent silent
             ? silent.reason()
             : "it was not asked";
-    int replicas =
-        (int)
-            observation.catalog().getGroupsList().stream()
-                .filter(group -> group.getReplicasList().contains(nodeId))
-                .count();
     Finding finding =
         new Finding(
             FindingCollector.ERROR,
@@ -118,7 +114,7 @@ final class NodeAssessment {
         "",
         0,
         0,
-        replicas,
+        Memberships.groupsOf(observation.catalog(), nodeId).size(),
         0,
         0,
         record.getMetricsAddress(),

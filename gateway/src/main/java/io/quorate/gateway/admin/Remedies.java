@@ -15,14 +15,6 @@ import java.util.stream.Stream;
  * its observed state, and never advises to start a node that a recovery has given up. Pure.
  */
 record Remedies(ClusterObservation observation) {
-  static final String RECOVER_META =
-      "stop a node that has a replica of meta, run quorate node --config FILE --recover-meta there,"
-          + " and start it";
-
-  /** How to recover a group that has permanently lost its quorum. */
-  static String recovery(String groupId) {
-    return groupId.equals(CatalogKeys.GROUP) ? RECOVER_META : "quorate cluster recover " + groupId;
-  }
 
   /** For a node that does not respond. */
   String unreachable(String nodeId) {
@@ -41,7 +33,7 @@ record Remedies(ClusterObservation observation) {
           + group.getChange().getJobId();
     }
     List<String> startable = down.stream().filter(node -> !isGivenUp(node)).toList();
-    String recovery = recovery(group.getGroupId());
+    String recovery = Memberships.howToRecover(group.getGroupId());
     if (startable.size() < needed) {
       return "Its nodes must not be started, because a recovery has given them up. Recover it: "
           + recovery;
@@ -87,7 +79,7 @@ record Remedies(ClusterObservation observation) {
 
   /** The next step towards a cluster without this node, as the end of a sentence. */
   private String removal(String nodeId) {
-    List<GroupRecord> groups = groupsOf(nodeId);
+    List<GroupRecord> groups = Memberships.groupsOf(observation.catalog(), nodeId);
     if (groups.isEmpty()) {
       return "remove it: quorate cluster remove-node " + nodeId;
     }
@@ -112,12 +104,6 @@ record Remedies(ClusterObservation observation) {
             + nodeId;
   }
 
-  private List<GroupRecord> groupsOf(String nodeId) {
-    return observation.catalog().getGroupsList().stream()
-        .filter(group -> group.getReplicasList().contains(nodeId))
-        .toList();
-  }
-
   private boolean lacksQuorum(GroupRecord group) {
     List<String> voters =
         group.hasChange()
@@ -127,9 +113,9 @@ record Remedies(ClusterObservation observation) {
         <= voters.size();
   }
 
-  /** As {@link MembershipPlanner#drain} decides it. */
+  /** Whether the planner would find a replacement, or could do without one. */
   private boolean canDrain(GroupRecord group) {
-    return Memberships.of(group).getVotersCount() > GroupAssessment.LEAST_VOTERS
+    return Memberships.of(group).getVotersCount() > Memberships.LEAST_VOTERS
         || usableNodes().anyMatch(node -> !group.getReplicasList().contains(node.getNodeId()));
   }
 }

@@ -17,19 +17,16 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.RestoreInPlaceRequest;
+import io.quorate.proto.admin.RestoreChecks;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.core.Future;
-import java.time.DateTimeException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Actions that start and cancel restores of backups.
@@ -38,8 +35,6 @@ import org.jspecify.annotations.Nullable;
  */
 record RestoreActions(
     BackupActions backups, CatalogClient client, Supplier<Future<ClusterView>> views) {
-  /** The most tenants that an error message lists. */
-  private static final int MAX_NAMED = 10;
 
   void mount(ActionRoutes routes) {
     routes.serve(ListRestores.class, call -> restores(call.caller()));
@@ -56,7 +51,7 @@ record RestoreActions(
     RestoreBackup request = call.request();
     RestoreBackupRequest.Builder restore =
         RestoreBackupRequest.newBuilder()
-            .setUntilMs(moment(request.at()))
+            .setUntilMs(RestoreChecks.moment(request.at()))
             .setPrefix(ByteString.copyFromUtf8(Objects.requireNonNullElse(request.prefix(), "")));
     boolean isStaff = call.caller().isStaff();
     if (isStaff == (request.into() == null)) {
@@ -71,7 +66,7 @@ record RestoreActions(
             backup -> {
               String source =
                   isStaff && request.source() != null ? request.source() : backup.tenant();
-              int shards = shardsOf(source, backup);
+              int shards = RestoreChecks.shardsOf(source, backup);
               restore.setBackupId(backup.backupId()).setSource(source).setByOwner(!isStaff);
               restore
                   .getTenantBuilder()
@@ -79,35 +74,6 @@ record RestoreActions(
                   .setShards(Objects.requireNonNullElse(request.shards(), shards));
               return backups.begin(call, CatalogChange.newBuilder().setRestoreBackup(restore));
             });
-  }
-
-  /**
-   * Returns the source tenant's shard count. Fails for a group backup, or a cluster backup without
-   * that tenant.
-   */
-  static int shardsOf(String source, BackupInfo backup) {
-    int shards =
-        backup.tenants().stream()
-            .filter(tenant -> tenant.name().equals(source))
-            .mapToInt(BackupInfo.Tenant::shards)
-            .findFirst()
-            .orElse(backup.shards());
-    if (backup.group() != null) {
-      throw QuorateException.invalid(
-          "backup %s has only the keys of group %s: restore it in place"
-              .formatted(backup.backupId(), backup.group()));
-    }
-    if (shards == 0) {
-      throw QuorateException.invalid(
-          "backup %s is a cluster backup; set source to one of its tenants: %s"
-              .formatted(
-                  backup.backupId(),
-                  backup.tenants().stream()
-                      .map(BackupInfo.Tenant::name)
-                      .limit(MAX_NAMED)
-                      .collect(Collectors.joining(", "))));
-    }
-    return shards;
   }
 
   private Future<JobInfo> trial(Call<?> call, BackupInfo backup) {
@@ -131,14 +97,14 @@ record RestoreActions(
     RestoreInPlace request = call.request();
     RestoreInPlaceRequest.Builder restore =
         RestoreInPlaceRequest.newBuilder()
-            .setUntilMs(moment(request.at()))
+            .setUntilMs(RestoreChecks.moment(request.at()))
             .setPrefix(ByteString.copyFromUtf8(Objects.requireNonNullElse(request.prefix(), "")));
     return backups
         .requireBelowLimit(call.caller())
         .compose(isBelow -> backups.find(call, request.backup()))
         .compose(
             backup -> {
-              requireTarget(request.target(), backup);
+              RestoreChecks.requireTarget(request.target(), backup, backups.catalogs().current());
               restore.setBackupId(backup.backupId());
               if (backup.group() == null) {
                 restore.setTenant(request.target());
@@ -149,43 +115,10 @@ record RestoreActions(
             });
   }
 
-  /** Fails unless a backup can be restored over the present keys of a tenant or group. */
-  void requireTarget(String target, BackupInfo backup) {
-    boolean isTarget =
-        backup.group() == null ? hasPresent(target, backup) : target.equals(backup.group());
-    if (!isTarget) {
-      throw ErrorCode.CONFLICT.error(
-          "backup %s was not taken from the existing tenant or group %s%s"
-              .formatted(backup.backupId(), target, otherwise(backup)));
-    }
-    if (!backups.isOfThisCluster(backup)) {
-      throw ErrorCode.CONFLICT.error(
-          "backup %s was taken from another cluster%s"
-              .formatted(backup.backupId(), otherwise(backup)));
-    }
-  }
-
-  private static String otherwise(BackupInfo backup) {
-    return backup.group() == null ? ": restore it into a new tenant" : "";
-  }
-
-  /** Whether the backup contains the tenant that currently has this name. */
-  private boolean hasPresent(String tenant, BackupInfo backup) {
-    return backups
-        .named(tenant)
-        .anyMatch(
-            present ->
-                backup.tenants().stream()
-                    .anyMatch(
-                        before ->
-                            before.tenantId() == present.getTenantId()
-                                && before.shards() == present.getShards()));
-  }
-
   /** Restores a whole cluster. It may replace the records created at bootstrap, but never keys. */
   private Future<JobInfo> restoreCluster(Call<RestoreCluster> call) {
     RestoreBackupRequest.Builder restore =
-        RestoreBackupRequest.newBuilder().setUntilMs(moment(call.request().at()));
+        RestoreBackupRequest.newBuilder().setUntilMs(RestoreChecks.moment(call.request().at()));
     return views
         .get()
         .compose(
@@ -214,22 +147,6 @@ record RestoreActions(
       throw ErrorCode.UNAVAILABLE.error(
           "group %s is unavailable and may have keys: retry when `quorate cluster health` is good"
               .formatted(group.groupId()));
-    }
-  }
-
-  /** The point in time to restore to, in Unix milliseconds; 0 means the time of the backup. */
-  static long moment(@Nullable String at) {
-    if (at == null || at.equals("latest")) {
-      return at == null ? 0 : Long.MAX_VALUE;
-    }
-    try {
-      long ms = Instant.parse(at).toEpochMilli();
-      if (ms <= 0) {
-        throw QuorateException.invalid("invalid at: it must be after the time of the backup");
-      }
-      return ms;
-    } catch (DateTimeException | ArithmeticException e) {
-      throw ErrorCode.INVALID_ARGUMENT.error("invalid at: it must be like 2026-12-31T23:59:59Z", e);
     }
   }
 

@@ -4,28 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.admin.BackupInfo;
-import io.quorate.gateway.auth.Access;
+import io.quorate.client.admin.RestorePlan;
 import io.quorate.gateway.auth.Authenticator;
-import io.quorate.gateway.catalog.CatalogClient;
-import io.quorate.gateway.fake.RoutedServer;
-import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.openapi.ContractClient;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.CreateTenantRequest;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ListCatalogResponse;
+import io.quorate.internal.v1.PlanReply;
 import io.quorate.internal.v1.SnapshotInfo;
 import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.UpdateTenantRequest;
+import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.audit.KeyEvents;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.metrics.MetricsHistory;
 import io.quorate.proto.rpc.Methods;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonObject;
@@ -38,12 +35,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -59,6 +53,7 @@ final class AdminRoutesTest {
   private static final String TRANSFER = "/admin/v1/groups/g1/leader:transfer";
   private static final String COMPACT = "/admin/v1/groups/g1/compact";
   private static final String TENANT = "/admin/v1/tenants/default";
+  private static final String BACKUP_AT = "2026-12-31T00:00:00Z";
   private static final String SNAPSHOTS = "/admin/v1/groups/g1/snapshots";
 
   private final TestCluster cluster = new TestCluster(3);
@@ -78,25 +73,7 @@ final class AdminRoutesTest {
           Role role = Role.ofId(authorization.substring("Bearer ".length())).orElseThrow();
           return TestCatalogs.principal(role.isStaff() ? 1 : 2, "t", Set.of(role));
         };
-    ClusterProbe probe = new ClusterProbe(VERTX, Clock.systemUTC());
-    Access access = new Access(roles);
-    CatalogClient client = new CatalogClient(nodes, catalogs, 3_000);
-    RouteModule routes =
-        new AdminRoutes(
-            VERTX,
-            access,
-            probe,
-            catalogs,
-            client,
-            nodes,
-            (tenantId, prefix) ->
-                Future.succeededFuture(
-                    prefix.length > 1 ? OptionalLong.of(1) : OptionalLong.empty()),
-            Clock.systemUTC(),
-            new MetricsHistory(System::currentTimeMillis),
-            Map.of(),
-            word -> Future.succeededFuture("hash of " + word));
-    server = RoutedServer.start(VERTX, routes);
+    server = nodes.startGateway(VERTX, catalogs, roles);
   }
 
   @AfterEach
@@ -238,7 +215,7 @@ final class AdminRoutesTest {
     assertThat(post(TRANSFER, "operator", "{\"target\":\"n9\"}").statusCode()).isEqualTo(400);
     assertThat(post(TRANSFER, "operator", "{\"to\":\"n1\"}").statusCode()).isEqualTo(400);
     assertThat(post(TRANSFER, "operator", "{\"target\":7}").statusCode()).isEqualTo(400);
-    nodes.transferRefused = ErrorCode.CONFLICT;
+    nodes.failures.put(Methods.NODE_TRANSFER_LEADER, ErrorCode.CONFLICT);
     assertThat(post(TRANSFER, "operator", "{}").statusCode()).isEqualTo(409);
     cluster.silence("n1");
     sleep(600);
@@ -442,94 +419,45 @@ final class AdminRoutesTest {
   }
 
   @Test
-  void aRestoreIsPlanned() {
-    BackupInfo.Tenant tenant = new BackupInfo.Tenant("default", 2, 16);
-    String at = "2026-12-31T00:00:00Z";
-    nodes.backups.add(
-        new BackupInfo(
-            2,
-            "b",
-            TestCluster.ID,
-            "default",
-            16,
-            at,
-            20_000,
-            9,
-            false,
-            List.of(),
-            List.of(tenant)));
-    assertThat(json(plan("{\"into\":\"acme\"}")))
+  void thePlanOfARestoreInPlaceCountsTheReplacedKeys() {
+    addBackup("default", 16);
+    assertThat(restorePlan("admin", "new_tenant", "acme", null))
         .isEqualTo(
-            new JsonObject(
-                """
-                {"backup_id":"b","kind":"new_tenant","source":"default","target":"acme",
-                 "created_at":"2026-12-31T00:00:00Z","keys":20000,"size_bytes":9,"replaced_keys":0,
-                 "estimated_seconds":3,"at":null,"prefix":null,"replaced_keys_upper_bound":false}
-                """));
-    assertThat(json(plan("{\"target\":\"default\"}")).getInteger("replaced_keys")).isEqualTo(3);
-    String ofPrefix = "{\"target\":\"default\",\"prefix\":\"users/\",\"at\":\"latest\"}";
-    assertThat(post("/admin/v1/backups/b:plan-restore", "admin", ofPrefix).body())
-        .contains(
-            "\"replaced_keys\":1,",
-            "\"at\":\"latest\"",
-            "\"prefix\":\"users/\"",
-            "upper_bound\":false");
-    assertThat(
-            post("/admin/v1/backups/b:plan-restore", "admin", ofPrefix.replace("users/", "u"))
-                .body())
+            """
+            {"backup_id":"b","kind":"new_tenant","source":"default","target":"acme",\
+            "created_at":"2026-12-31T00:00:00Z","keys":20000,"size_bytes":9,"replaced_keys":0,\
+            "estimated_seconds":3,"at":"latest","prefix":null,"replaced_keys_upper_bound":false}""");
+    assertThat(restorePlan("viewer", "in_place", "default", null))
+        .contains("\"replaced_keys\":3,", "upper_bound\":false");
+    assertThat(restorePlan("admin", "in_place", "default", "users/"))
+        .contains("\"replaced_keys\":1,", "\"latest\",\"prefix\":\"users/\"", "bound\":false");
+    assertThat(restorePlan("admin", "in_place", "default", "u"))
         .as("too many keys to count")
         .contains("\"replaced_keys\":3,", "upper_bound\":true");
-    assertThat(plan(ofPrefix).body())
+    assertThat(restorePlan("viewer", "in_place", "default", "users/"))
         .as("a viewer must not learn the names of keys")
         .contains("\"replaced_keys\":3,", "upper_bound\":true");
-    assertThat(plan("{\"at\":\"2026-12-30T00:00:00Z\"}").body())
-        .contains("the backup was made later");
-    assertThat(plan("{\"into\":\"default\"}").body())
-        .contains("a tenant with the name default exists");
-    assertThat(plan("{\"target\":\"acme\"}").body())
-        .contains("was not taken from the existing tenant or group acme");
+    nodes.backups.set(0, backup("system", 0, "g1"));
+    assertThat(restorePlan("viewer", "in_place", "g1", null)).contains("\"replaced_keys\":5,");
+  }
 
-    nodes.backups.set(
-        0,
-        new BackupInfo(
-            2, "b", TestCluster.ID, "system", 0, at, 1, 9, false, List.of(), List.of(tenant)));
-    assertThat(json(plan("{}")).getString("kind")).isEqualTo("new_cluster");
-    assertThat(plan("{\"into\":\"acme\"}").body())
-        .contains("set source to one of its tenants: default");
-    nodes.backups.set(
-        0,
-        new BackupInfo(
-            2,
-            "b",
-            TestCluster.ID,
-            "system",
-            0,
-            at,
-            1,
-            9,
-            false,
-            List.of(),
-            List.of(tenant),
-            "g1"));
-    JsonObject ofGroup = json(plan("{}"));
-    assertThat(ofGroup.getString("kind")).isEqualTo("in_place");
-    assertThat(ofGroup.getInteger("replaced_keys")).isEqualTo(5);
+  /** The response of the route, if the planner returns such a plan. */
+  private String restorePlan(String role, String kind, String target, String prefix) {
+    RestorePlan plan =
+        new RestorePlan(
+            "b", kind, "default", target, BACKUP_AT, 20_000, 9, 0, 3, "latest", prefix, false);
+    nodes.planner = request -> PlanReply.newBuilder().setPlan(ApiJson.encode(plan)).build();
+    return post("/admin/v1/backups/b:plan-restore", role, "{}").body();
   }
 
   private void addBackup(String tenant, int shards) {
-    nodes.backups.add(
-        new BackupInfo(
-            2,
-            "b",
-            TestCluster.ID,
-            tenant,
-            shards,
-            "2026-12-31T00:00:00Z",
-            1,
-            9,
-            false,
-            List.of(),
-            List.of(new BackupInfo.Tenant("default", 2, 16))));
+    nodes.backups.add(backup(tenant, shards, null));
+  }
+
+  private static BackupInfo backup(String tenant, int shards, String group) {
+    var tenants = List.of(new BackupInfo.Tenant("default", 2, 16));
+    return new BackupInfo(
+        2, "b", TestCluster.ID, tenant, shards, BACKUP_AT, 1, 9, false, List.of(), tenants, group);
   }
 
   @Test
@@ -651,10 +579,6 @@ final class AdminRoutesTest {
     assertThat(nodes.changes).hasSize(Collections.frequency(statuses, 204));
   }
 
-  private HttpResponse<String> plan(String body) {
-    return post("/admin/v1/backups/b:plan-restore", "viewer", body);
-  }
-
   /** A gateway of an earlier version has no such route, and so makes no backup of the cluster. */
   @Test
   void aBackupOfAGroupHasARouteOfItsOwn() {
@@ -712,8 +636,6 @@ final class AdminRoutesTest {
   void aChangeIsThePlannedOneOrNone() {
     String member = "/admin/v1/groups/g1/members/";
     JsonObject plan = json(send("DELETE", member + "n3?dry_run=true"));
-    assertThat(plan.getJsonArray("groups").getJsonObject(0).getJsonArray("voters_before"))
-        .containsExactly("n1", "n2", "n3");
     String planId = "?plan_id=" + plan.getString("plan_id");
     HttpResponse<String> other = send("DELETE", member + "n1" + planId);
     assertThat(other.statusCode()).isEqualTo(409);
@@ -756,7 +678,7 @@ final class AdminRoutesTest {
     assertThat(post("/admin/v1/rolling-restarts?dry_run=true", "admin", "{}").body())
         .contains("planned");
     assertThat(post("/admin/v1/groups?dry_run=true", "admin", "{}").body())
-        .contains("\"voters\":[\"n1\",\"n2\",\"n3\"]");
+        .contains("\"group_id\":\"g2\",\"voters\":[\"n1\",\"n2\",\"n3\"]");
     assertThat(nodes.changes)
         .extracting(change -> change.getChangeCase().name())
         .containsOnly("DRY_RUN");

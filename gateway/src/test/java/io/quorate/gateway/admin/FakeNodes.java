@@ -1,8 +1,14 @@
 package io.quorate.gateway.admin;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.google.protobuf.ByteString;
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.client.admin.GroupPlan;
+import io.quorate.client.admin.MembershipPlan;
+import io.quorate.gateway.auth.Access;
+import io.quorate.gateway.auth.Authenticator;
+import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.gateway.fake.RoutedServer;
+import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.BackupList;
 import io.quorate.internal.v1.CatalogChange;
@@ -15,6 +21,8 @@ import io.quorate.internal.v1.ListCatalogRequest;
 import io.quorate.internal.v1.ListCatalogResponse;
 import io.quorate.internal.v1.ListSnapshotsResponse;
 import io.quorate.internal.v1.NodeStatus;
+import io.quorate.internal.v1.PlanReply;
+import io.quorate.internal.v1.PlanRequest;
 import io.quorate.internal.v1.SnapshotInfo;
 import io.quorate.internal.v1.SnapshotPiece;
 import io.quorate.internal.v1.SnapshotRequest;
@@ -30,16 +38,22 @@ import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.metrics.MetricsHistory;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpServer;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 
 /** Answers the Node service from a {@link TestCluster}; stalled nodes never answer. */
 final class FakeNodes implements NodeClient {
@@ -58,7 +72,8 @@ final class FakeNodes implements NodeClient {
   /** The file of every snapshot. */
   volatile byte[] file = {};
 
-  volatile ErrorCode transferRefused;
+  /** Stands in for the planners, which the storage node's tests cover. */
+  volatile Function<PlanRequest, PlanReply> planner = FakeNodes::planOfReachable;
 
   /** What calls of a method fail with. */
   final Map<Method<?, ?>, ErrorCode> failures = new ConcurrentHashMap<>();
@@ -68,6 +83,26 @@ final class FakeNodes implements NodeClient {
 
   FakeNodes(TestCluster cluster) {
     this.cluster = cluster;
+  }
+
+  /** Serves the admin routes in front of these nodes. Only prefixes over one byte are counted. */
+  HttpServer startGateway(Vertx vertx, CatalogSource catalogs, Authenticator callers) {
+    return RoutedServer.start(
+        vertx,
+        new AdminRoutes(
+            vertx,
+            new Access(callers),
+            new ClusterProbe(vertx, Clock.systemUTC()),
+            catalogs,
+            new CatalogClient(this, catalogs, 3_000),
+            this,
+            (tenantId, prefix) ->
+                Future.succeededFuture(
+                    prefix.length > 1 ? OptionalLong.of(1) : OptionalLong.empty()),
+            Clock.systemUTC(),
+            new MetricsHistory(System::currentTimeMillis),
+            Map.of(),
+            word -> Future.succeededFuture("hash of " + word)));
   }
 
   long count(Method<?, ?> method) {
@@ -88,12 +123,19 @@ final class FakeNodes implements NodeClient {
     return (Future<R>) answer(nodeId, method, request);
   }
 
-  private static ByteString manifest(BackupInfo backup) {
-    try {
-      return ByteString.copyFrom(ApiJson.MAPPER.writeValueAsBytes(backup));
-    } catch (JsonProcessingException e) {
-      throw new AssertionError(e);
+  /** Makes all reachable nodes voters, in a change that names the request's node. */
+  private static PlanReply planOfReachable(PlanRequest request) {
+    var members = request.getMembers();
+    List<String> voters = members.getObserved().getReachableNodesList();
+    GroupPlan plan = new GroupPlan("", voters, List.of(), 0, 1, 0, List.of());
+    PlanReply.Builder reply =
+        PlanReply.newBuilder().setPlan(ApiJson.encode(new MembershipPlan(List.of(plan), null)));
+    if (members.getKind().equals("group.create")) {
+      reply.getChangeBuilder().getCreateGroupBuilder().addAllVoters(voters);
+    } else {
+      reply.getChangeBuilder().getChangeMembersBuilder().setTarget(members.getNodeId());
     }
+    return reply.build();
   }
 
   private Future<?> answer(String nodeId, Method<?, ?> method, Object request) {
@@ -106,12 +148,11 @@ final class FakeNodes implements NodeClient {
     }
     if (method.equals(Methods.NODE_TRANSFER_LEADER)) {
       String target = ((TransferLeaderRequest) request).getTargetNodeId();
-      return transferRefused != null
-          ? Future.failedFuture(new QuorateException(transferRefused, "no"))
-          : Future.succeededFuture(
-              TransferLeaderResponse.newBuilder()
-                  .setLeaderId(target.isEmpty() ? "n3" : target)
-                  .build());
+      return Future.succeededFuture(
+          TransferLeaderResponse.newBuilder().setLeaderId(target).build());
+    }
+    if (method.equals(Methods.NODE_PLAN)) {
+      return Future.succeededFuture(planner.apply((PlanRequest) request));
     }
     if (method.equals(Methods.NODE_CREATE_SNAPSHOT)) {
       String group = ((CreateSnapshotRequest) request).getGroupId();
@@ -138,7 +179,7 @@ final class FakeNodes implements NodeClient {
     }
     if (method.equals(Methods.NODE_LIST_BACKUPS) || method.equals(Methods.NODE_DELETE_BACKUP)) {
       BackupList.Builder list = BackupList.newBuilder();
-      backups.forEach(backup -> list.addManifests(manifest(backup)));
+      backups.forEach(backup -> list.addManifests(ApiJson.encode(backup)));
       return Future.succeededFuture(list.build());
     }
     if (method.equals(Methods.CATALOG_LIST)) {

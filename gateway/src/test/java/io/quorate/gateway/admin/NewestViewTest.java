@@ -2,9 +2,6 @@ package io.quorate.gateway.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.gateway.auth.Access;
-import io.quorate.gateway.catalog.CatalogClient;
-import io.quorate.gateway.fake.RoutedServer;
 import io.quorate.gateway.openapi.ContractClient;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogView;
@@ -16,16 +13,12 @@ import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.catalog.CatalogKeys;
-import io.quorate.proto.metrics.MetricsHistory;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.Clock;
-import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -69,20 +62,8 @@ final class NewestViewTest {
 
   private URI start() {
     HttpServer server =
-        RoutedServer.start(
-            vertx,
-            new AdminRoutes(
-                vertx,
-                new Access(caller -> TestCatalogs.principal(1, "system", Set.of(Role.ADMIN))),
-                new ClusterProbe(vertx, Clock.systemUTC()),
-                catalogs,
-                new CatalogClient(nodes, catalogs, 3_000),
-                nodes,
-                (tenantId, prefix) -> Future.failedFuture("not counted"),
-                Clock.systemUTC(),
-                new MetricsHistory(System::currentTimeMillis),
-                Map.of(),
-                Future::succeededFuture));
+        nodes.startGateway(
+            vertx, catalogs, caller -> TestCatalogs.principal(1, "system", Set.of(Role.ADMIN)));
     return URI.create("http://127.0.0.1:" + server.actualPort() + "/admin/v1/");
   }
 

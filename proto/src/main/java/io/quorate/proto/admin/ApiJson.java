@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.deser.std.StdDeserializer;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.StdSerializer;
+import com.google.protobuf.ByteString;
 import io.quorate.proto.bytes.Utf8;
 import io.quorate.proto.error.ErrorCode;
 import java.io.IOException;
@@ -38,6 +39,24 @@ public final class ApiJson {
           .build();
 
   private ApiJson() {}
+
+  /** Encodes a value that is known to be serializable, such as a record of the API. */
+  public static ByteString encode(Object value) {
+    try {
+      return ByteString.copyFrom(MAPPER.writeValueAsBytes(value));
+    } catch (IOException e) {
+      throw new IllegalStateException("can't write JSON of " + value.getClass(), e);
+    }
+  }
+
+  /** Decodes what {@link #encode} returned. */
+  public static <T> T decode(ByteString json, Class<T> type) {
+    try {
+      return MAPPER.readValue(json.newInput(), type);
+    } catch (IOException e) {
+      throw new IllegalStateException("received malformed JSON of " + type, e);
+    }
+  }
 
   /** Whether a JSON value is in one of the two encodings of bytes. */
   public static boolean isBytes(JsonNode json) {

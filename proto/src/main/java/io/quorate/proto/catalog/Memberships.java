@@ -1,11 +1,22 @@
 package io.quorate.proto.catalog;
 
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.WantedMembers;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
-/** The voters and learners of groups. */
+/** The voters and learners of groups, and the rules that planners and health checks share. */
 public final class Memberships {
+  /** With fewer voters a group tolerates no failure. */
+  public static final int LEAST_VOTERS = 3;
+
+  /** A member with more lag is behind: about the entries that a busy group appends in a second. */
+  public static final long MAX_LAG_ENTRIES = 10_000;
+
   private Memberships() {}
 
   /** The members that the catalog records; during a change, old and new ones together. */
@@ -24,5 +35,38 @@ public final class Memberships {
   public static boolean areSame(WantedMembers some, WantedMembers others) {
     return Set.copyOf(some.getVotersList()).equals(Set.copyOf(others.getVotersList()))
         && Set.copyOf(some.getLearnersList()).equals(Set.copyOf(others.getLearnersList()));
+  }
+
+  /** The groups that have a replica on the node. */
+  public static List<GroupRecord> groupsOf(CatalogView catalog, String nodeId) {
+    return catalog.getGroupsList().stream()
+        .filter(group -> group.getReplicasList().contains(nodeId))
+        .toList();
+  }
+
+  /** A group's record; empty if there is no such group. */
+  public static Optional<GroupRecord> group(CatalogView catalog, String groupId) {
+    return catalog.getGroupsList().stream()
+        .filter(group -> group.getGroupId().equals(groupId))
+        .findFirst();
+  }
+
+  /** The error for an operator who names a group that does not exist. */
+  public static QuorateException noGroup(String groupId) {
+    return ErrorCode.NOT_FOUND.error(
+        "there is no group %s: see quorate cluster groups".formatted(groupId));
+  }
+
+  /** Whether several voters share a zone whose loss would leave the group without a quorum. */
+  public static boolean isTooManyInOneZone(long inZone, int voters) {
+    return inZone > 1 && 2 * inZone >= voters;
+  }
+
+  /** Tells an operator how to recover a group that has permanently lost its quorum. */
+  public static String howToRecover(String groupId) {
+    return groupId.equals(CatalogKeys.GROUP)
+        ? "stop a node that has a replica of meta, run quorate node --config FILE --recover-meta"
+            + " there, and start it"
+        : "quorate cluster recover " + groupId;
   }
 }

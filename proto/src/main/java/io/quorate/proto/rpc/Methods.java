@@ -24,6 +24,8 @@ import io.quorate.internal.v1.MetricsReply;
 import io.quorate.internal.v1.MetricsRequest;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ObserveRequest;
+import io.quorate.internal.v1.PlanReply;
+import io.quorate.internal.v1.PlanRequest;
 import io.quorate.internal.v1.RoundReply;
 import io.quorate.internal.v1.ShareReply;
 import io.quorate.internal.v1.ShareRequest;
@@ -220,6 +222,8 @@ public final class Methods {
       protobuf(NODE, "DeleteBackup", BackupRequest.parser(), BackupList.parser());
   public static final Method<BackupFilesRequest, BackupList> NODE_FIND_BACKUP_FILES =
       protobuf(NODE, "FindBackupFiles", BackupFilesRequest.parser(), BackupList.parser());
+  public static final Method<PlanRequest, PlanReply> NODE_PLAN =
+      protobuf(NODE, "Plan", PlanRequest.parser(), PlanReply.parser());
 
   public static final Method<HealthCheckRequest, HealthCheckResponse> HEALTH_CHECK =
       protobuf(HEALTH, "Check", HealthCheckRequest.parser(), HealthCheckResponse.parser());

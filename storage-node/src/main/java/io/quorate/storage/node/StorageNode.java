@@ -22,6 +22,7 @@ import io.quorate.storage.rpc.api.HealthService;
 import io.quorate.storage.rpc.api.KvService;
 import io.quorate.storage.rpc.internal.BackupService;
 import io.quorate.storage.rpc.internal.DataService;
+import io.quorate.storage.rpc.internal.PlanService;
 import io.quorate.storage.rpc.internal.RatesService;
 import io.quorate.storage.rpc.internal.ReplicaService;
 import io.quorate.storage.rpc.internal.UsageService;
@@ -125,6 +126,7 @@ public final class StorageNode {
         status.service,
         new ReplicaService(replicas, local.archives),
         new BackupService(controller.backups.store(), feed),
+        new PlanService(),
         local.raft.transport()::bind);
   }
 

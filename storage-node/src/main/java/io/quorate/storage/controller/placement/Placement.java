@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
- * Placement of replicas on the nodes of a new cluster, and of a new tenant's shards in groups.
- * Pure.
+ * All rules of placement: which nodes get the replicas of a new cluster, which node gets a further
+ * replica, and which groups get a new tenant's shards. Pure.
  */
 public final class Placement {
   private static final Comparator<Map.Entry<String, Integer>> BY_NAME = Map.Entry.comparingByKey();
@@ -39,6 +41,30 @@ public final class Placement {
       placed.add(group.build());
     }
     return placed;
+  }
+
+  /**
+   * Chooses the node for a further replica of a group. It prefers a zone that the other members are
+   * not in, then the node with the fewest replicas.
+   *
+   * @param candidates at least one of them is not among the others
+   * @param zones returns a node's zone, which is empty if it has none
+   * @param replicas the number of replicas by node
+   */
+  public static String replica(
+      List<String> candidates,
+      List<String> others,
+      UnaryOperator<String> zones,
+      Map<String, Integer> replicas) {
+    Set<String> taken =
+        others.stream().map(zones).filter(zone -> !zone.isEmpty()).collect(Collectors.toSet());
+    return candidates.stream()
+        .filter(node -> !others.contains(node))
+        .min(
+            Comparator.<String, Boolean>comparing(node -> taken.contains(zones.apply(node)))
+                .thenComparing(node -> replicas.getOrDefault(node, 0))
+                .thenComparing(Comparator.naturalOrder()))
+        .orElseThrow();
   }
 
   /** The node that should lead a group; empty when the group is not known. */

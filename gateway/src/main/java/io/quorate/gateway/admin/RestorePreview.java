@@ -1,0 +1,92 @@
+package io.quorate.gateway.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.client.admin.BackupInfo;
+import io.quorate.client.admin.BackupRequests.PlanRestore;
+import io.quorate.client.admin.GroupInfo;
+import io.quorate.client.admin.RestorePlan;
+import io.quorate.gateway.admin.ActionRoutes.Call;
+import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.gateway.scan.KeyCounter;
+import io.quorate.internal.v1.TenantUsage;
+import io.quorate.proto.auth.Permission;
+import io.quorate.proto.auth.Principal;
+import io.vertx.core.Future;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+
+/**
+ * Shows what a restore would do: a storage node plans it, and the gateway counts the current keys
+ * that it would replace.
+ *
+ * @param views supplies a recent view of the cluster
+ */
+record RestorePreview(
+    BackupActions backups,
+    PlanClient planner,
+    CatalogClient client,
+    KeyCounter keys,
+    Supplier<Future<ClusterView>> views) {
+
+  void mount(ActionRoutes routes) {
+    routes.serve(
+        PlanRestore.class,
+        call -> backups.find(call, call.request().backup()).compose(backup -> plan(call, backup)));
+  }
+
+  private Future<RestorePlan> plan(Call<PlanRestore> call, BackupInfo backup) {
+    return planner
+        .restore(call.request(), backup, call.caller().isStaff())
+        .compose(
+            plan ->
+                plan.kind().equals("in_place")
+                    ? counted(plan, backup, call.caller())
+                    : Future.succeededFuture(plan));
+  }
+
+  private Future<RestorePlan> counted(RestorePlan plan, BackupInfo backup, Principal caller) {
+    String target = Objects.requireNonNull(plan.target());
+    String prefix = plan.prefix();
+    if (backup.group() != null) {
+      return views
+          .get()
+          .map(view -> view.group(target).map(GroupInfo::keys).orElse(0L))
+          .map(all -> replacing(plan, all, prefix != null));
+    }
+    int tenantId = backups.catalogs().tenantOf(caller, target).getTenantId();
+    // Counts by prefix reveal the names of keys, so only callers who can restore the keys get them.
+    Future<OptionalLong> counted =
+        prefix != null && Permission.BACKUP_RESTORE.grantedTo(caller)
+            ? keys.count(tenantId, prefix.getBytes(UTF_8))
+            : Future.succeededFuture(OptionalLong.empty());
+    return counted.compose(
+        count ->
+            count.isPresent()
+                ? Future.succeededFuture(replacing(plan, count.getAsLong(), false))
+                : allKeys(tenantId).map(all -> replacing(plan, all, prefix != null)));
+  }
+
+  private Future<Long> allKeys(int tenantId) {
+    return client
+        .usage(tenantId)
+        .map(usage -> usage.getTenantsList().stream().mapToLong(TenantUsage::getKeys).sum());
+  }
+
+  private static RestorePlan replacing(RestorePlan plan, long keys, boolean isUpperBound) {
+    return new RestorePlan(
+        plan.backupId(),
+        plan.kind(),
+        plan.source(),
+        plan.target(),
+        plan.createdAt(),
+        plan.keys(),
+        plan.sizeBytes(),
+        keys,
+        plan.estimatedSeconds(),
+        plan.at(),
+        plan.prefix(),
+        isUpperBound);
+  }
+}
