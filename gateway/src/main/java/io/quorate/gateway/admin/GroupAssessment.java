@@ -104,7 +104,9 @@ final class GroupAssessment {
           "No quorum in %s, so no %s: %s of %s voters up, %s needed. Down: %s"
               .formatted(
                   groupId,
-                  groupId.equals(CatalogKeys.GROUP) ? "sign-ins and no changes of the cluster" : "reads and no writes",
+                  groupId.equals(CatalogKeys.GROUP)
+                      ? "sign-ins and no changes of the cluster"
+                      : "reads and no writes",
                   votersUp,
                   voters.size(),
                   quorum,

@@ -5,14 +5,13 @@ import io.quorate.client.admin.MemberInfo;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.MemberStatus;
 import io.quorate.internal.v1.ReplicaStatus;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +22,8 @@ final class GroupMembers {
   static final String MISSING = "missing";
   static final String STARTING = "starting";
   private static final String NO_CHECKSUM = checksum(0);
+  private static final ReplicaStatus UNKNOWN =
+      ReplicaStatus.newBuilder().setRole("unknown").build();
 
   private final ClusterObservation observation;
   private final GroupRecord group;
@@ -107,7 +108,7 @@ final class GroupMembers {
   }
 
   List<MemberInfo> members() {
-    Map<String, MemberStatus> known = new LinkedHashMap<>();
+    Map<String, MemberStatus> known = new TreeMap<>();
     if (best != null) {
       best.getMembersList().forEach(member -> known.put(member.getNodeId(), member));
     }
@@ -119,48 +120,25 @@ final class GroupMembers {
     if (leader != null) {
       known.putIfAbsent(leader, MemberStatus.newBuilder().setNodeId(leader).build());
     }
-    List<MemberInfo> members = new ArrayList<>();
-    known.values().forEach(member -> members.add(member(member)));
-    members.sort(Comparator.comparing(MemberInfo::nodeId));
-    return List.copyOf(members);
+    return known.values().stream().map(this::member).toList();
   }
 
   private MemberInfo member(MemberStatus member) {
     String nodeId = member.getNodeId();
-    ReplicaStatus replica = replicas.get(nodeId);
-    if (replica == null) {
-      boolean answered = observation.statusOf(nodeId).isPresent();
-      return new MemberInfo(
-          nodeId,
-          "unknown",
-          member.getLearner(),
-          answered ? GroupMembers.MISSING : NodeAssessment.UNREACHABLE,
-          member.getMatchIndex(),
-          member.getNextIndex(),
-          0,
-          0,
-          member.getLagEntries(), // from the leader; unknown without one
-          NO_CHECKSUM,
-          0,
-          0,
-          List.of(),
-          lagBytes(member.getLagEntries(), member.getMatchIndex()),
-          null,
-          lastContactMs(member),
-          null,
-          isCutOff(nodeId));
-    }
+    boolean isReported = replicas.containsKey(nodeId);
+    ReplicaStatus replica = replicas.getOrDefault(nodeId, UNKNOWN);
     String subject = group.getGroupId() + "@" + nodeId;
     List<Finding> findings =
         replica.getFindingsList().stream().map(f -> FindingCollector.of(f, subject)).toList();
     long match = nodeId.equals(leader) ? replica.getLogLastIndex() : member.getMatchIndex();
-    long missing = missing(member, replica);
+    // Only a leader knows the lag of a replica that has not reported.
+    long missing = isReported ? missing(member, replica) : member.getLagEntries();
     long lag = missing + Math.max(0, replica.getCommittedIndex() - replica.getAppliedIndex());
     return new MemberInfo(
         nodeId,
         replica.getRole(),
         member.getLearner(),
-        stateOf(replica),
+        stateOf(nodeId),
         match,
         nodeId.equals(leader) ? match + 1 : member.getNextIndex(),
         replica.getCommittedIndex(),
@@ -171,7 +149,7 @@ final class GroupMembers {
         replica.getSnapshotIndex(),
         findings,
         lagBytes(missing, match),
-        lag == 0 ? Long.valueOf(0) : lagMs(replica),
+        isReported && lag == 0 ? Long.valueOf(0) : lagMs(replica),
         lastContactMs(member),
         copiedBytes(replica),
         isCutOff(nodeId));
@@ -234,10 +212,14 @@ final class GroupMembers {
     return Math.max(0, most.getLogLastIndex() - known);
   }
 
-  private static String stateOf(ReplicaStatus replica) {
+  private String stateOf(String nodeId) {
+    ReplicaStatus replica = replicas.get(nodeId);
+    if (replica == null) {
+      return observation.statusOf(nodeId).isPresent() ? MISSING : NodeAssessment.UNREACHABLE;
+    }
     return switch (replica.getRole()) {
       case "failed" -> NodeAssessment.FAILED;
-      case "starting" -> GroupMembers.STARTING;
+      case "starting" -> STARTING;
       default -> NodeAssessment.UP;
     };
   }

@@ -8,6 +8,7 @@ import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.proto.catalog.Memberships;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -32,16 +33,33 @@ final class NodeAssessment {
   }
 
   static NodeInfo assess(NodeRecord record, ClusterObservation observation) {
-    Optional<NodeStatus> status = observation.statusOf(record.getNodeId());
-    return status.isPresent()
-        ? answered(record, status.get(), observation.catalog().getCluster().getClusterId())
-        : silent(record, observation);
+    String nodeId = record.getNodeId();
+    Optional<NodeStatus> reply = observation.statusOf(nodeId);
+    NodeStatus status = reply.orElse(NodeStatus.getDefaultInstance());
+    List<String> roles = status.getReplicasList().stream().map(ReplicaStatus::getRole).toList();
+    boolean isSilent = reply.isEmpty();
+    return new NodeInfo(
+        nodeId,
+        record.getAddress(),
+        isSilent ? UNREACHABLE : roles.contains(FAILED) ? FAILED : UP,
+        status.getVersion(),
+        status.getUptimeMs(),
+        Collections.frequency(roles, "leader"),
+        isSilent ? Memberships.groupsOf(observation.catalog(), nodeId).size() : roles.size(),
+        status.getDiskFreeBytes(),
+        status.getDiskTotalBytes(),
+        isSilent ? record.getMetricsAddress() : status.getMetricsAddress(),
+        record.getZone(),
+        record.getMaintenance(),
+        isSilent ? List.of(silence(record, observation)) : findings(record, status, observation),
+        Timestamps.orNull(status.getCertificateExpiresAtMs()));
   }
 
-  private static NodeInfo answered(NodeRecord record, NodeStatus status, String clusterId) {
+  private static List<Finding> findings(
+      NodeRecord record, NodeStatus status, ClusterObservation observation) {
     List<Finding> findings = new ArrayList<>();
     status.getFindingsList().forEach(f -> findings.add(FindingCollector.of(f, record.getNodeId())));
-    if (!status.getClusterId().equals(clusterId)) {
+    if (!status.getClusterId().equals(observation.catalog().getCluster().getClusterId())) {
       findings.add(
           new Finding(
               FindingCollector.ERROR,
@@ -53,27 +71,7 @@ final class NodeAssessment {
                   + " and its data directory."));
     }
     disk(record.getNodeId(), status, findings);
-    int leaders = 0;
-    boolean failed = false;
-    for (ReplicaStatus replica : status.getReplicasList()) {
-      leaders += replica.getRole().equals("leader") ? 1 : 0;
-      failed |= replica.getRole().equals(FAILED);
-    }
-    return new NodeInfo(
-        record.getNodeId(),
-        record.getAddress(),
-        failed ? FAILED : UP,
-        status.getVersion(),
-        status.getUptimeMs(),
-        leaders,
-        status.getReplicasCount(),
-        status.getDiskFreeBytes(),
-        status.getDiskTotalBytes(),
-        status.getMetricsAddress(),
-        record.getZone(),
-        record.getMaintenance(),
-        List.copyOf(findings),
-        Timestamps.orNull(status.getCertificateExpiresAtMs()));
+    return findings;
   }
 
   private static void disk(String nodeId, NodeStatus status, List<Finding> findings) {
@@ -94,32 +92,17 @@ final class NodeAssessment {
     }
   }
 
-  private static NodeInfo silent(NodeRecord record, ClusterObservation observation) {
+  private static Finding silence(NodeRecord record, ClusterObservation observation) {
     String nodeId = record.getNodeId();
     String reason =
         observation.nodes().get(nodeId) instanceof ClusterObservation.NodeAnswer.Silent silent
             ? silent.reason()
             : "it was not asked";
-    Finding finding =
-        new Finding(
-            FindingCollector.ERROR,
-            "node_unreachable",
-            nodeId,
-            nodeId + " does not respond at " + record.getAddress() + ": " + reason,
-            new Remedies(observation).unreachable(nodeId));
-    return new NodeInfo(
+    return new Finding(
+        FindingCollector.ERROR,
+        "node_unreachable",
         nodeId,
-        record.getAddress(),
-        UNREACHABLE,
-        "",
-        0,
-        0,
-        Memberships.groupsOf(observation.catalog(), nodeId).size(),
-        0,
-        0,
-        record.getMetricsAddress(),
-        record.getZone(),
-        record.getMaintenance(),
-        List.of(finding));
+        nodeId + " does not respond at " + record.getAddress() + ": " + reason,
+        new Remedies(observation).unreachable(nodeId));
   }
 }

@@ -69,7 +69,8 @@ record ReplicaAssessment(
           "the replica of %s on %s is starting".formatted(groupId, member.nodeId()),
           "Wait; it loads its snapshot and replays its log.");
     }
-    if (GroupMembers.isUp(member) && GroupMembers.missingEntries(member) > Memberships.MAX_LAG_ENTRIES) {
+    if (GroupMembers.isUp(member)
+        && GroupMembers.missingEntries(member) > Memberships.MAX_LAG_ENTRIES) {
       findings.warning(
           "replica_lagging",
           subject,
@@ -81,7 +82,8 @@ record ReplicaAssessment(
               groupId),
           "It catches up by itself unless its disk or network is too slow.");
     }
-    if (GroupMembers.isUp(member) && GroupMembers.unappliedEntries(member) > Memberships.MAX_LAG_ENTRIES) {
+    if (GroupMembers.isUp(member)
+        && GroupMembers.unappliedEntries(member) > Memberships.MAX_LAG_ENTRIES) {
       findings.warning(
           "apply_lagging",
           subject,

@@ -1,6 +1,5 @@
 package io.quorate.gateway.catalog;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import io.quorate.client.admin.BackupInfo;
@@ -38,8 +37,6 @@ import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -231,15 +228,9 @@ public final class CatalogClient {
   }
 
   private static List<BackupInfo> parse(BackupList list) {
-    List<BackupInfo> backups = new ArrayList<>();
-    try {
-      for (ByteString manifest : list.getManifestsList()) {
-        backups.add(ApiJson.MAPPER.readValue(manifest.newInput(), BackupInfo.class));
-      }
-    } catch (IOException e) {
-      throw new IllegalStateException("a node sent a malformed manifest", e);
-    }
-    return backups;
+    return list.getManifestsList().stream()
+        .map(json -> ApiJson.decode(json, BackupInfo.class))
+        .toList();
   }
 
   /**

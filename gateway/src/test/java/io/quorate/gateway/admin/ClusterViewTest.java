@@ -1,5 +1,7 @@
 package io.quorate.gateway.admin;
 
+import static io.quorate.gateway.admin.HealthState.DEGRADED;
+import static io.quorate.gateway.admin.HealthState.HEALTHY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.client.admin.ClusterInfo;
@@ -37,15 +39,12 @@ final class ClusterViewTest {
 
   private static final List<Row> TABLE =
       List.of(
-          new Row("all is well", 3, c -> {}, HealthState.HEALTHY, HealthState.HEALTHY, 1),
-          new Row("five nodes", 5, c -> {}, HealthState.HEALTHY, HealthState.HEALTHY, 2),
-          new Row("two nodes", 2, c -> {}, HealthState.HEALTHY, HealthState.HEALTHY, 0),
-          new Row(
+          healthy("all is well", c -> {}, 1),
+          new Row("five nodes", 5, c -> {}, HEALTHY, HEALTHY, 2),
+          new Row("two nodes", 2, c -> {}, HEALTHY, HEALTHY, 0),
+          degraded(
               "a silent follower of three",
-              3,
               c -> c.silence("n3"),
-              HealthState.DEGRADED,
-              HealthState.DEGRADED,
               0,
               "node_unreachable n3",
               "quorum_at_risk meta, g1"),
@@ -53,8 +52,8 @@ final class ClusterViewTest {
               "a silent follower of five",
               5,
               c -> c.silence("n5"),
-              HealthState.DEGRADED,
-              HealthState.DEGRADED,
+              DEGRADED,
+              DEGRADED,
               1,
               "node_unreachable n5",
               "voter_down meta, g1"),
@@ -81,161 +80,112 @@ final class ClusterViewTest {
               "node_unreachable n3",
               "no_quorum meta",
               "no_quorum g1"),
-          new Row(
+          degraded(
               "no leader",
-              3,
               c -> c.replica("g1", "n2", r -> r.setRole("candidate").clearMembers()),
-              HealthState.DEGRADED,
-              HealthState.DEGRADED,
               1,
               "no_leader g1"),
-          new Row(
+          degraded(
               "a failed replica",
-              3,
               c -> c.replica("g1", "n3", r -> r.setRole("failed")),
-              HealthState.DEGRADED,
-              HealthState.DEGRADED,
               0,
               "quorum_at_risk g1",
               "replica_failed g1@n3"),
-          new Row(
+          degraded(
               "a failed replica that says why",
-              3,
               c ->
                   c.replica(
                       "g1",
                       "n3",
                       r -> r.setRole("failed").addFindings(finding("log_damaged", "error"))),
-              HealthState.DEGRADED,
-              HealthState.DEGRADED,
               0,
               "quorum_at_risk g1",
               "log_damaged g1@n3"),
-          new Row(
+          degraded(
               "a replica that starts",
-              3,
               c -> c.replica("g1", "n3", r -> r.setRole("starting")),
-              HealthState.DEGRADED,
-              HealthState.DEGRADED,
               0,
               "quorum_at_risk g1",
               "replica_starting g1@n3"),
-          new Row(
+          degraded(
               "a lost replica",
-              3,
               c -> c.node("n3", n -> n.removeReplicas(1)),
-              HealthState.DEGRADED,
-              HealthState.DEGRADED,
               0,
               "quorum_at_risk g1",
               "replica_missing g1@n3"),
-          new Row(
+          degraded(
               "lag",
-              3,
               c -> c.member("g1", "n2", 2, m -> m.setLagEntries(10_001)),
-              HealthState.DEGRADED,
-              HealthState.DEGRADED,
               1,
               "replica_lagging g1@n3"),
-          new Row(
-              "a little lag",
-              3,
-              c -> c.member("g1", "n2", 2, m -> m.setLagEntries(10_000)),
-              HealthState.HEALTHY,
-              HealthState.HEALTHY,
-              1),
-          new Row(
+          healthy("a little lag", c -> c.member("g1", "n2", 2, m -> m.setLagEntries(10_000)), 1),
+          degraded(
               "applying lags",
-              3,
               c -> c.replica("g1", "n3", r -> r.setCommittedIndex(20_101)),
-              HealthState.DEGRADED,
-              HealthState.DEGRADED,
               1,
               "apply_lagging g1@n3"),
-          new Row(
+          degraded(
               "replicas differ",
-              3,
               c -> c.replica("g1", "n3", r -> r.setChecksum(0xdefL)),
-              HealthState.DEGRADED,
-              HealthState.DEGRADED,
               1,
               "checksum_mismatch g1"),
-          new Row(
+          healthy(
               "replicas differ at another index, as they must",
-              3,
               c -> c.replica("g1", "n3", r -> r.setAppliedIndex(99).setChecksum(0xdefL)),
-              HealthState.HEALTHY,
-              HealthState.HEALTHY,
               1),
-          new Row(
-              "an unknown checksum",
-              3,
-              c -> c.replica("g1", "n3", r -> r.setChecksum(0)),
-              HealthState.HEALTHY,
-              HealthState.HEALTHY,
-              1),
-          new Row(
+          healthy("an unknown checksum", c -> c.replica("g1", "n3", r -> r.setChecksum(0)), 1),
+          degraded(
               "the leader does not hear a member",
-              3,
               c -> c.member("g1", "n2", 0, m -> m.setAlive(false)),
-              HealthState.DEGRADED,
-              HealthState.DEGRADED,
               0,
               "quorum_at_risk g1",
               "peer_unreachable g1@n1"),
-          new Row(
+          degraded(
               "a leader that has heard no member yet",
-              3,
               c ->
                   c.member("g1", "n2", 0, m -> m.setAlive(false))
                       .member("g1", "n2", 2, m -> m.setAlive(false)),
-              HealthState.DEGRADED,
-              HealthState.DEGRADED,
               0,
               "quorum_at_risk g1",
               "peer_unreachable g1@n1",
               "peer_unreachable g1@n3"),
-          new Row(
+          outsideG1(
               "a process of another cluster",
-              3,
               c -> c.node("n1", n -> n.setClusterId("other")),
-              HealthState.DEGRADED,
-              HealthState.HEALTHY,
               1,
               "wrong_cluster n1"),
-          new Row(
-              "little disk",
-              3,
-              c -> c.node("n1", n -> n.setDiskFreeBytes(4)),
-              HealthState.DEGRADED,
-              HealthState.HEALTHY,
-              1,
-              "disk_low n1"),
-          new Row(
+          outsideG1("little disk", c -> c.node("n1", n -> n.setDiskFreeBytes(4)), 1, "disk_low n1"),
+          outsideG1(
               "little disk, told by the node itself",
-              3,
               c -> c.node("n1", n -> lowDiskTold(n)),
-              HealthState.DEGRADED,
-              HealthState.HEALTHY,
               1,
               "disk_full n1"),
-          new Row(
-              "an upgrade in flight",
-              3,
+          outsideG1(
+              "an upgrade in progress",
               c -> c.node("n1", n -> n.setVersion("0.2.0")),
-              HealthState.DEGRADED,
-              HealthState.HEALTHY,
               1,
               "version_skew cluster"),
-          new Row(
+          outsideG1(
               "a learner is lost",
-              3,
               c -> c.member("g1", "n2", 2, m -> m.setLearner(true)).silence("n3"),
-              HealthState.DEGRADED,
-              HealthState.HEALTHY,
               0,
               "node_unreachable n3",
               "quorum_at_risk meta"));
+
+  private static Row healthy(String name, Consumer<TestCluster> change, int tolerated) {
+    return new Row(name, 3, change, HEALTHY, HEALTHY, tolerated);
+  }
+
+  private static Row degraded(
+      String name, Consumer<TestCluster> damage, int tolerated, String... findings) {
+    return new Row(name, 3, damage, DEGRADED, DEGRADED, tolerated, findings);
+  }
+
+  /** The cluster is degraded, but g1 is healthy. */
+  private static Row outsideG1(
+      String name, Consumer<TestCluster> damage, int tolerated, String... findings) {
+    return new Row(name, 3, damage, DEGRADED, HEALTHY, tolerated, findings);
+  }
 
   @TestFactory
   Stream<DynamicTest> table() {

@@ -51,7 +51,9 @@ public final class RestoreChecks {
   /** Fails unless a backup can be restored over the current keys of a tenant or group. */
   public static void requireTarget(String target, BackupInfo backup, CatalogView catalog) {
     boolean isTarget =
-        backup.group() == null ? hasCurrent(target, backup, catalog) : target.equals(backup.group());
+        backup.group() == null
+            ? hasCurrent(target, backup, catalog)
+            : target.equals(backup.group());
     if (!isTarget) {
       throw ErrorCode.CONFLICT.error(
           "backup %s was not taken from the existing tenant or group %s%s"

@@ -122,7 +122,8 @@ final class GroupPlanner {
    * reachable replica, then returns to its former voter count if enough nodes are up.
    */
   Steps recover(ObservedCluster cluster) {
-    requireRecoverable(cluster.getGroupsOrDefault(CatalogKeys.GROUP, ObservedGroup.getDefaultInstance()));
+    requireRecoverable(
+        cluster.getGroupsOrDefault(CatalogKeys.GROUP, ObservedGroup.getDefaultInstance()));
     String survivor =
         state.getMembersList().stream()
             .filter(ObservedMember::getUp)

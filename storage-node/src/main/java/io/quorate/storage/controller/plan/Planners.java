@@ -25,7 +25,8 @@ public final class Planners {
       return switch (request.getSubjectCase()) {
         case MEMBERS -> members(request.getCatalog(), request.getMembers());
         case RESTORE -> restore(request.getCatalog(), request.getRestore());
-        case SUBJECT_NOT_SET -> throw new UnsupportedOperationException("unknown subject of a plan");
+        case SUBJECT_NOT_SET ->
+            throw new UnsupportedOperationException("unknown subject of a plan");
       };
     } catch (QuorateException rejected) {
       return PlanReply.newBuilder()

@@ -42,7 +42,8 @@ final class MembershipPlannerTest {
     stop("n1");
     List<String> voters = List.of("n4", "n2", "n3");
     assertThat(plan(replace("n1", "n4")))
-        .isEqualTo(new GroupPlan("g1", voters, List.of(), 0, 1, 50, List.of(), NODES.subList(0, 3)));
+        .isEqualTo(
+            new GroupPlan("g1", voters, List.of(), 0, 1, 50, List.of(), NODES.subList(0, 3)));
     ChangeMembersRequest.Builder job =
         ChangeMembersRequest.newBuilder().setKind("member.replace").setTarget("group/g1");
     job.addPlannedFor(g1.build()).addStepsBuilder().setGroupId("g1").addAllVoters(voters);
@@ -237,7 +238,9 @@ final class MembershipPlannerTest {
   private MembershipPlanner.Result result(MembersPlanRequest.Builder request) {
     List<String> voters = Memberships.of(g1.build()).getVotersList();
     long up =
-        state.getMembersList().stream().filter(m -> m.getUp() && voters.contains(m.getNodeId())).count();
+        state.getMembersList().stream()
+            .filter(m -> m.getUp() && voters.contains(m.getNodeId()))
+            .count();
     int spare = (int) up - (voters.size() / 2 + 1);
     state.setWithoutQuorum(spare < 0).setFailuresTolerated(Math.max(0, spare));
     request.setObserved(cluster.putGroups("g1", state.build()));
