@@ -119,14 +119,13 @@ public final class NodeStates {
 
   /** Whether a leader of the group has reported recently. */
   public synchronized boolean isLed(String groupId, long nowMs) {
-    return led(groupId).filter(led -> nowMs - led.atMs() < FRESH_MS).isPresent();
+    return recent(groupId, nowMs).isPresent();
   }
 
   /** A group's Raft configuration, if its leader has reported it recently. */
   public synchronized Optional<WantedMembers> members(String groupId, long nowMs) {
-    return led(groupId)
-        .filter(led -> nowMs - led.atMs() < FRESH_MS)
-        .map(led -> led.group().getMembers())
+    return recent(groupId, nowMs)
+        .map(LedGroup::getMembers)
         .filter(members -> members.getVotersCount() > 0);
   }
 
@@ -165,12 +164,12 @@ public final class NodeStates {
   /** Whether every group has a leader, and no member lags behind it. */
   public synchronized boolean isEveryMemberCaughtUp(CatalogView view, long nowMs) {
     return view.getGroupsList().stream()
-        .allMatch(
-            group ->
-                led(group.getGroupId())
-                    .filter(led -> nowMs - led.atMs() < FRESH_MS)
-                    .filter(led -> led.group().getBehindCount() == 0)
-                    .isPresent());
+        .map(group -> recent(group.getGroupId(), nowMs))
+        .allMatch(report -> report.isPresent() && report.get().getBehindCount() == 0);
+  }
+
+  private Optional<LedGroup> recent(String groupId, long nowMs) {
+    return led(groupId).filter(led -> nowMs - led.atMs() < FRESH_MS).map(Led::group);
   }
 
   private Optional<Led> led(String groupId) {

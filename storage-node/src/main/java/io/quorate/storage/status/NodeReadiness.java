@@ -26,7 +26,6 @@ import java.util.function.Supplier;
  * without a quorum. Thread-safe.
  */
 public final class NodeReadiness {
-  private static final Replay NO_REPLAY = new Replay(0, 0);
 
   private final Supplier<NodeIdentity> identity;
   private final CatalogFeed feed;
@@ -104,8 +103,8 @@ public final class NodeReadiness {
   private void replay(List<Check> checks) {
     long applied = 0;
     long entries = 0;
-    for (Replica replica : replicas.all()) {
-      Replay replay = replica.serving().map(group -> group.replica().replay()).orElse(NO_REPLAY);
+    for (Group group : replicas.serving().toList()) {
+      Replay replay = group.replica().replay();
       applied += Math.min(replay.applied(), replay.entries());
       entries += replay.entries();
     }

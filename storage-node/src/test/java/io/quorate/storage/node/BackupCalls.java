@@ -95,7 +95,8 @@ abstract class BackupCalls {
 
   static List<BackupInfo> list(String backupId) throws Exception {
     List<BackupInfo> backups = new ArrayList<>();
-    for (var manifest : call(Methods.NODE_LIST_BACKUPS, backup(backupId)).getManifestsList()) {
+    for (var manifest :
+        cluster.callMeta(Methods.NODE_LIST_BACKUPS, backup(backupId)).getManifestsList()) {
       backups.add(ApiJson.MAPPER.readValue(manifest.toByteArray(), BackupInfo.class));
     }
     return backups;
@@ -118,10 +119,6 @@ abstract class BackupCalls {
 
   static JobRecord change(CatalogChange.Builder change) {
     return new ClusterOperator(cluster).changeOnce(change).getJob();
-  }
-
-  static <Q, R> R call(io.quorate.proto.rpc.Method<Q, R> method, Q request) {
-    return cluster.callMeta(method, request);
   }
 
   static JobRecord ended(JobRecord job) {

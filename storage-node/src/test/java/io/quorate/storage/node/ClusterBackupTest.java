@@ -175,7 +175,7 @@ class ClusterBackupTest extends BackupCalls {
     schedule.setTenant("scheduled").getScheduleBuilder().setCron("* * * * *").setTimeZone("UTC");
     schedule.getScheduleBuilder().setKeep(1).setTrial(true);
     var unused =
-        call(
+        cluster.callMeta(
             Methods.CATALOG_CHANGE,
             CatalogChange.newBuilder()
                 .setActor(Actor.newBuilder().setSubject("test"))
@@ -197,7 +197,7 @@ class ClusterBackupTest extends BackupCalls {
                     .orElseThrow());
     assertThat(trial.getResult()).as(trial.getError()).isEqualTo("ok");
     var unusedToo =
-        call(
+        cluster.callMeta(
             Methods.CATALOG_CHANGE,
             CatalogChange.newBuilder()
                 .setActor(Actor.newBuilder().setSubject("test"))
@@ -215,7 +215,7 @@ class ClusterBackupTest extends BackupCalls {
     ListCatalogRequest all =
         ListCatalogRequest.newBuilder().setPrefix(CatalogKeys.ENDED_JOBS).setLimit(1_000).build();
     List<JobRecord> jobs = new ArrayList<>();
-    for (var row : call(Methods.CATALOG_LIST, all).getRowsList()) {
+    for (var row : cluster.callMeta(Methods.CATALOG_LIST, all).getRowsList()) {
       jobs.add(JobRecord.parseFrom(row.getRecord()));
     }
     return jobs;
@@ -242,11 +242,13 @@ class ClusterBackupTest extends BackupCalls {
                 .noneMatch(tenant -> tenant.getName().equals("damaged")));
     assertThat(
             catchThrowableOfType(
-                    Refused.class, () -> call(Methods.NODE_VERIFY_BACKUP, backup(backupId)))
+                    Refused.class,
+                    () -> cluster.callMeta(Methods.NODE_VERIFY_BACKUP, backup(backupId)))
                 .code())
         .isEqualTo("backup_damaged");
     Files.writeString(cluster.backups().resolve(backupId).resolve("manifest.json"), "damaged");
-    assertThat(call(Methods.NODE_DELETE_BACKUP, backup(backupId)).getManifestsCount()).isOne();
+    assertThat(cluster.callMeta(Methods.NODE_DELETE_BACKUP, backup(backupId)).getManifestsCount())
+        .isOne();
     assertThat(cluster.backups().resolve(backupId)).doesNotExist();
   }
 
@@ -454,7 +456,8 @@ class ClusterBackupTest extends BackupCalls {
   }
 
   private static int records(String prefix) {
-    return call(
+    return cluster
+        .callMeta(
             Methods.CATALOG_LIST,
             ListCatalogRequest.newBuilder().setPrefix(prefix).setLimit(10).build())
         .getRowsCount();

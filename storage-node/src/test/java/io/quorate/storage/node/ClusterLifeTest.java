@@ -2,6 +2,7 @@ package io.quorate.storage.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.Actor;
@@ -459,16 +460,8 @@ class ClusterLifeTest {
   }
 
   private static <Q, R> Refused refusal(
-      String node,
-      io.quorate.proto.rpc.Method<Q, R> method,
-      Q request,
-      Map<String, String> headers) {
-    try {
-      R answer = cluster.call(node, method, request, headers);
-      throw new AssertionError("was not refused: " + answer);
-    } catch (Refused e) {
-      return e;
-    }
+      String node, Method<Q, R> method, Q request, Map<String, String> headers) {
+    return assertThrows(Refused.class, () -> cluster.call(node, method, request, headers));
   }
 
   private static byte[] keyOf(String groupId) {

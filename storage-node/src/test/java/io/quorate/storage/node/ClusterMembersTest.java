@@ -119,7 +119,10 @@ class ClusterMembersTest {
     String spare = spare(group);
     cluster.stop(spare);
     JobRecord job = replace(group, follower(group), spare);
-    assertThat(refusal(group, follower(group), spare).code()).isEqualTo("change_in_progress");
+    assertThat(
+            catchThrowableOfType(Refused.class, () -> replace(group, follower(group), spare))
+                .code())
+        .isEqualTo("change_in_progress");
 
     var unused =
         operator.changeOnce(
@@ -310,10 +313,6 @@ class ClusterMembersTest {
         operator.changeOnce(
             CatalogChange.newBuilder()
                 .setRemoveNode(RemoveNodeRequest.newBuilder().setNodeId(nodeId)));
-  }
-
-  private Refused refusal(GroupRecord group, String from, String to) {
-    return catchThrowableOfType(Refused.class, () -> replace(group, from, to));
   }
 
   private JobRecord replace(GroupRecord group, String from, String to) {

@@ -306,13 +306,11 @@ class ClusterRestartTest {
         15_000,
         "put",
         () ->
-            cluster
-                .calls()
-                .call(
-                    leader(cluster, catalog, put.getKey()),
-                    Methods.KV_PUT,
-                    put,
-                    Tokens.bearer(catalog, "writer")));
+            cluster.call(
+                leader(cluster, catalog, put.getKey()),
+                Methods.KV_PUT,
+                put,
+                Tokens.bearer(catalog, "writer")));
   }
 
   private static String get(TestCluster cluster, CatalogView catalog, String key) {
@@ -322,18 +320,16 @@ class ClusterRestartTest {
             15_000,
             "get",
             () ->
-                cluster
-                    .calls()
-                    .call(
-                        leader(cluster, catalog, get.getKey()),
-                        Methods.KV_GET,
-                        get,
-                        Tokens.bearer(catalog, "reader")));
+                cluster.call(
+                    leader(cluster, catalog, get.getKey()),
+                    Methods.KV_GET,
+                    get,
+                    Tokens.bearer(catalog, "reader")));
     return answer.getKv().getValue().toStringUtf8();
   }
 
   private static String leader(TestCluster cluster, CatalogView catalog, ByteString key) {
     String group = new KeyRouter(catalog).route(2, key.toByteArray()).groupId();
-    return cluster.addressOf(cluster.leaderOf(group));
+    return cluster.leaderOf(group);
   }
 }

@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -290,15 +291,10 @@ final class BackupSteps {
 
   /** Results of a group's finished steps, for the leader of {@code meta}. Thread-safe. */
   List<BackupStep> results(String groupId) {
-    List<BackupStep> results = new ArrayList<>();
-    steps.forEach(
-        (key, step) -> {
-          BackupStep result = step.result;
-          if (key.groupId().equals(groupId) && result != null) {
-            results.add(result);
-          }
-        });
-    return results;
+    return steps.values().stream()
+        .flatMap(step -> Stream.ofNullable(step.result))
+        .filter(result -> result.getGroupId().equals(groupId))
+        .toList();
   }
 
   /** Progress of the unfinished steps. Thread-safe. */

@@ -73,36 +73,37 @@ public final class DataService implements Service {
   }
 
   private void write(ByteReader frame, boolean isTimed, Consumer<ByteWriter> out) {
-    Answer<Outcome> answer = new Answer<>(writes, isTimed, out, WriteFrames::writeReply, 256);
-    answer.of(
+    PendingReply<Outcome> pending =
+        new PendingReply<>(writes, isTimed, out, WriteFrames::writeReply, 256);
+    pending.run(
         () -> {
           WriteFrames.Request request = WriteFrames.readRequest(frame);
           Group group = serving(request.groupId());
-          answer.began(request.operations().size());
-          group.write(request.operations(), answer);
+          pending.began(request.operations().size());
+          group.write(request.operations(), pending);
         });
   }
 
   private void read(ByteReader frame, boolean isTimed, Consumer<ByteWriter> out) {
-    read(frame, new Answer<>(reads, isTimed, out, ReadFrames::writeReply, 4_096));
+    read(frame, new PendingReply<>(reads, isTimed, out, ReadFrames::writeReply, 4_096));
   }
 
   private void watch(ByteReader frame, boolean isTimed, Consumer<ByteWriter> out) {
-    read(frame, new Answer<>(watches, isTimed, out, ReadFrames::writeReply, 512));
+    read(frame, new PendingReply<>(watches, isTimed, out, ReadFrames::writeReply, 512));
   }
 
-  private void read(ByteReader frame, Answer<ReadResult> answer) {
-    answer.of(
+  private void read(ByteReader frame, PendingReply<ReadResult> pending) {
+    pending.run(
         () -> {
           ReadFrames.Request request = ReadFrames.readRequest(frame);
-          if (answer.meters == watches
+          if (pending.meters == watches
               && !(request.operations().size() == 1
                   && request.operations().get(0) instanceof ReadOperation.Changes)) {
             throw new MalformedException("a watch frame asks for changes, once");
           }
           Group group = serving(request.groupId());
-          answer.began(request.operations().size());
-          group.read(request, answer);
+          pending.began(request.operations().size());
+          group.read(request, pending);
         });
   }
 
@@ -113,7 +114,7 @@ public final class DataService implements Service {
   }
 
   /** The reply to one frame, encoded by the thread that has the results. */
-  private static final class Answer<T> implements Consumer<Reply<T>> {
+  private static final class PendingReply<T> implements Consumer<Reply<T>> {
     private final FrameMeters meters;
     private final boolean isTimed;
     private final Consumer<ByteWriter> out;
@@ -121,7 +122,7 @@ public final class DataService implements Service {
     private final int usualBytes;
     private long beganNanos;
 
-    Answer(
+    PendingReply(
         FrameMeters meters,
         boolean isTimed,
         Consumer<ByteWriter> out,
@@ -135,7 +136,7 @@ public final class DataService implements Service {
     }
 
     /** Runs the frame's work, and sends any exception as an error reply. */
-    void of(Runnable work) {
+    void run(Runnable work) {
       try {
         work.run();
       } catch (MalformedException e) {

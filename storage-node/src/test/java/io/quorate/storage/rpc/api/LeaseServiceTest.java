@@ -4,11 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.quorate.internal.v1.CatalogView;
-import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.node.NodeCalls.Refused;
-import io.quorate.storage.node.TestCluster;
 import io.quorate.storage.node.Tokens;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
@@ -20,52 +17,23 @@ import io.quorate.v1.LeaseRevokeRequest;
 import io.quorate.v1.LeaseTimeToLiveRequest;
 import io.quorate.v1.LeaseTimeToLiveResponse;
 import io.quorate.v1.PutRequest;
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** {@code quorate.v1.Lease}, and keys that end, straight at a storage node. */
-class LeaseServiceTest {
+/** {@code quorate.v1.Lease}, and keys that expire, called directly at a storage node. */
+class LeaseServiceTest extends SingleNodeTest {
   private static final ByteString LOCK = ByteString.copyFromUtf8("{lock}");
 
-  @TempDir static Path directory;
-  private static TestCluster cluster;
-  private static CatalogView catalog;
-
-  @BeforeAll
-  static void start() {
-    cluster = new TestCluster(directory, "dev", 1, 1);
-    cluster.startAndAwaitReady();
-    catalog = cluster.catalog("n1");
-  }
-
-  @AfterAll
-  static void close() {
-    cluster.close();
-  }
-
-  private static <Q, R> R call(Method<Q, R> method, Q request) {
-    return cluster.call("n1", method, request, Tokens.bearer(catalog, "owner"));
-  }
-
-  private static <Q, R> void assertRefused(Method<Q, R> method, Q request, String code) {
-    assertThatThrownBy(() -> call(method, request))
-        .isInstanceOfSatisfying(Refused.class, e -> assertThat(e.code()).isEqualTo(code));
-  }
-
-  private static LeaseGrantResponse grant(long ttlMs) {
+  private LeaseGrantResponse grant(long ttlMs) {
     return call(
         Methods.LEASE_GRANT, LeaseGrantRequest.newBuilder().setTtlMs(ttlMs).setScope(LOCK).build());
   }
 
-  private static LeaseKeepAliveResponse keepAlive(long id) {
+  private LeaseKeepAliveResponse keepAlive(long id) {
     return call(Methods.LEASE_KEEP_ALIVE, LeaseKeepAliveRequest.newBuilder().setId(id).build());
   }
 
-  private static GetResponse get(ByteString key) {
+  private GetResponse get(ByteString key) {
     return call(Methods.KV_GET, GetRequest.newBuilder().setKey(key).build());
   }
 
@@ -109,7 +77,7 @@ class LeaseServiceTest {
     assertThat(keepAlive(id).getError().getCode()).isEqualTo("lease_not_found");
   }
 
-  private static void awaitGone(ByteString key) throws InterruptedException {
+  private void awaitGone(ByteString key) throws InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
     while (true) {
       try {

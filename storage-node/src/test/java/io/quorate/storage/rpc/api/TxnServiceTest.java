@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ListCatalogRequest;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.CatalogKeys;
@@ -27,30 +26,11 @@ import io.quorate.v1.TxnOperation;
 import io.quorate.v1.TxnPut;
 import io.quorate.v1.TxnRequest;
 import io.quorate.v1.TxnResponse;
-import java.nio.file.Path;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** {@code Kv/Txn} straight at a storage node. */
-class TxnServiceTest {
-  @TempDir static Path directory;
-  private static TestCluster cluster;
-  private static CatalogView catalog;
-
-  @BeforeAll
-  static void start() {
-    cluster = new TestCluster(directory, "dev", 1, 1);
-    cluster.startAndAwaitReady();
-    catalog = cluster.catalog("n1");
-  }
-
-  @AfterAll
-  static void close() {
-    cluster.close();
-  }
+/** {@code Kv/Txn} called directly at a storage node. */
+class TxnServiceTest extends SingleNodeTest {
 
   private static ByteString key(String name) {
     return ByteString.copyFromUtf8("{txn}/" + name);
@@ -72,19 +52,17 @@ class TxnServiceTest {
     return TxnOperation.newBuilder().setGet(TxnGet.newBuilder().setKey(key(name))).build();
   }
 
-  private static TxnResponse call(TxnRequest.Builder txn, Map<String, String> token) {
+  private TxnResponse call(TxnRequest.Builder txn, Map<String, String> token) {
     return cluster.call("n1", Methods.KV_TXN, txn.build(), token);
   }
 
-  private static void assertRefused(TxnRequest.Builder txn, String code) {
-    Map<String, String> owner = Tokens.bearer(catalog, "owner");
-    assertThatThrownBy(() -> call(txn, owner))
-        .isInstanceOfSatisfying(Refused.class, e -> assertThat(e.code()).isEqualTo(code));
+  private void assertRefused(TxnRequest.Builder txn, String code) {
+    assertRefused(Methods.KV_TXN, txn.build(), code);
   }
 
   @Test
   void comparesAndCommits() {
-    Map<String, String> owner = Tokens.bearer(catalog, "owner");
+    Map<String, String> owner = owner();
     TxnRequest.Builder first =
         TxnRequest.newBuilder()
             .addCompares(Compare.newBuilder().setKey(key("a")).setExists(false))
@@ -111,7 +89,7 @@ class TxnServiceTest {
 
   @Test
   void aRangeDeletionIsAudited() {
-    Map<String, String> owner = Tokens.bearer(catalog, "owner");
+    Map<String, String> owner = owner();
     call(
         TxnRequest.newBuilder().addSuccess(put("old/a", "1")).addSuccess(put("old/b", "2")), owner);
     TxnRequest.Builder txn = TxnRequest.newBuilder();
@@ -141,7 +119,7 @@ class TxnServiceTest {
 
   @Test
   void refusesWithCodes() {
-    call(TxnRequest.newBuilder().addSuccess(put("word", "many")), Tokens.bearer(catalog, "owner"));
+    call(TxnRequest.newBuilder().addSuccess(put("word", "many")), owner());
     assertRefused(TxnRequest.newBuilder().addSuccess(increment("word", 1)), "not_a_counter");
     assertRefused(
         TxnRequest.newBuilder().addCompares(Compare.newBuilder().setKey(key("a"))),
@@ -165,7 +143,7 @@ class TxnServiceTest {
 
   @Test
   void aRetryWithARequestIdIsAppliedOnce() {
-    Map<String, String> owner = Tokens.bearer(catalog, "owner");
+    Map<String, String> owner = owner();
     TxnRequest.Builder txn =
         TxnRequest.newBuilder().addSuccess(increment("once", 1)).setRequestId("first");
     TxnResponse first = call(txn, owner);
@@ -182,7 +160,7 @@ class TxnServiceTest {
 
   @Test
   void batchesHaveARequestIdToo() {
-    Map<String, String> owner = Tokens.bearer(catalog, "owner");
+    Map<String, String> owner = owner();
     PutRequest put =
         PutRequest.newBuilder()
             .setKey(key("batch"))
@@ -203,7 +181,7 @@ class TxnServiceTest {
 
   @Test
   void aBatchHasABound() {
-    Map<String, String> owner = Tokens.bearer(catalog, "owner");
+    Map<String, String> owner = owner();
     BatchOperation get =
         BatchOperation.newBuilder().setGet(GetRequest.newBuilder().setKey(key("x"))).build();
     BatchRequest.Builder batch = BatchRequest.newBuilder();
@@ -221,7 +199,7 @@ class TxnServiceTest {
   /** Clients reject larger messages unless they are configured otherwise. */
   @Test
   void aBatchOfLargeValuesFitsIntoAResponse() {
-    Map<String, String> owner = Tokens.bearer(catalog, "owner");
+    Map<String, String> owner = owner();
     BatchRequest.Builder gets = BatchRequest.newBuilder();
     for (int i = 0; i < 5; i++) {
       PutRequest.Builder put =
@@ -243,7 +221,7 @@ class TxnServiceTest {
     assertThat(response.getResults(4).getError().getCode()).isEqualTo("overloaded");
   }
 
-  private static BatchResponse batch(BatchRequest.Builder batch, Map<String, String> caller) {
+  private BatchResponse batch(BatchRequest.Builder batch, Map<String, String> caller) {
     return cluster.call("n1", Methods.KV_BATCH, batch.build(), caller);
   }
 

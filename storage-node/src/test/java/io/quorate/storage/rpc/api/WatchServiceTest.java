@@ -4,59 +4,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.node.NodeCalls.Refused;
-import io.quorate.storage.node.TestCluster;
-import io.quorate.storage.node.Tokens;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** {@code Watch/Watch} straight at a storage node. */
-class WatchServiceTest {
-  @TempDir static Path directory;
-  private static TestCluster cluster;
-  private static CatalogView catalog;
+/** {@code Watch/Watch} called directly at a storage node. */
+class WatchServiceTest extends SingleNodeTest {
 
-  @BeforeAll
-  static void start() {
-    cluster = new TestCluster(directory, "dev", 1, 2);
-    cluster.startAndAwaitReady();
-    catalog = cluster.catalog("n1");
-  }
-
-  @AfterAll
-  static void close() {
-    cluster.close();
-  }
-
-  private static Map<String, String> owner() {
-    return Tokens.bearer(catalog, "owner");
-  }
-
-  private static void put(String key, String value) {
+  private void put(String key, String value) {
     PutRequest request =
         PutRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8(key))
             .setValue(ByteString.copyFromUtf8(value))
             .build();
-    cluster.call("n1", Methods.KV_PUT, request, owner());
+    call(Methods.KV_PUT, request);
   }
 
-  private static List<WatchResponse> watch(
-      WatchRequest.Builder request, Predicate<List<String>> enough) {
+  private List<WatchResponse> watch(WatchRequest.Builder request, Predicate<List<String>> enough) {
     return cluster
         .calls()
         .until(
@@ -73,8 +46,8 @@ class WatchServiceTest {
       response
           .getTransactionsList()
           .forEach(
-              told ->
-                  told.getChangesList()
+              txn ->
+                  txn.getChangesList()
                       .forEach(
                           change ->
                               shown.add(
@@ -93,8 +66,7 @@ class WatchServiceTest {
             () ->
                 heard.complete(
                     watch(
-                        WatchRequest.newBuilder().setPrefix(bytes("w")),
-                        told -> told.size() >= 4)));
+                        WatchRequest.newBuilder().setPrefix(bytes("w")), txn -> txn.size() >= 4)));
     // Begin before the watch and go on after it: what comes in between is not to be lost.
     watcher.start();
     List<String> all = new ArrayList<>();
@@ -111,11 +83,11 @@ class WatchServiceTest {
             WatchRequest.newBuilder()
                 .setPrefix(bytes("w"))
                 .setResumeToken(responses.get(0).getResumeToken()),
-            told -> told.containsAll(shown(responses)));
+            txn -> txn.containsAll(shown(responses)));
     List<WatchResponse> rest =
         watch(
             WatchRequest.newBuilder().setPrefix(bytes("w")).setResumeToken(token),
-            told -> !told.isEmpty());
+            txn -> !txn.isEmpty());
     assertThat(shown(first)).doesNotHaveDuplicates();
     assertThat(shown(rest)).doesNotContainAnyElementsOf(shown(responses));
     assertThat(all).containsAll(shown(responses));
@@ -147,12 +119,7 @@ class WatchServiceTest {
             Refused.class, e -> assertThat(e.code()).isEqualTo("unauthenticated"));
   }
 
-  private static void assertRefused(WatchRequest.Builder request, String code) {
-    assertThatThrownBy(
-            () ->
-                cluster
-                    .calls()
-                    .all(cluster.addressOf("n1"), Methods.WATCH, request.build(), owner()))
-        .isInstanceOfSatisfying(Refused.class, e -> assertThat(e.code()).isEqualTo(code));
+  private void assertRefused(WatchRequest.Builder request, String code) {
+    assertRefused(Methods.WATCH, request.build(), code);
   }
 }
