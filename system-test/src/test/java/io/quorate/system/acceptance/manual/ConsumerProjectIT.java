@@ -2,21 +2,15 @@ package io.quorate.system.acceptance.manual;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Distribution;
-import io.quorate.system.harness.JavaProgram;
 import io.quorate.system.harness.SharedCluster;
 import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URISyntaxException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,14 +19,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Another Maven project that depends on the Java client gets the dependencies that were tested with
- * it, and works. Maven sees a local repository that holds this build's artifacts as they are
- * published, and links to all others.
+ * The first program of docs/JAVA.md works, and its Maven project gets the dependencies that the
+ * client was tested with. Maven sees a local repository that holds this build's artifacts as they
+ * are published, and links to all others.
  */
 @Order(18)
 @ExtendWith(SharedCluster.class)
 final class ConsumerProjectIT {
   private static final String VERSION = "0.1.0-SNAPSHOT";
+  private static final String PAGE = "docs/JAVA.md";
+  private static final String SECTION = "A first program";
 
   private final DevCluster cluster;
 
@@ -55,45 +51,28 @@ final class ConsumerProjectIT {
     install("proto", repository);
     install("client", repository);
 
-    String classPath = resolve(repository);
+    ManualPage page = ManualPage.read(PAGE).section(SECTION).withUrl(cluster.url());
+    Runbook reader = new Runbook(cluster, PAGE);
+    Files.write(reader.directory().resolve("pom.xml"), page.code("xml"));
+    Files.write(reader.directory().resolve("Hello.java"), page.code("java"));
+    String apiKey = reader.command("quorate api-key create hello --user admin");
+    Files.writeString(reader.directory().resolve("shop.key"), apiKey);
+    reader.command("MAVEN_OPTS='-Dmaven.repo.local=" + repository + "'");
+    // The Maven and the JDK that run this build need not be on the PATH.
+    for (String property : List.of("maven.home", "java.home")) {
+      String home = System.getProperty(property);
+      if (home != null) {
+        reader.command("PATH=\"" + home + "/bin:$PATH\"");
+      }
+    }
 
-    assertThat(jars(classPath))
+    assertThat(reader.run(SECTION)).contains("Hello from Java");
+
+    assertThat(reader.directory().resolve("target/dependency").toFile().list())
         .contains("quorate-client-" + VERSION + ".jar", "quorate-proto-" + VERSION + ".jar")
         .filteredOn(jar -> !jar.startsWith("quorate-"))
         .isNotEmpty()
         .isSubsetOf(jars(System.getProperty("java.class.path")));
-    String printed =
-        JavaProgram.compile("Consumer", resource("consumer/Consumer.java.txt"), classPath)
-            .run(Duration.ofMinutes(2), cluster.url().toString(), cluster.password())
-            .orFail()
-            .out();
-    assertThat(printed.lines()).containsExactly("value");
-  }
-
-  private String resolve(Path repository) throws Exception {
-    Path pom = Files.writeString(directory.resolve("pom.xml"), resource("consumer/pom.xml"));
-    Path classPath = directory.resolve("class.path");
-    Command.run(
-            List.of(
-                maven(),
-                "-B",
-                "-q",
-                "-f",
-                pom.toString(),
-                "-Dquorate.version=" + VERSION,
-                "-Dmaven.repo.local=" + repository,
-                "-Dmdep.outputFile=" + classPath,
-                "dependency:build-classpath"),
-            Map.of(),
-            Duration.ofMinutes(5))
-        .orFail();
-    return Files.readString(classPath);
-  }
-
-  /** The Maven that runs this build, which need not be on the PATH. */
-  private static String maven() {
-    String home = System.getProperty("maven.home");
-    return home == null ? "mvn" : Path.of(home, "bin", "mvn").toString();
   }
 
   /** As {@code mvn install} does. */
@@ -128,11 +107,5 @@ final class ConsumerProjectIT {
     return Stream.of(classPath.strip().split(":"))
         .map(path -> path.substring(path.lastIndexOf('/') + 1))
         .collect(Collectors.toSet());
-  }
-
-  private static String resource(String name) throws IOException {
-    try (InputStream in = ConsumerProjectIT.class.getResourceAsStream(name)) {
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-    }
   }
 }

@@ -1,23 +1,25 @@
 package io.quorate.system.acceptance.manual;
 
+import static java.util.stream.Collectors.joining;
+import static java.util.stream.Collectors.partitioningBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.JavaProgram;
 import io.quorate.system.harness.SharedCluster;
-import java.nio.file.Files;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** What the package docs of the Java client show compiles, runs, and prints what they say. */
+/** The examples of the Java tutorial form one program, which prints what its comments say. */
 @Order(17)
 @ExtendWith(SharedCluster.class)
 final class TutorialIT {
-  private static final String DOCS = "client/src/main/java/io/quorate/client/package-info.java";
-  private static final String PROGRAM = "TutorialOfThePackageDocs";
+  private static final String PRINTS = "// prints ";
   private static final int FEWEST_LINES = 20;
 
   private final DevCluster cluster;
@@ -28,12 +30,31 @@ final class TutorialIT {
 
   @Test
   void theTutorialDoesWhatItSays() throws Exception {
-    Tutorial tutorial = Tutorial.of(Files.readString(cluster.distribution().root().resolve(DOCS)));
-    assertThat(tutorial.prints()).as("the pieces were found").hasSizeGreaterThan(FEWEST_LINES);
+    List<String> code =
+        ManualPage.read("docs/JAVA.md").section("Tutorial").withUrl(cluster.url()).code("java");
+    List<String> prints =
+        code.stream()
+            .filter(line -> line.contains(PRINTS))
+            .map(line -> line.split(PRINTS, 2)[1])
+            .toList();
+    assertThat(prints).hasSizeGreaterThan(FEWEST_LINES);
+    Map<Boolean, String> byIsImport =
+        code.stream().collect(partitioningBy(line -> line.startsWith("import "), joining("\n")));
+    String program =
+        """
+        %s
+        public class Tutorial {
+          public static void main(String[] arguments) throws Exception {
+            String password = arguments[0];
+            %s
+          }
+        }
+        """
+            .formatted(byIsImport.get(true), byIsImport.get(false));
     Command.Ended ended =
-        JavaProgram.compile(PROGRAM, tutorial.program(PROGRAM, "http://127.0.0.1:8080"))
-            .run(Duration.ofMinutes(5), cluster.url().toString(), cluster.password())
+        JavaProgram.compile("Tutorial", program)
+            .run(Duration.ofMinutes(5), cluster.password())
             .orFail();
-    assertThat(ended.out().lines()).containsExactlyElementsOf(tutorial.prints());
+    assertThat(ended.out().lines()).containsExactlyElementsOf(prints);
   }
 }

@@ -1,0 +1,39 @@
+package io.quorate.system.acceptance.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.LongTest;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** The commands of the README's tour and of the guides for developers and owners work. */
+@LongTest(seconds = 200)
+final class GuidesIT {
+  /** The README is last, because its tour stops the cluster. */
+  private static final List<String> PAGES =
+      List.of("docs/DEVELOPING.md", "docs/TENANTS.md", "README.md");
+
+  /** A comment that states a part of its command's output. */
+  private static final Pattern PRINTS = Pattern.compile(" +# prints (.*)");
+
+  @Test
+  void eachPageDoesWhatItSays() throws Exception {
+    DevCluster.Options options = new DevCluster.Options(3, 2, Map.of(), false);
+    try (DevCluster cluster = DevCluster.start("guides", options.forBusyMachine())) {
+      for (String page : PAGES) {
+        Runbook reader = new Runbook(cluster, page);
+        reader.instead(PRINTS.pattern(), command -> check(reader, command));
+        assertThat(reader.run(reader.sections().toArray(String[]::new))).isNotEmpty();
+      }
+    }
+  }
+
+  private static void check(Runbook reader, String command) throws Exception {
+    String expected = PRINTS.matcher(command).results().findFirst().orElseThrow().group(1);
+    String printed = reader.command(PRINTS.matcher(command).replaceFirst(""));
+    assertThat(printed).as(command).contains(expected);
+  }
+}
