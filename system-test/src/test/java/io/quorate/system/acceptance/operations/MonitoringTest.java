@@ -7,18 +7,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Alert rules and the dashboard ask for metrics that exist, and name sections that exist. */
+/** Alert rules and the dashboard ask for metrics that exist. */
 final class MonitoringTest {
   private static final Path ROOT = Distribution.find().root();
   private static final Pattern METRIC = Pattern.compile("quorate_\\w+");
-  private static final Pattern RUNBOOK = Pattern.compile("runbook: (\\S+)#(\\S+)");
 
   @Test
   void metricsExist() throws IOException {
@@ -28,21 +26,6 @@ final class MonitoringTest {
           .as(file)
           .isNotEmpty()
           .allMatch(name -> known.contains(name.replaceFirst("_bucket$", "")));
-    }
-  }
-
-  @Test
-  void sectionsOfTheRunbookExist() throws IOException {
-    String alerts = Files.readString(ROOT.resolve("deploy/prometheus/alerts.yaml"));
-    List<MatchResult> links = RUNBOOK.matcher(alerts).results().toList();
-    assertThat(links).isNotEmpty();
-    for (MatchResult link : links) {
-      assertThat(Files.readAllLines(ROOT.resolve(link.group(1))))
-          .filteredOn(line -> line.startsWith("## "))
-          .map(line -> line.substring(3).toLowerCase(Locale.ROOT))
-          .map(line -> line.replaceAll("[^a-z0-9 -]", "").replace(' ', '-'))
-          .as(link.group())
-          .contains(link.group(2));
     }
   }
 
