@@ -17,7 +17,7 @@ final class BatchQueue<O, R> {
   private static final long TURN_COST = 8 * OPERATION_COST;
 
   /** Limit on a batch's estimated response size, since other operations wait behind it. */
-  private static final long BATCH_ANSWER_BYTES = 1 << 20;
+  private static final long BATCH_RESPONSE_BYTES = 1 << 20;
 
   private final BatchLimits limits;
   private final BatchCoalescer.Member coalescer;
@@ -31,7 +31,7 @@ final class BatchQueue<O, R> {
   }
 
   private static long costOf(PendingOperation<?, ?> pending) {
-    return OPERATION_COST + pending.bytes + pending.answerBytes;
+    return OPERATION_COST + pending.bytes + pending.responseBytes;
   }
 
   int size() {
@@ -95,19 +95,19 @@ final class BatchQueue<O, R> {
   List<PendingOperation<O, R>> take(int maxOperations) {
     List<PendingOperation<O, R>> taken = new ArrayList<>(Math.min(waiting.size(), maxOperations));
     long takenBytes = 0;
-    long answerBytes = 0;
+    long responseBytes = 0;
     PendingOperation<O, R> next = waiting.peek();
     while (next != null
         && taken.size() < maxOperations
         && (taken.isEmpty()
             || (takenBytes + next.bytes <= Limits.MAX_REQUEST_BYTES
-                && answerBytes + next.answerBytes <= BATCH_ANSWER_BYTES))) {
+                && responseBytes + next.responseBytes <= BATCH_RESPONSE_BYTES))) {
       waiting.poll();
       left(next);
       if (!next.done() && next.requireWanted()) {
         taken.add(next);
         takenBytes += next.bytes;
-        answerBytes += next.answerBytes;
+        responseBytes += next.responseBytes;
       }
       next = waiting.peek();
     }

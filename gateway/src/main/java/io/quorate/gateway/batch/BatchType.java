@@ -58,7 +58,7 @@ interface BatchType<O, R> {
   Reply<R> decode(Buffer frame);
 
   /** Bytes of keys and values in a result; negative if it does not predict later response sizes. */
-  int answerBytes(R result);
+  int responseBytes(R result);
 
   /** The error with which the group rejected one operation; null if it did not reject it. */
   @Nullable ErrorCode refusal(R result);

@@ -8,9 +8,7 @@ import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.Cut;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.key.Shards;
-import io.quorate.proto.op.Condition;
-import io.quorate.proto.op.Lifetime;
+import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
@@ -86,20 +84,9 @@ public final class Dispatcher {
     timer.schedule(SWEEP_MS, this::sweep);
   }
 
-  /** Writes a key, optionally with a TTL or a lease. */
-  public Future<Outcome> put(
-      WriteOrigin origin,
-      Condition condition,
-      byte[] key,
-      byte[] value,
-      Lifetime lifetime,
-      long deadlineNanos) {
-    return write(
-        origin,
-        (tenantId, shards, epoch) ->
-            new Operation.Put(
-                tenantId, Shards.shardOf(key, shards), epoch, condition, key, value, lifetime),
-        deadlineNanos);
+  /** Puts or deletes a key. */
+  public Future<Outcome> write(WriteOrigin origin, KeyOperation.Write write, long deadlineNanos) {
+    return send(origin, write::route, deadlineNanos);
   }
 
   /** Whether a put may queue behind its tenant's other large writes, and so be overtaken. */
@@ -114,21 +101,12 @@ public final class Dispatcher {
    */
   public Future<Outcome> lease(
       WriteOrigin origin, Operation.OfLease operation, long deadlineNanos) {
-    return write(origin, (tenantId, shards, epoch) -> operation.withEpoch(epoch), deadlineNanos);
-  }
-
-  public Future<Outcome> delete(
-      WriteOrigin origin, Condition condition, byte[] key, long deadlineNanos) {
-    return write(
-        origin,
-        (tenantId, shards, epoch) ->
-            new Operation.Delete(tenantId, Shards.shardOf(key, shards), epoch, condition, key),
-        deadlineNanos);
+    return send(origin, (tenantId, shards, epoch) -> operation.withEpoch(epoch), deadlineNanos);
   }
 
   /** Runs a transaction in the shard that holds its keys. */
   public Future<Outcome> transact(WriteOrigin origin, Txn txn, long deadlineNanos) {
-    return write(
+    return send(
         origin,
         (tenantId, shards, epoch) ->
             new Operation.Transact(tenantId, txn.shard(shards), epoch, txn),
@@ -138,7 +116,7 @@ public final class Dispatcher {
   /** Runs one step of a range deletion in one shard. */
   public Future<Outcome> deleteRange(
       WriteOrigin origin, int shard, byte[] start, byte[] end, int limit, long deadlineNanos) {
-    return write(
+    return send(
         origin,
         (tenantId, shards, epoch) ->
             new Operation.DeleteRange(tenantId, shard, epoch, start, end, limit),
@@ -152,14 +130,18 @@ public final class Dispatcher {
   }
 
   /** Sends a write to the group of its shard, which depends on the tenant's shard count. */
-  private Future<Outcome> write(WriteOrigin origin, Routed routed, long deadlineNanos) {
+  private Future<Outcome> send(WriteOrigin origin, Routed routed, long deadlineNanos) {
     return route(
         origin.tenantId(),
         (table, tenant) -> {
-          Operation asked = routed.operation(origin.tenantId(), tenant.shards(), table.epoch());
-          Operation operation = repeatable(origin.withRequestId(asked));
+          Operation requested = routed.operation(origin.tenantId(), tenant.shards(), table.epoch());
+          Operation operation = repeatable(origin.withRequestId(requested));
           return submit(
-              tenant.groupOf(asked.shard()), writes, origin.tenantId(), operation, deadlineNanos);
+              tenant.groupOf(requested.shard()),
+              writes,
+              origin.tenantId(),
+              operation,
+              deadlineNanos);
         });
   }
 
@@ -207,7 +189,7 @@ public final class Dispatcher {
     return route(
         tenantId,
         (table, tenant) -> {
-          int shard = Shards.shardOf(key, tenant.shards());
+          int shard = tenant.shardOf(key);
           ReadBatches type = ReadBatches.ofGet(stale, withoutValue ? 0 : values.expected(tenantId));
           ReadOperation get =
               new ReadOperation.Get(tenantId, shard, table.epoch(), revision, withoutValue, key);
@@ -250,7 +232,7 @@ public final class Dispatcher {
    */
   public Future<ReadResult> awaitChanges(GroupRoute group, ReadOperation.Changes changes) {
     GroupLeader leader = groups.computeIfAbsent(group.groupId(), ignored -> new Group()).leader;
-    return longPolls.ask(group, leader, changes);
+    return longPolls.poll(group, leader, changes);
   }
 
   /**

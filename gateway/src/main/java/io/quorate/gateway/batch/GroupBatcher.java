@@ -75,7 +75,7 @@ final class GroupBatcher<O, R> {
   private final Shared shared;
   private final LoopTimer timer;
   private final GroupLeader leader;
-  private final ResponseSizes answers;
+  private final ResponseSizes responseSizes;
   private final Rerouter<O, R> rerouter;
   private final BatchQueue<O, R> queue;
   private final Set<Frame<O, R>> inFlight = new LinkedHashSet<>();
@@ -94,7 +94,7 @@ final class GroupBatcher<O, R> {
       BatchType<O, R> type,
       Shared shared,
       GroupLeader leader,
-      ResponseSizes answers,
+      ResponseSizes responseSizes,
       Rerouter<O, R> rerouter) {
     this.group = group;
     this.type = type;
@@ -102,7 +102,7 @@ final class GroupBatcher<O, R> {
     this.shared = shared;
     this.timer = shared.timer();
     this.leader = leader;
-    this.answers = answers;
+    this.responseSizes = responseSizes;
     this.rerouter = rerouter;
     this.coalescer = shared.coalescer(traits).join(this::pumpSoon);
     this.queue = new BatchQueue<>(shared.limits(), coalescer);
@@ -216,11 +216,11 @@ final class GroupBatcher<O, R> {
     Buffer bytes = type.encode(group.groupId(), operations);
     shared.metrics().batch(traits.batchKind(), operations.size(), bytes.length());
     long timeoutMs = Math.max(1, (latest - now) / 1_000_000);
-    Future<Buffer> answered =
+    Future<Buffer> call =
         traits.isLarge()
             ? shared.nodes().callAside(frame.nodeId(), traits.method(), bytes, timeoutMs)
             : shared.nodes().call(frame.nodeId(), traits.method(), bytes, timeoutMs);
-    answered.onComplete(answer -> answered(frame, answer.result(), answer.cause()));
+    call.onComplete(response -> completed(frame, response.result(), response.cause()));
   }
 
   private String target(long now) {
@@ -231,12 +231,13 @@ final class GroupBatcher<O, R> {
     return replicas.get(Math.floorMod(replica++, replicas.size()));
   }
 
-  private void answered(Frame<O, R> frame, @Nullable Buffer answer, @Nullable Throwable failure) {
+  private void completed(
+      Frame<O, R> frame, @Nullable Buffer response, @Nullable Throwable failure) {
     inFlight.remove(frame);
     long now = timer.nanoTime();
     coalescer.answered(frame.operations().size(), now - frame.sentNanos(), now);
-    if (answer != null) {
-      read(frame, answer);
+    if (response != null) {
+      read(frame, response);
     } else if (failure instanceof QuorateException error) {
       failed(frame, error.code(), error.detail(), "");
     } else {
@@ -245,10 +246,10 @@ final class GroupBatcher<O, R> {
     pumpSoon();
   }
 
-  private void read(Frame<O, R> frame, Buffer answer) {
+  private void read(Frame<O, R> frame, Buffer response) {
     Reply<R> reply;
     try {
-      reply = type.decode(answer);
+      reply = type.decode(response);
       if (reply instanceof Reply.Results<R> results
           && results.results().size() != frame.operations().size()) {
         throw new MalformedException("wrong number of results");
@@ -301,9 +302,9 @@ final class GroupBatcher<O, R> {
     for (int i = 0; i < results.size(); i++) {
       PendingOperation<O, R> pending = frame.operations().get(i);
       ErrorCode refusal = type.refusal(results.get(i));
-      int answerBytes = type.answerBytes(results.get(i));
-      if (answerBytes >= 0) {
-        answers.came(pending.tenantId, answerBytes);
+      int responseBytes = type.responseBytes(results.get(i));
+      if (responseBytes >= 0) {
+        responseSizes.came(pending.tenantId, responseBytes);
       }
       if (!traits.isAlone() && refusal == ErrorCode.STALE_EPOCH) {
         stale.add(pending);

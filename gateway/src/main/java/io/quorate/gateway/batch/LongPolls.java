@@ -16,16 +16,25 @@ import java.util.List;
  * Long polls: reads that wait at a node for changes. Each has a frame of its own, so that it delays
  * no batch. Failures update the presumed leader; the caller retries. On its event loop only.
  */
-record LongPolls(NodeClient nodes, LoopTimer timer) {
+final class LongPolls {
   /** Time allowed for the response beyond the poll's wait. */
   private static final int GRACE_MS = 5_000;
 
-  Future<ReadResult> ask(GroupRoute group, GroupLeader leader, ReadOperation.Changes asked) {
+  private final NodeClient nodes;
+  private final LoopTimer timer;
+
+  LongPolls(NodeClient nodes, LoopTimer timer) {
+    this.nodes = nodes;
+    this.timer = timer;
+  }
+
+  Future<ReadResult> poll(GroupRoute group, GroupLeader leader, ReadOperation.Changes request) {
     String nodeId = leader.target(group.replicas(), timer.nanoTime());
     ReadBatches type = ReadBatches.CHANGES;
-    Buffer frame = ReadBatches.encode(group.groupId(), false, List.of(asked), type.bytesOf(asked));
+    Buffer frame =
+        ReadBatches.encode(group.groupId(), false, List.of(request), type.bytesOf(request));
     return nodes
-        .call(nodeId, Methods.DATA_WATCH, frame, asked.waitMs() + GRACE_MS)
+        .call(nodeId, Methods.DATA_WATCH, frame, request.waitMs() + GRACE_MS)
         .map(type::decode)
         .onFailure(lost -> leader.failed(nodeId, timer.nanoTime()))
         .map(reply -> result(nodeId, leader, reply));

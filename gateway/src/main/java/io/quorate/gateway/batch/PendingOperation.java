@@ -24,7 +24,7 @@ final class PendingOperation<O, R> {
   final int bytes;
 
   /** Estimated size of its response. */
-  final int answerBytes;
+  final int responseBytes;
 
   /** When it was submitted. */
   final long sinceNanos;
@@ -56,7 +56,7 @@ final class PendingOperation<O, R> {
       O operation,
       int tenantId,
       int bytes,
-      int answerBytes,
+      int responseBytes,
       long sinceNanos,
       long deadlineNanos,
       @Nullable TracedRequest traced,
@@ -65,7 +65,7 @@ final class PendingOperation<O, R> {
     this.operation = operation;
     this.tenantId = tenantId;
     this.bytes = bytes;
-    this.answerBytes = answerBytes;
+    this.responseBytes = responseBytes;
     this.sinceNanos = sinceNanos;
     this.deadlineNanos = deadlineNanos;
     this.traced = traced;
@@ -109,8 +109,8 @@ final class PendingOperation<O, R> {
       done = true;
       load.leave(this);
       boolean isUnknown = maybeApplied && code.fate() == ErrorCode.Fate.NOT_APPLIED;
-      ErrorCode told = isUnknown ? ErrorCode.OUTCOME_UNKNOWN : code;
-      deliver(() -> promise.fail(told.error(detail)));
+      ErrorCode reported = isUnknown ? ErrorCode.OUTCOME_UNKNOWN : code;
+      deliver(() -> promise.fail(reported.error(detail)));
     }
   }
 

@@ -102,7 +102,7 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
   }
 
   @Override
-  public int answerBytes(ReadResult result) {
+  public int responseBytes(ReadResult result) {
     if (result instanceof ReadResult.Found found) {
       return found.entry().value().length;
     }

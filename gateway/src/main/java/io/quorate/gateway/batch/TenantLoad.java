@@ -56,7 +56,8 @@ final class TenantLoad {
    */
   @Nullable QuorateException enter(PendingOperation<?, ?> pending, Runnable submit) {
     Load load = loads.computeIfAbsent(pending.tenantId, ignored -> new Load(limits.tenantBytes()));
-    boolean waits = isLarge(pending.bytes) && !(load.waiting.isEmpty() && hasRoom(load, pending));
+    boolean waits =
+        isLarge(pending.bytes) && !(load.waiting.isEmpty() && hasCapacity(load, pending));
     if (load.operations >= limits.tenantOperations()
         || (waits && load.waitingBytes + pending.bytes > WAITING_PART * limits.tenantBytes())) {
       return ErrorCode.TOO_MANY_REQUESTS.error("this tenant has too many requests in flight");
@@ -75,7 +76,7 @@ final class TenantLoad {
     return bytes >= LARGE_BYTES;
   }
 
-  private static boolean hasRoom(Load load, PendingOperation<?, ?> pending) {
+  private static boolean hasCapacity(Load load, PendingOperation<?, ?> pending) {
     return load.bytes == 0 || load.bytes + pending.bytes <= load.window.bytes();
   }
 
@@ -101,7 +102,7 @@ final class TenantLoad {
       loads.remove(pending.tenantId);
     }
     for (Waiting next = load.waiting.peek();
-        next != null && hasRoom(load, next.pending());
+        next != null && hasCapacity(load, next.pending());
         next = load.waiting.peek()) {
       load.waiting.remove();
       load.waitingBytes -= next.pending().bytes;

@@ -64,7 +64,7 @@ final class WriteBatches implements BatchType<Operation, Outcome> {
   }
 
   @Override
-  public int answerBytes(Outcome outcome) {
+  public int responseBytes(Outcome outcome) {
     return -1;
   }
 

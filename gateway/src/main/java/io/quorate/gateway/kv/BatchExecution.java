@@ -8,6 +8,7 @@ import io.quorate.gateway.problem.Problems;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadResult;
@@ -28,14 +29,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BatchExecution {
   /** Limit on value bytes per response; further gets are rejected and can be retried. */
-  private static final long MAX_ANSWER_BYTES = 16L << 20;
+  private static final long MAX_RESPONSE_BYTES = 16L << 20;
 
   private static final int MAX_GETS_IN_FLIGHT = 64;
 
   private final Dispatcher dispatcher;
-  private final BufferBudget.Share room;
+  private final BufferBudget.Share buffers;
   private final RequestKey requestKey;
-  private final List<BatchOperation> operations;
+  private final List<KeyOperation> operations;
   private final long deadlineNanos;
   private final Promise<List<Object>> promise = Promise.promise();
   private final @Nullable Object[] results;
@@ -47,17 +48,17 @@ public final class BatchExecution {
   private int largestValue = Limits.MAX_VALUE_BYTES;
 
   private boolean hasRead;
-  private long answerBytes;
+  private long responseBytes;
   private long reservedBytes;
 
   private BatchExecution(
       Dispatcher dispatcher,
-      BufferBudget.Share room,
+      BufferBudget.Share buffers,
       RequestKey requestKey,
-      List<BatchOperation> operations,
+      List<KeyOperation> operations,
       long deadlineNanos) {
     this.dispatcher = dispatcher;
-    this.room = room;
+    this.buffers = buffers;
     this.requestKey = requestKey;
     this.operations = operations;
     this.deadlineNanos = deadlineNanos;
@@ -70,16 +71,16 @@ public final class BatchExecution {
       DataPlane plane,
       Principal caller,
       RequestKey requestKey,
-      List<BatchOperation> operations,
+      List<KeyOperation> operations,
       long deadlineNanos) {
     operations.forEach(operation -> operation.requireRights(caller));
     plane.rateLimit().more(caller.tenantId(), operations.size() - 1);
-    BufferBudget.Share room = plane.answers().of(caller.tenantId());
+    BufferBudget.Share buffers = plane.answers().of(caller.tenantId());
     BatchExecution batch =
-        new BatchExecution(plane.dispatcher(), room, requestKey, operations, deadlineNanos);
+        new BatchExecution(plane.dispatcher(), buffers, requestKey, operations, deadlineNanos);
     return plane
         .leases()
-        .requireAll(caller, BatchOperation.leaseIds(operations), deadlineNanos)
+        .requireAll(caller, KeyOperation.leaseIds(operations), deadlineNanos)
         .compose(may -> batch.start());
   }
 
@@ -92,7 +93,7 @@ public final class BatchExecution {
   public static Future<List<Object>> run(
       Dispatcher dispatcher,
       RequestKey requestKey,
-      List<BatchOperation> operations,
+      List<KeyOperation> operations,
       long deadlineNanos) {
     BufferBudget.Share unlimited = new BufferBudget(Long.MAX_VALUE).of(requestKey.tenantId());
     return new BatchExecution(dispatcher, unlimited, requestKey, operations, deadlineNanos).start();
@@ -114,24 +115,23 @@ public final class BatchExecution {
     long timeoutNanos = deadlineNanos - dispatcher.timer().nanoTime();
     Map<ByteBuffer, Future<Outcome>> delaying = new HashMap<>();
     for (int i = 0; i < operations.size(); i++) {
-      if (operations.get(i) instanceof BatchOperation.Write write) {
+      if (operations.get(i) instanceof KeyOperation.Write write) {
         int index = i;
         ByteBuffer key = ByteBuffer.wrap(write.key());
         Future<Outcome> before = delaying.get(key);
         Future<Outcome> sent =
             before == null
-                ? write.send(dispatcher, requestKey.part(index), deadlineNanos)
+                ? dispatcher.write(requestKey.part(index), write, deadlineNanos)
                 : before.transform(
                     ended ->
                         ended.failed()
                             ? Future.failedFuture(notSent())
-                            : write.send(
-                                dispatcher,
+                            : dispatcher.write(
                                 requestKey.part(index),
+                                write,
                                 dispatcher.timer().nanoTime() + timeoutNanos));
         if (before != null
-            || (write instanceof BatchOperation.Put put
-                && Dispatcher.mayWait(put.value().length))) {
+            || (write instanceof KeyOperation.Put put && Dispatcher.mayWait(put.value().length))) {
           delaying.put(key, sent);
         }
         sent.onComplete(ended -> done(index, resultOf(ended)));
@@ -150,10 +150,10 @@ public final class BatchExecution {
   private void readMore() {
     while (nextGet < operations.size() && mayGet()) {
       int index = nextGet++;
-      if (!(operations.get(index) instanceof BatchOperation.Get get)) {
+      if (!(operations.get(index) instanceof KeyOperation.Get get)) {
         continue;
       }
-      if (answerBytes >= MAX_ANSWER_BYTES) {
+      if (responseBytes >= MAX_RESPONSE_BYTES) {
         done(index, KeyMessages.full());
         continue;
       }
@@ -168,7 +168,7 @@ public final class BatchExecution {
   private boolean mayGet() {
     return getsInFlight == 0
         || (getsInFlight < MAX_GETS_IN_FLIGHT
-            && answerBytes + (long) getsInFlight * largestValue < MAX_ANSWER_BYTES);
+            && responseBytes + (long) getsInFlight * largestValue < MAX_RESPONSE_BYTES);
   }
 
   private void got(int index, AsyncResult<ReadResult> ended) {
@@ -176,7 +176,7 @@ public final class BatchExecution {
     int bytes = ended.result() instanceof ReadResult.Found found ? found.entry().value().length : 0;
     largestValue = hasRead ? Math.max(largestValue, bytes) : bytes;
     hasRead = true;
-    if (bytes > 0 && answerBytes >= MAX_ANSWER_BYTES) {
+    if (bytes > 0 && responseBytes >= MAX_RESPONSE_BYTES) {
       done(index, KeyMessages.full());
     } else {
       done(index, reserve(bytes) ? resultOf(ended) : DataPlane.noRoom());
@@ -186,14 +186,14 @@ public final class BatchExecution {
 
   /** Reserves response buffer space once the response exceeds the small-response threshold. */
   private boolean reserve(int valueBytes) {
-    long bytes = answerBytes + valueBytes;
+    long bytes = responseBytes + valueBytes;
     if (bytes > DataPlane.SMALL_RESPONSE_BYTES) {
-      if (!room.reserve(bytes - reservedBytes)) {
+      if (!buffers.reserve(bytes - reservedBytes)) {
         return false;
       }
       reservedBytes = bytes;
     }
-    answerBytes = bytes;
+    responseBytes = bytes;
     return true;
   }
 
@@ -208,7 +208,7 @@ public final class BatchExecution {
     results[index] = result;
     if (--missing == 0) {
       // The response is charged from here on.
-      room.release(reservedBytes);
+      buffers.release(reservedBytes);
       promise.complete(Arrays.asList(results));
     }
   }

@@ -4,6 +4,7 @@ import static io.quorate.proto.error.QuorateException.invalid;
 
 import io.quorate.gateway.json.StrictJson;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Limits;
 import java.io.IOException;
 import java.util.List;
@@ -21,12 +22,12 @@ final class BatchReader {
    *
    * @throws QuorateException INVALID_ARGUMENT, KEY_TOO_LONG or PAYLOAD_TOO_LARGE
    */
-  static List<BatchOperation> read(byte[] body) {
+  static List<KeyOperation> read(byte[] body) {
     return StrictJson.read(body, "a batch", BatchReader::body);
   }
 
-  private static List<BatchOperation> body(StrictJson json) throws IOException {
-    AtomicReference<@Nullable List<BatchOperation>> operations = new AtomicReference<>();
+  private static List<KeyOperation> body(StrictJson json) throws IOException {
+    AtomicReference<@Nullable List<KeyOperation>> operations = new AtomicReference<>();
     json.object(
         name -> {
           if (!name.equals("operations")) {
@@ -39,26 +40,26 @@ final class BatchReader {
                   invalid("a batch has at most " + Limits.MAX_BATCH_OPERATIONS + " operations"),
                   element -> element.choice(KINDS, kind -> operation(kind, element))));
         });
-    List<BatchOperation> read = operations.get();
+    List<KeyOperation> read = operations.get();
     if (read == null) {
       throw invalid("'operations' is missing");
     }
     return read;
   }
 
-  private static BatchOperation operation(String kind, StrictJson json) throws IOException {
+  private static KeyOperation operation(String kind, StrictJson json) throws IOException {
     switch (kind) {
       case "put" -> {
         OperationMembers put =
             OperationMembers.read(json, "key, value, if_match, if_absent, ttl, lease");
-        return new BatchOperation.Put(put.key(), put.value(), put.condition(), put.lifetime());
+        return new KeyOperation.Put(put.key(), put.value(), put.condition(), put.lifetime());
       }
       case "get" -> {
-        return new BatchOperation.Get(OperationMembers.read(json, "key").key());
+        return new KeyOperation.Get(OperationMembers.read(json, "key").key());
       }
       case "delete" -> {
         OperationMembers delete = OperationMembers.read(json, "key, if_match");
-        return new BatchOperation.Delete(delete.key(), delete.condition());
+        return new KeyOperation.Delete(delete.key(), delete.condition());
       }
       default -> throw StrictJson.unknown(kind, KINDS);
     }

@@ -15,7 +15,12 @@ import java.io.IOException;
 import java.util.List;
 
 /** {@code POST /v1/batch}: many independent operations. */
-public record BatchRoute(DataPlane plane) {
+public final class BatchRoute {
+  private final DataPlane plane;
+
+  public BatchRoute(DataPlane plane) {
+    this.plane = plane;
+  }
 
   /**
    * Handles a request.
@@ -30,10 +35,10 @@ public record BatchRoute(DataPlane plane) {
         Limits.MAX_REQUEST_BYTES,
         (caller, requestKey, body) ->
             BatchExecution.run(plane, caller, requestKey, BatchReader.read(body), plane.deadline())
-                .onComplete(results -> answer(exchange, results), exchange::fail));
+                .onComplete(results -> respond(exchange, results), exchange::fail));
   }
 
-  private void answer(Exchange exchange, List<Object> results) {
+  private void respond(Exchange exchange, List<Object> results) {
     plane.object(
         exchange,
         bytes(results),

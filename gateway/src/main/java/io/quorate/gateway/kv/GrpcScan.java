@@ -1,18 +1,15 @@
 package io.quorate.gateway.kv;
 
-import static io.quorate.proto.error.QuorateException.invalid;
-
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.GrpcCall;
 import io.quorate.gateway.data.GrpcMethods;
-import io.quorate.gateway.scan.ScanRange;
 import io.quorate.gateway.scan.Scanner;
 import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.op.Entry;
 import io.quorate.proto.rpc.Methods;
-import io.quorate.proto.rpc.Records;
+import io.quorate.proto.rpc.ScanMessages;
+import io.quorate.proto.scan.ScanRange;
 import io.quorate.v1.ScanRequest;
 import io.quorate.v1.ScanResponse;
 import io.vertx.core.Future;
@@ -34,17 +31,14 @@ public final class GrpcScan {
     DataPlane plane = call.plane();
     long timeoutMs = call.request().timeout();
     this.call = call;
-    this.range = range(request);
+    this.range = ScanMessages.range(request);
     Authorizer.requireRead(call.caller(), range.start(), range.end());
-    if (request.getSnapshot() && request.getStale()) {
-      throw invalid("set either stale or snapshot");
-    }
     int tenantId = call.caller().tenantId();
     this.scanner =
-        request.getSnapshot()
+        ScanMessages.isSnapshot(request)
             ? Scanner.beginSnapshot(plane.dispatcher(), tenantId, range)
             : Scanner.begin(plane.dispatcher(), tenantId, range, request.getStale());
-    this.left = request.getLimit() == 0 ? Long.MAX_VALUE : request.getLimit() & 0xFFFF_FFFFL;
+    this.left = ScanMessages.limit(request);
     this.endNanos = timeoutMs <= 0 ? Long.MAX_VALUE : plane.nanoTime() + timeoutMs * 1_000_000;
   }
 
@@ -53,21 +47,6 @@ public final class GrpcScan {
         Methods.KV_SCAN,
         Permission.DATA_READ,
         (call, request) -> new GrpcScan(call, request).next());
-  }
-
-  private static ScanRange range(ScanRequest request) {
-    if (request.getPrefix().isEmpty()) {
-      return new ScanRange(
-          request.getStart().toByteArray(),
-          request.getEnd().toByteArray(),
-          request.getKeysOnly(),
-          request.getReverse());
-    }
-    if (!request.getStart().isEmpty() || !request.getEnd().isEmpty()) {
-      throw invalid("give either a prefix, or start and end");
-    }
-    return ScanRange.ofPrefix(
-        request.getPrefix().toByteArray(), request.getKeysOnly(), request.getReverse());
   }
 
   private void next() {
@@ -95,10 +74,7 @@ public final class GrpcScan {
     if (call.reply().over()) {
       return;
     }
-    ScanResponse.Builder message = ScanResponse.newBuilder();
-    for (Entry row : chunk.rows()) {
-      message.addKvs(Records.message(row));
-    }
+    ScanResponse.Builder message = ScanMessages.response(chunk.rows());
     if (!begun) {
       begun = true;
       message.putAllRevisions(scanner.revisions());

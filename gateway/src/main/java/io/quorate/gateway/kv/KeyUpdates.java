@@ -33,8 +33,14 @@ import org.jspecify.annotations.Nullable;
  * {@code POST /v1/kv/{key}}: atomic increments and appends, which spare clients a compare-and-set
  * loop. Each is a transaction of one step.
  */
-public record KeyUpdates(DataPlane plane) {
+public final class KeyUpdates {
   private static final Set<String> PARAMETERS = Set.of("op", "by");
+
+  private final DataPlane plane;
+
+  public KeyUpdates(DataPlane plane) {
+    this.plane = plane;
+  }
 
   public void handle(Exchange exchange) {
     byte[] key = KvRoutes.key(exchange);
@@ -53,7 +59,7 @@ public record KeyUpdates(DataPlane plane) {
           plane
               .dispatcher()
               .transact(origin, txn, plane.deadline())
-              .onComplete(outcome -> answer(exchange, outcome), exchange::fail);
+              .onComplete(outcome -> respond(exchange, outcome), exchange::fail);
         });
   }
 
@@ -109,7 +115,7 @@ public record KeyUpdates(DataPlane plane) {
     return List.of();
   }
 
-  private static void answer(Exchange exchange, Outcome outcome) {
+  private static void respond(Exchange exchange, Outcome outcome) {
     if (!(outcome instanceof Outcome.Committed committed)) {
       exchange.fail(
           outcome instanceof Outcome.StepRefused refused

@@ -13,6 +13,7 @@ import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.bytes.PercentDecoder;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Keys;
@@ -21,6 +22,7 @@ import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Refusals;
+import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerResponse;
@@ -30,7 +32,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /** {@code /v1/kv/{key}}: single-key reads and writes, the hot path. */
-public record KvRoutes(DataPlane plane) {
+public final class KvRoutes {
   public static final String ROOT = "/v1/kv/";
 
   private static final Set<String> NO_PARAMETERS = Set.of();
@@ -45,6 +47,12 @@ public record KvRoutes(DataPlane plane) {
       HttpHeaders.createOptimized("application/octet-stream");
   private static final CharSequence NO_CACHE = HttpHeaders.createOptimized("no-cache");
 
+  private final DataPlane plane;
+
+  public KvRoutes(DataPlane plane) {
+    this.plane = plane;
+  }
+
   public void put(Exchange exchange) {
     Principal caller = plane.require(exchange, Permission.DATA_WRITE);
     RawQuery query = exchange.query(PUT_PARAMETERS);
@@ -57,8 +65,12 @@ public record KvRoutes(DataPlane plane) {
         exchange,
         Limits.MAX_VALUE_BYTES,
         body ->
-            new BatchOperation.Put(key, body, condition, lifetime)
-                .send(plane, caller, origin, plane.deadline())
+            send(
+                    plane,
+                    caller,
+                    origin,
+                    new KeyOperation.Put(key, body, condition, lifetime),
+                    plane.deadline())
                 .onComplete(outcome -> written(exchange, outcome), exchange::fail));
   }
 
@@ -70,7 +82,10 @@ public record KvRoutes(DataPlane plane) {
     Authorizer.requireWrite(caller, key);
     plane
         .dispatcher()
-        .delete(RequestKey.of(caller, exchange).only(), condition, key, plane.deadline())
+        .write(
+            RequestKey.of(caller, exchange).only(),
+            new KeyOperation.Delete(key, condition),
+            plane.deadline())
         .onComplete(outcome -> deleted(exchange, outcome), exchange::fail);
   }
 
@@ -139,6 +154,22 @@ public record KvRoutes(DataPlane plane) {
       }
       case SEND -> send(exchange, entry);
     }
+  }
+
+  /** Sends a put after checking that the caller may use its lease. */
+  static Future<Outcome> send(
+      DataPlane plane,
+      Principal caller,
+      WriteOrigin origin,
+      KeyOperation.Put put,
+      long deadlineNanos) {
+    long leaseId = put.lifetime().leaseId();
+    return leaseId == 0
+        ? plane.dispatcher().write(origin, put, deadlineNanos)
+        : plane
+            .leases()
+            .require(caller, leaseId, deadlineNanos)
+            .compose(may -> plane.dispatcher().write(origin, put, deadlineNanos));
   }
 
   private void send(Exchange exchange, Entry entry) {

@@ -7,7 +7,6 @@ import io.quorate.gateway.data.RequestKey;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.RawQuery;
 import io.quorate.gateway.problem.Problems;
-import io.quorate.gateway.scan.ScanRange;
 import io.quorate.internal.v1.Actor;
 import io.quorate.proto.audit.KeyEvents;
 import io.quorate.proto.audit.RangeDeletionJournal;
@@ -19,6 +18,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.Refusals;
+import io.quorate.proto.scan.ScanRange;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * other writes proceed between them. A failure reports how many keys are known to be deleted; a
  * retry deletes the rest. It does not wait for its audit line, so it works without the catalog.
  */
-public record PrefixDeletion(DataPlane plane, RangeDeletionJournal journal, int timeoutMs) {
+public final class PrefixDeletion {
   private static final Set<String> PARAMETERS = Set.of("prefix", "confirm");
 
   /** The confirmation for an empty prefix, which matches every key of the tenant. */
@@ -39,6 +39,16 @@ public record PrefixDeletion(DataPlane plane, RangeDeletionJournal journal, int 
 
   /** Shards deleted concurrently, which amounts to a few steps per group. */
   private static final int PARALLEL_SHARDS = 4;
+
+  private final DataPlane plane;
+  private final RangeDeletionJournal journal;
+  private final int timeoutMs;
+
+  public PrefixDeletion(DataPlane plane, RangeDeletionJournal journal, int timeoutMs) {
+    this.plane = plane;
+    this.journal = journal;
+    this.timeoutMs = timeoutMs;
+  }
 
   /**
    * Handles a DELETE.

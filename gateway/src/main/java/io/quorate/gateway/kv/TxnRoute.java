@@ -27,7 +27,14 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** {@code POST /v1/txn}: an atomic transaction of comparisons and two branches. */
-public record TxnRoute(DataPlane plane, RangeDeletionJournal deletions) {
+public final class TxnRoute {
+  private final DataPlane plane;
+  private final RangeDeletionJournal deletions;
+
+  public TxnRoute(DataPlane plane, RangeDeletionJournal deletions) {
+    this.plane = plane;
+    this.deletions = deletions;
+  }
 
   /**
    * Handles a request.
@@ -43,7 +50,7 @@ public record TxnRoute(DataPlane plane, RangeDeletionJournal deletions) {
         (caller, requestKey, body) -> {
           Txn txn = TxnReader.read(body);
           commit(caller, exchange.request().remoteAddress(), requestKey, txn, plane.deadline())
-              .onComplete(done -> answer(exchange, txn, done), exchange::fail);
+              .onComplete(done -> respond(exchange, txn, done), exchange::fail);
         });
   }
 
@@ -71,7 +78,7 @@ public record TxnRoute(DataPlane plane, RangeDeletionJournal deletions) {
             committed -> {
               deletions.committed(() -> KeyEvents.actor(caller, remote), txn, committed);
               if (!plane.hasRoom(tenantId, valueBytes(committed))) {
-                throw txn.writes() ? unanswered() : DataPlane.noRoom();
+                throw txn.writes() ? responseDropped() : DataPlane.noRoom();
               }
               return committed;
             });
@@ -88,12 +95,12 @@ public record TxnRoute(DataPlane plane, RangeDeletionJournal deletions) {
   }
 
   /** The error for a committed write: OVERLOADED would mean that it was not applied. */
-  private static QuorateException unanswered() {
+  private static QuorateException responseDropped() {
     return ErrorCode.OUTCOME_UNKNOWN.error(
         "the transaction was committed, but the response buffer has no room for what it read");
   }
 
-  private void answer(Exchange exchange, Txn txn, Outcome.Committed committed) {
+  private void respond(Exchange exchange, Txn txn, Outcome.Committed committed) {
     List<TxnStep> steps = committed.succeeded() ? txn.success() : txn.failure();
     plane.object(
         exchange,

@@ -4,48 +4,42 @@ import io.quorate.gateway.json.StrictJson;
 import io.quorate.gateway.kv.Lifetimes;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.lease.LeaseGrant;
 import io.quorate.proto.op.Keys;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The body of {@code POST /v1/leases}.
- *
- * @param chosenId 0 when the gateway is to choose
- * @param scope a key whose shard the lease is restricted to; null for all shards
- */
-record GrantRequest(long ttlMs, long chosenId, byte @Nullable [] scope) {
+/** Parses the body of {@code POST /v1/leases}. */
+final class GrantRequest {
+  private long ttlMs;
+  private long chosenId;
+  private byte @Nullable [] scope;
+
+  private GrantRequest() {}
 
   /**
    * Reads a whole body.
    *
    * @throws QuorateException INVALID_ARGUMENT, TTL_INVALID, KEY_TOO_LONG
    */
-  static GrantRequest read(byte[] body) {
-    return StrictJson.read(body, "a lease", GrantRequest::members);
+  static LeaseGrant read(byte[] body) {
+    return StrictJson.read(body, "a lease", new GrantRequest()::members);
   }
 
-  private static final class Members {
-    long ttlMs;
-    long chosenId;
-    byte @Nullable [] scope;
-  }
-
-  private static GrantRequest members(StrictJson json) throws IOException {
-    Members members = new Members();
+  private LeaseGrant members(StrictJson json) throws IOException {
     json.object(
         name -> {
           switch (name) {
-            case "ttl" -> members.ttlMs = Lifetimes.ttlMs(json);
-            case "id" -> members.chosenId = chosenId(json);
-            case "scope" -> members.scope = Keys.check(json.bytes());
+            case "ttl" -> ttlMs = Lifetimes.ttlMs(json);
+            case "id" -> chosenId = chosenId(json);
+            case "scope" -> scope = Keys.check(json.bytes());
             default -> throw StrictJson.unknown(name, "ttl, id, scope");
           }
         });
-    if (members.ttlMs == 0) {
+    if (ttlMs == 0) {
       throw ErrorCode.TTL_INVALID.error("'ttl' is missing");
     }
-    return new GrantRequest(members.ttlMs, members.chosenId, members.scope);
+    return new LeaseGrant(ttlMs, chosenId, scope);
   }
 
   /** A malformed id in a grant is INVALID_ARGUMENT, not LEASE_NOT_FOUND. */

@@ -2,7 +2,6 @@ package io.quorate.gateway.lease;
 
 import static io.quorate.proto.error.QuorateException.invalid;
 
-import com.google.protobuf.ByteString;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.GrpcMethods;
 import io.quorate.gateway.data.RequestKey;
@@ -10,10 +9,9 @@ import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.op.Keys;
-import io.quorate.proto.op.LeaseState;
-import io.quorate.proto.op.Lifetime;
+import io.quorate.proto.lease.LeaseGrant;
 import io.quorate.proto.op.Limits;
+import io.quorate.proto.rpc.LeaseMessages;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.v1.LeaseGrantRequest;
 import io.quorate.v1.LeaseGrantResponse;
@@ -26,9 +24,17 @@ import io.quorate.v1.LeaseTimeToLiveResponse;
 import io.vertx.core.Future;
 
 /** {@code quorate.v1.Lease}, by the same rules as the HTTP routes. */
-public record GrpcLeases(LeaseOperations leases, DataPlane plane) {
+public final class GrpcLeases {
   private static final int USUAL_PAGE = 100;
   private static final byte[] NO_BOUND = {};
+
+  private final LeaseOperations leases;
+  private final DataPlane plane;
+
+  public GrpcLeases(LeaseOperations leases, DataPlane plane) {
+    this.leases = leases;
+    this.plane = plane;
+  }
 
   public void bind(GrpcMethods methods) {
     methods.unary(Methods.LEASE_GRANT, Permission.DATA_WRITE, this::grant);
@@ -44,17 +50,10 @@ public record GrpcLeases(LeaseOperations leases, DataPlane plane) {
 
   private Future<LeaseGrantResponse> grant(
       Principal caller, LeaseGrantRequest request, long deadline) {
-    long ttlMs = Lifetime.checkTtl(request.getTtlMs());
-    byte[] scope =
-        request.getScope().isEmpty() ? null : Keys.check(request.getScope().toByteArray());
+    LeaseGrant grant = LeaseMessages.grant(request);
     return leases
-        .grant(
-            RequestKey.of(caller.tenantId(), request.getRequestId()),
-            ttlMs,
-            request.getId(),
-            scope,
-            deadline)
-        .map(id -> LeaseGrantResponse.newBuilder().setId(id).setTtlMs(ttlMs).build());
+        .grant(RequestKey.of(caller.tenantId(), request.getRequestId()), grant, deadline)
+        .map(id -> LeaseGrantResponse.newBuilder().setId(id).setTtlMs(grant.ttlMs()).build());
   }
 
   private Future<LeaseRevokeResponse> revoke(
@@ -71,12 +70,7 @@ public record GrpcLeases(LeaseOperations leases, DataPlane plane) {
       Principal caller, LeaseTimeToLiveRequest request, long deadline) {
     return leases
         .info(caller, checked(request.getId()), request.getKeys(), deadline)
-        .map(
-            info -> {
-              LeaseTimeToLiveResponse.Builder response = message(info.state());
-              info.keys().forEach(key -> response.addKeys(ByteString.copyFrom(key)));
-              return response.setMoreKeys(request.getKeys() && info.moreKeys()).build();
-            });
+        .map(LeaseMessages::timeToLive);
   }
 
   private Future<LeaseListResponse> list(
@@ -92,16 +86,9 @@ public record GrpcLeases(LeaseOperations leases, DataPlane plane) {
         .map(
             page -> {
               LeaseListResponse.Builder response = LeaseListResponse.newBuilder();
-              page.leases().forEach(lease -> response.addLeases(message(lease)));
+              page.leases().forEach(lease -> response.addLeases(LeaseMessages.message(lease)));
               return response.setMore(page.more()).build();
             });
-  }
-
-  private static LeaseTimeToLiveResponse.Builder message(LeaseState lease) {
-    return LeaseTimeToLiveResponse.newBuilder()
-        .setId(lease.leaseId())
-        .setTtlMs(lease.ttlMs())
-        .setRemainingMs(lease.remainingMs());
   }
 
   static long checked(long leaseId) {

@@ -28,7 +28,7 @@ final class KeepAliveStream {
   private int inFlight;
 
   /** Completes when all responses so far are sent, and at most one is still buffered. */
-  private Future<Void> answered = Future.succeededFuture();
+  private Future<Void> responded = Future.succeededFuture();
 
   KeepAliveStream(
       LeaseOperations leases,
@@ -48,7 +48,7 @@ final class KeepAliveStream {
       return;
     }
     request.handler(message -> take(message.getId()));
-    request.endHandler(ignored -> answered.onComplete(all -> reply.end()));
+    request.endHandler(ignored -> responded.onComplete(all -> reply.end()));
   }
 
   private void take(long leaseId) {
@@ -59,8 +59,8 @@ final class KeepAliveStream {
       request.pause();
     }
     Future<Long> ttlMs = Future.succeededFuture(leaseId).compose(this::renew);
-    answered =
-        answered
+    responded =
+        responded
             .compose(before -> ttlMs.transform(ended -> reply.write(message(leaseId, ended))))
             .onComplete(
                 taken -> {

@@ -8,9 +8,9 @@ import io.quorate.gateway.problem.Problems;
 import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.key.Shards;
-import io.quorate.proto.op.LeaseIds;
+import io.quorate.proto.lease.LeaseGrant;
+import io.quorate.proto.lease.LeaseShards;
+import io.quorate.proto.lease.MergedLease;
 import io.quorate.proto.op.LeaseKey;
 import io.quorate.proto.op.LeaseState;
 import io.quorate.proto.op.Limits;
@@ -21,14 +21,11 @@ import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.routing.TenantRoute;
 import io.vertx.core.Future;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Grants, renews, revokes and reads leases. Each group of a tenant has its own record of a lease,
@@ -39,18 +36,17 @@ import org.jspecify.annotations.Nullable;
  * others, and fails.
  *
  * <p>On its event loop only.
- *
- * @param random source of unpredictable lease ids
  */
-public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
-  /**
-   * A lease's state, merged over all its groups.
-   *
-   * @param state with the least time that remains in any group
-   * @param keys sorted, if they were requested
-   * @param moreKeys whether there are more than these
-   */
-  public record Info(LeaseState state, List<byte[]> keys, boolean moreKeys) {}
+public final class LeaseOperations {
+  private final Dispatcher dispatcher;
+
+  /** Source of unpredictable lease ids. */
+  private final LongSupplier random;
+
+  public LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
+    this.dispatcher = dispatcher;
+    this.random = random;
+  }
 
   /** One page of a lease listing. */
   record Page(List<LeaseState> leases, boolean more) {}
@@ -58,22 +54,15 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
   /**
    * Grants a lease.
    *
-   * @param chosenId 0 when the gateway is to choose
-   * @param scope a key whose shard the lease is restricted to; null for all shards
    * @return the lease id
    */
-  public Future<Long> grant(
-      RequestKey requestKey,
-      long ttlMs,
-      long chosenId,
-      byte @Nullable [] scope,
-      long deadlineNanos) {
-    if (chosenId != 0 && scope != null) {
+  public Future<Long> grant(RequestKey requestKey, LeaseGrant grant, long deadlineNanos) {
+    if (grant.chosenId() != 0 && grant.scope() != null) {
       throw invalid("set 'id' or 'scope', not both: the server chooses the id of a scoped lease");
     }
     return Future.succeededFuture()
-        .map(now -> leaseId(requestKey, chosenId, scope))
-        .compose(leaseId -> grant(requestKey, leaseId, ttlMs, deadlineNanos));
+        .map(now -> leaseId(requestKey, grant))
+        .compose(leaseId -> grant(requestKey, leaseId, grant.ttlMs(), deadlineNanos));
   }
 
   /**
@@ -85,7 +74,7 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
     int tenantId = requestKey.tenantId();
     RequestKey attempt = new RequestKey(tenantId, Long.toHexString(random.getAsLong()));
     return Future.succeededFuture()
-        .map(now -> leaseId(requestKey, 0, scope))
+        .map(now -> leaseId(requestKey, new LeaseGrant(ttlMs, 0, scope)))
         .compose(
             leaseId ->
                 grant(attempt, leaseId, ttlMs, deadlineNanos)
@@ -103,23 +92,16 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
             shard -> new Operation.GrantLease(requestKey.tenantId(), shard, 0, leaseId, ttlMs),
             deadlineNanos)
         .map(
-            answers -> {
-              requireAll(answers);
-              answers.forEach(LeaseOperations::leased);
+            replies -> {
+              requireAll(replies);
+              replies.forEach(LeaseOperations::leased);
               return leaseId;
             });
   }
 
-  /** A retry gets the same lease id, since deduplication requires an identical operation. */
-  private long leaseId(RequestKey requestKey, long chosenId, byte @Nullable [] scope) {
-    if (chosenId != 0) {
-      return LeaseIds.checkChosen(chosenId);
-    }
-    var requestId = requestKey.only().requestId();
-    long number = requestId == null ? random.getAsLong() : requestId.low();
-    return scope == null
-        ? LeaseIds.anywhere(number)
-        : LeaseIds.ofShard(Shards.shardOf(scope, route(requestKey.tenantId()).shards()), number);
+  private long leaseId(RequestKey requestKey, LeaseGrant grant) {
+    return grant.leaseId(
+        requestKey.only().requestId(), random, () -> route(requestKey.tenantId()).shards());
   }
 
   /**
@@ -135,18 +117,15 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
             shard -> new Operation.KeepLease(tenantId, shard, 0, leaseId),
             deadlineNanos)
         .map(
-            answers -> {
-              if (answers.stream().anyMatch(LeaseOperations::isGone)) {
-                if (!answers.stream().allMatch(LeaseOperations::isGone)) {
+            replies -> {
+              if (replies.stream().anyMatch(LeaseOperations::isGone)) {
+                if (!replies.stream().allMatch(LeaseOperations::isGone)) {
                   // Best effort: the lease expires in any group that this does not reach.
                   var unused = revoke(unnamed, leaseId, deadlineNanos);
                 }
-                throw notFound(leaseId);
+                throw LeaseShards.notFound(leaseId);
               }
-              return answers.stream()
-                  .mapToLong(answer -> leased(answer).ttlMs())
-                  .min()
-                  .orElseThrow();
+              return replies.stream().mapToLong(reply -> leased(reply).ttlMs()).min().orElseThrow();
             });
   }
 
@@ -162,17 +141,17 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
             shard -> new Operation.RevokeLease(requestKey.tenantId(), shard, 0, leaseId),
             deadlineNanos)
         .map(
-            answers -> {
-              if (answers.stream().allMatch(LeaseOperations::isGone)) {
-                throw notFound(leaseId);
+            replies -> {
+              if (replies.stream().allMatch(LeaseOperations::isGone)) {
+                throw LeaseShards.notFound(leaseId);
               }
-              requireAll(answers);
+              requireAll(replies);
               long keys = 0;
-              for (Future<Outcome> answer : answers) {
-                Outcome outcome = resultOf(answer);
+              for (Future<Outcome> reply : replies) {
+                Outcome outcome = resultOf(reply);
                 if (outcome instanceof Outcome.Deleted deleted) {
                   keys += deleted.count();
-                } else if (!isGone(answer)) {
+                } else if (!isGone(reply)) {
                   throw Refusals.of(outcome);
                 }
               }
@@ -185,9 +164,9 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
    *
    * @param keys the maximum number of attached keys to return
    */
-  public Future<Info> info(int tenantId, long leaseId, int keys, long deadlineNanos) {
-    return ask(
-            () -> places(tenantId, leaseId),
+  public Future<MergedLease> info(int tenantId, long leaseId, int keys, long deadlineNanos) {
+    return fanOut(
+            () -> LeaseShards.of(route(tenantId), leaseId),
             shard ->
                 dispatcher.leases(
                     tenantId,
@@ -196,11 +175,11 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
                         new ReadOperation.Lease(
                             tenantId, shard, epoch, leaseId, keys, LeaseKey.FIRST),
                     deadlineNanos))
-        .map(answers -> info(answers, keys));
+        .map(replies -> MergedLease.of(replies.stream().map(LeaseOperations::resultOf), keys));
   }
 
   /** Reads a lease and optionally its keys, all of which the caller must be allowed to read. */
-  Future<Info> info(Principal caller, long leaseId, boolean withKeys, long deadlineNanos) {
+  Future<MergedLease> info(Principal caller, long leaseId, boolean withKeys, long deadlineNanos) {
     return info(caller.tenantId(), leaseId, withKeys ? Limits.MAX_LEASE_PAGE : 0, deadlineNanos)
         .map(
             lease -> {
@@ -225,51 +204,27 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
             });
   }
 
-  private static Info info(List<Future<ReadResult>> answers, int limit) {
-    LeaseState least = null;
-    List<byte[]> keys = new ArrayList<>();
-    boolean more = false;
-    for (Future<ReadResult> answer : answers) {
-      ReadResult result = resultOf(answer);
-      if (!(result instanceof ReadResult.LeaseFound found)) {
-        throw Refusals.of(result);
-      }
-      least =
-          least == null || found.lease().remainingMs() < least.remainingMs()
-              ? found.lease()
-              : least;
-      found.keys().forEach(key -> keys.add(key.key()));
-      more |= found.more();
-    }
-    if (least == null) {
-      throw new IllegalStateException("a tenant without groups");
-    }
-    keys.sort(Arrays::compareUnsigned);
-    int count = Math.min(limit, keys.size());
-    return new Info(least, keys.subList(0, count), more || keys.size() > count);
-  }
-
   /** Lists the tenant's leases in id order. */
   Future<Page> list(int tenantId, long afterLeaseId, int limit, long deadlineNanos) {
-    return ask(
-            () -> eachGroup(tenantId),
+    return fanOut(
+            () -> LeaseShards.onePerGroup(route(tenantId)),
             shard ->
                 dispatcher.leases(
                     tenantId,
                     shard,
                     epoch -> new ReadOperation.Leases(tenantId, shard, epoch, afterLeaseId, limit),
                     deadlineNanos))
-        .map(answers -> page(answers, limit));
+        .map(replies -> page(replies, limit));
   }
 
   /**
    * Merges the groups' pages. Each has its group's lowest ids, so they include the lowest of all.
    */
-  private static Page page(List<Future<ReadResult>> answers, int limit) {
+  private static Page page(List<Future<ReadResult>> replies, int limit) {
     TreeMap<Long, LeaseState> all = new TreeMap<>();
     boolean more = false;
-    for (Future<ReadResult> answer : answers) {
-      ReadResult result = resultOf(answer);
+    for (Future<ReadResult> reply : replies) {
+      ReadResult result = resultOf(reply);
       if (!(result instanceof ReadResult.LeasePage page)) {
         throw Refusals.of(result);
       }
@@ -286,34 +241,17 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
     return dispatcher.routing().table().tenant(tenantId);
   }
 
-  /** A shard of each group that has the lease. */
-  private List<Integer> places(int tenantId, long leaseId) {
-    if (!LeaseIds.isOfShard(leaseId)) {
-      return eachGroup(tenantId);
-    }
-    int shard = LeaseIds.shard(leaseId);
-    if (shard >= route(tenantId).shards()) {
-      throw notFound(leaseId);
-    }
-    return List.of(shard);
-  }
-
-  /** A shard of each group of a tenant. */
-  private List<Integer> eachGroup(int tenantId) {
-    return route(tenantId).groups().stream().map(part -> part.shards()[0]).toList();
-  }
-
   /**
    * Calls several shards concurrently, and returns their completed futures, failed or not. Routing
    * errors fail the result instead of being thrown: callers that renew leases from a timer expect
    * no exception.
    */
-  private static <R> Future<List<Future<R>>> ask(
+  private static <R> Future<List<Future<R>>> fanOut(
       Supplier<List<Integer>> shards, IntFunction<Future<R>> call) {
     return Future.succeededFuture()
         .map(now -> shards.get().stream().map(call::apply).toList())
         .compose(
-            answers -> Future.join(answers).transform(ended -> Future.succeededFuture(answers)));
+            replies -> Future.join(replies).transform(ended -> Future.succeededFuture(replies)));
   }
 
   private Future<List<Future<Outcome>>> write(
@@ -321,50 +259,42 @@ public record LeaseOperations(Dispatcher dispatcher, LongSupplier random) {
       long leaseId,
       IntFunction<Operation.OfLease> operation,
       long deadlineNanos) {
-    return ask(
-        () -> places(requestKey.tenantId(), leaseId),
+    return fanOut(
+        () -> LeaseShards.of(route(requestKey.tenantId()), leaseId),
         shard -> dispatcher.lease(requestKey.part(shard), operation.apply(shard), deadlineNanos));
   }
 
   /** A write that failed in one group may have been applied in others: its outcome is unknown. */
-  private static void requireAll(List<Future<Outcome>> answers) {
-    boolean mayBeApplied = answers.stream().anyMatch(LeaseOperations::mayBeApplied);
-    for (Future<Outcome> answer : answers) {
-      if (answer.failed() && mayBeApplied && !mayBeApplied(answer)) {
+  private static void requireAll(List<Future<Outcome>> replies) {
+    boolean mayBeApplied = replies.stream().anyMatch(LeaseOperations::mayBeApplied);
+    for (Future<Outcome> reply : replies) {
+      if (reply.failed() && mayBeApplied && !mayBeApplied(reply)) {
         throw ErrorCode.OUTCOME_UNKNOWN.error(
-            Problems.errorOf(answer.cause()).detail() + "; other groups may have applied the write",
-            answer.cause());
+            Problems.errorOf(reply.cause()).detail() + "; other groups may have applied the write",
+            reply.cause());
       }
     }
   }
 
-  private static boolean mayBeApplied(Future<Outcome> answer) {
-    return answer.failed()
-        ? Problems.codeOf(answer.cause()).fate() == ErrorCode.Fate.UNKNOWN
-        : !(answer.result() instanceof Outcome.Refused);
+  private static boolean mayBeApplied(Future<Outcome> reply) {
+    return reply.failed()
+        ? Problems.codeOf(reply.cause()).fate() == ErrorCode.Fate.UNKNOWN
+        : !(reply.result() instanceof Outcome.Refused);
   }
 
-  private static boolean isGone(Future<Outcome> answer) {
-    return answer.result() instanceof Outcome.Refused refused
+  private static boolean isGone(Future<Outcome> reply) {
+    return reply.result() instanceof Outcome.Refused refused
         && refused.code() == ErrorCode.LEASE_NOT_FOUND;
   }
 
-  private static Outcome.Leased leased(Future<Outcome> answer) {
-    Outcome outcome = resultOf(answer);
-    if (outcome instanceof Outcome.Leased leased) {
-      return leased;
-    }
-    throw Refusals.of(outcome);
+  private static Outcome.Leased leased(Future<Outcome> reply) {
+    return Refusals.expect(Outcome.Leased.class, resultOf(reply));
   }
 
-  private static <R> R resultOf(Future<R> answer) {
-    if (answer.failed()) {
-      throw Problems.errorOf(answer.cause());
+  private static <R> R resultOf(Future<R> reply) {
+    if (reply.failed()) {
+      throw Problems.errorOf(reply.cause());
     }
-    return answer.result();
-  }
-
-  private static QuorateException notFound(long leaseId) {
-    return ErrorCode.LEASE_NOT_FOUND.error("there is no lease " + leaseId);
+    return reply.result();
   }
 }

@@ -9,6 +9,8 @@ import io.quorate.gateway.kv.Lifetimes;
 import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
+import io.quorate.proto.lease.LeaseGrant;
+import io.quorate.proto.lease.MergedLease;
 import io.quorate.proto.op.LeaseState;
 import io.quorate.proto.op.Limits;
 import io.vertx.core.json.JsonArray;
@@ -17,12 +19,20 @@ import java.util.List;
 import java.util.Set;
 
 /** {@code /v1/leases} and {@code /v1/leases/{id}}. */
-public record LeaseRoutes(LeaseOperations leases, DataPlane plane) {
+public final class LeaseRoutes {
   public static final String ROOT = "/v1/leases";
 
   private static final int MAX_BODY_BYTES = 16 << 10;
   private static final int USUAL_PAGE = 100;
   private static final byte[] NO_BOUND = {};
+
+  private final LeaseOperations leases;
+  private final DataPlane plane;
+
+  public LeaseRoutes(LeaseOperations leases, DataPlane plane) {
+    this.leases = leases;
+    this.plane = plane;
+  }
 
   public void grant(Exchange exchange) {
     plane.post(
@@ -31,14 +41,9 @@ public record LeaseRoutes(LeaseOperations leases, DataPlane plane) {
         "a lease",
         MAX_BODY_BYTES,
         (caller, requestKey, body) -> {
-          GrantRequest request = GrantRequest.read(body);
+          LeaseGrant request = GrantRequest.read(body);
           leases
-              .grant(
-                  requestKey,
-                  request.ttlMs(),
-                  request.chosenId(),
-                  request.scope(),
-                  plane.deadline())
+              .grant(requestKey, request, plane.deadline())
               .onComplete(id -> granted(exchange, 201, id, request.ttlMs()), exchange::fail);
         });
   }
@@ -89,7 +94,7 @@ public record LeaseRoutes(LeaseOperations leases, DataPlane plane) {
     exchange.json(new JsonObject().put("id", Long.toString(leaseId)).put("ttl_ms", ttlMs));
   }
 
-  private static void shown(Exchange exchange, LeaseOperations.Info info, boolean withKeys) {
+  private static void shown(Exchange exchange, MergedLease info, boolean withKeys) {
     JsonObject lease = json(info.state());
     if (withKeys) {
       lease

@@ -3,7 +3,6 @@ package io.quorate.gateway.lock;
 import io.quorate.gateway.data.GrpcCall;
 import io.quorate.gateway.data.GrpcReply;
 import io.quorate.gateway.http.BufferBudget;
-import io.quorate.gateway.watch.WatchHub;
 import io.quorate.gateway.watch.WatchPage;
 import io.quorate.gateway.watch.WatchSink;
 import io.quorate.proto.auth.Authorizer;
@@ -12,10 +11,12 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Change;
 import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.Entry;
-import io.quorate.proto.queue.Candidates;
 import io.quorate.proto.queue.Candidate;
+import io.quorate.proto.queue.Candidates;
 import io.quorate.proto.queue.QueueName;
 import io.quorate.proto.watch.Positions;
+import io.quorate.proto.watch.RevisionChanges;
+import io.quorate.proto.watch.WatchStart;
 import io.quorate.proto.watch.WatchedKeys;
 import io.quorate.v1.LeaderRequest;
 import io.quorate.v1.LeaderResponse;
@@ -44,7 +45,7 @@ final class LeaderStream implements WatchSink {
   private final GrpcReply<LeaderRequest, LeaderResponse> reply;
   private final BufferBudget.Share queued;
   private final Candidates candidates;
-  private final Deque<WatchPage.Transaction> untold = new ArrayDeque<>();
+  private final Deque<RevisionChanges> untold = new ArrayDeque<>();
 
   /** Fencing token and mod revision of the last leader delivered; 0 if there was no leader. */
   private long toldToken;
@@ -98,7 +99,7 @@ final class LeaderStream implements WatchSink {
         .hub()
         .open(
             WatchedKeys.ofPrefix(tenantId, name.prefix(), ALL),
-            new WatchHub.Start.FromRevision(revision + 1),
+            new WatchStart.FromRevision(revision + 1),
             () -> Authorizer.requireRead(call.requireStill(Permission.DATA_READ), name),
             this)
         .onFailure(reply::fail);
@@ -131,7 +132,7 @@ final class LeaderStream implements WatchSink {
     }
   }
 
-  private void apply(WatchPage.Transaction transaction) {
+  private void apply(RevisionChanges transaction) {
     for (Change change : transaction.changes()) {
       Entry put = change.put();
       if (put == null) {

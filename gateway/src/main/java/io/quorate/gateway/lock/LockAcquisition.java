@@ -6,6 +6,7 @@ import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Outcome;
@@ -160,12 +161,13 @@ final class LockAcquisition {
       return;
     }
     dispatcher
-        .put(
+        .write(
             queues.once(tenantId),
-            Condition.ALWAYS,
-            options.name().key(leaseId),
-            options.value(),
-            Lifetime.ofLease(leaseId),
+            new KeyOperation.Put(
+                options.name().key(leaseId),
+                options.value(),
+                Condition.ALWAYS,
+                Lifetime.ofLease(leaseId)),
             plane.deadline())
         .onComplete(this::placed, this::giveUp);
   }
@@ -380,10 +382,10 @@ final class LockAcquisition {
     if (claimedRevision == 0) {
       return Future.succeededFuture();
     }
-    return dispatcher.delete(
+    return dispatcher.write(
         queues.once(tenantId),
-        new Condition.Revisions(new long[] {claimedRevision}),
-        options.name().key(leaseId),
+        new KeyOperation.Delete(
+            options.name().key(leaseId), new Condition.Revisions(new long[] {claimedRevision})),
         plane.deadline());
   }
 

@@ -1,7 +1,6 @@
 package io.quorate.gateway.lock;
 
 import io.quorate.gateway.batch.Dispatcher;
-import io.quorate.gateway.scan.ScanRange;
 import io.quorate.gateway.scan.Scanner;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -9,6 +8,7 @@ import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.queue.Queue;
 import io.quorate.proto.queue.QueueName;
+import io.quorate.proto.scan.ScanRange;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;

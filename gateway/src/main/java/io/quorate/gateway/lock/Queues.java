@@ -12,6 +12,7 @@ import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Condition;
@@ -153,7 +154,10 @@ public final class Queues {
   /** Removes a lease's entry from the queue, whether it is the holder or a waiter. */
   Future<Void> leave(RequestKey requestKey, QueueName name, long leaseId) {
     return dispatcher()
-        .delete(requestKey.only(), Condition.ALWAYS, name.key(leaseId), plane.deadline())
+        .write(
+            requestKey.only(),
+            new KeyOperation.Delete(name.key(leaseId), Condition.ALWAYS),
+            plane.deadline())
         .map(
             outcome -> {
               if (!(outcome instanceof Outcome.Deleted deleted)) {

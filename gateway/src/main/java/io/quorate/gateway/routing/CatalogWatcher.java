@@ -190,11 +190,11 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
               });
       client
           .request(address.socketAddress(), Methods.CATALOG_WATCH.client())
-          .compose(this::ask)
+          .compose(this::subscribe)
           .onComplete(this::receive, failure -> lost(failure.getMessage()));
     }
 
-    private Future<GrpcClientResponse<WatchCatalogRequest, CatalogView>> ask(
+    private Future<GrpcClientResponse<WatchCatalogRequest, CatalogView>> subscribe(
         GrpcClientRequest<WatchCatalogRequest, CatalogView> request) {
       if (attempt != this) {
         request.cancel();

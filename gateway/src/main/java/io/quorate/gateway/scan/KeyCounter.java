@@ -1,6 +1,7 @@
 package io.quorate.gateway.scan;
 
 import io.quorate.gateway.batch.Dispatcher;
+import io.quorate.proto.scan.ScanRange;
 import io.vertx.core.Future;
 import java.util.OptionalLong;
 

@@ -7,6 +7,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.XxHash64;
 import io.quorate.proto.op.Limits;
+import io.quorate.proto.scan.ScanRange;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.SortedMap;

@@ -10,6 +10,7 @@ import io.vertx.core.Future;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 
 /**
  * Chooses the revisions of a scan before its first fetch. A scan without a read point reads each
@@ -19,10 +20,10 @@ sealed interface ReadPoint {
   /**
    * The chosen revisions.
    *
-   * @param revisions in the order of the groups
+   * @param revisionOf maps a group's id to its revision
    * @param asOf the state has all writes that were acknowledged before this time
    */
-  record Chosen(List<Long> revisions, Instant asOf) {}
+  record Chosen(ToLongFunction<String> revisionOf, Instant asOf) {}
 
   Future<Chosen> choose(
       Dispatcher dispatcher, int tenantId, List<GroupRoute> groups, long deadlineNanos);
@@ -43,9 +44,7 @@ sealed interface ReadPoint {
           .map(
               cut ->
                   new Chosen(
-                      groups.stream()
-                          .map(group -> cut.getGroupsOrThrow(group.groupId()).getRevision())
-                          .toList(),
+                      groupId -> cut.getGroupsOrThrow(groupId).getRevision(),
                       Instant.ofEpochMilli(cut.getAtMs())));
     }
   }
@@ -69,17 +68,17 @@ sealed interface ReadPoint {
                 "can't read at a past time until all nodes are upgraded; finish the upgrade, after"
                     + " which 'before' reaches back to its end"));
       }
-      // A group that can't tell its state at that time names an earlier one that all groups can.
-      return ask(dispatcher, tenantId, groups, timeMs, deadlineNanos)
+      // A group without a mark for that time returns an earlier time, at which all are then read.
+      return revisionsAt(dispatcher, tenantId, groups, timeMs, deadlineNanos)
           .compose(
               first ->
                   first.asOf().toEpochMilli() < timeMs && groups.size() > 1
-                      ? ask(
+                      ? revisionsAt(
                           dispatcher, tenantId, groups, first.asOf().toEpochMilli(), deadlineNanos)
                       : Future.succeededFuture(first));
     }
 
-    private Future<Chosen> ask(
+    private Future<Chosen> revisionsAt(
         Dispatcher dispatcher, int tenantId, List<GroupRoute> groups, long ms, long deadlineNanos) {
       ReadOperation.RevisionAt at =
           new ReadOperation.RevisionAt(tenantId, dispatcher.routing().table().epoch(), ms);
@@ -92,12 +91,13 @@ sealed interface ReadPoint {
                           .revisionAt(group, at, deadlineNanos)
                           .map(result -> checked(group, result, sentMs)))
               .toList();
-      return Future.all(replies).map(all -> chosen(replies.stream().map(Future::result).toList()));
+      return Future.all(replies).map(all -> chosen(groups, all.list()));
     }
 
-    private Chosen chosen(List<ReadResult.PastRevision> found) {
+    private Chosen chosen(List<GroupRoute> groups, List<ReadResult.PastRevision> found) {
+      List<String> groupIds = groups.stream().map(GroupRoute::groupId).toList();
       return new Chosen(
-          found.stream().map(ReadResult.PastRevision::revision).toList(),
+          groupId -> found.get(groupIds.indexOf(groupId)).revision(),
           Instant.ofEpochMilli(
               found.stream().mapToLong(ReadResult.PastRevision::reachedMs).min().orElse(timeMs)));
     }

@@ -18,6 +18,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.scan.ScanRange;
 import io.quorate.proto.time.TimeSpan;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -47,21 +48,22 @@ public final class ScanRoute {
           "consistency");
 
   private static final String AS_OF = "Quorate-As-Of";
+  private static final byte[] NO_BOUND = {};
 
   /**
    * A page ends with the row that fills its buffer reservation, at most this size, or on timeout.
    */
-  private static final long MOST_PAGE_BYTES = 4L << 20;
+  private static final long MAX_PAGE_BYTES = 4L << 20;
 
-  private static final long LEAST_PAGE_BYTES = 64L << 10;
+  private static final long MIN_PAGE_BYTES = 64L << 10;
 
   private static final long PAGE_NANOS = 2_000_000_000L;
 
-  private static final int ROOM_DELAY_MS = 5;
-  private static final int MOST_WAITING = 1_000;
+  private static final int RETRY_DELAY_MS = 5;
+  private static final int MAX_QUEUED = 1_000;
 
   private final DataPlane plane;
-  private final List<Page> waiting = new ArrayList<>();
+  private final List<Page> queued = new ArrayList<>();
 
   public ScanRoute(DataPlane plane) {
     this.plane = plane;
@@ -85,7 +87,7 @@ public final class ScanRoute {
   public void handle(Exchange exchange) {
     Principal caller = plane.require(exchange, Permission.DATA_READ);
     RawQuery query = exchange.query(PARAMETERS);
-    ScanRange range = ScanRange.of(query, query.flag("keys_only"), query.flag("reverse"));
+    ScanRange range = range(query, query.flag("keys_only"), query.flag("reverse"));
     Authorizer.requireRead(caller, range.start(), range.end());
     String token = query.text("page_token");
     ReadPoint point = readPoint(query);
@@ -117,8 +119,25 @@ public final class ScanRoute {
                           }))
           .send();
     } else {
-      answer(page);
+      respond(page);
     }
+  }
+
+  /**
+   * Parses {@code prefix}, or {@code start} and {@code end}; without them the range is all keys.
+   */
+  public static ScanRange range(RawQuery query, boolean keysOnly, boolean reverse) {
+    byte[] prefix = query.bytes("prefix");
+    byte[] start = query.bytes("start");
+    byte[] end = query.bytes("end");
+    if (prefix == null) {
+      return new ScanRange(
+          start == null ? NO_BOUND : start, end == null ? NO_BOUND : end, keysOnly, reverse);
+    }
+    if (start != null || end != null) {
+      throw invalid("'prefix' excludes 'start' and 'end'");
+    }
+    return ScanRange.ofPrefix(prefix, keysOnly, reverse);
   }
 
   private Scanner scanner(Page page) {
@@ -126,48 +145,50 @@ public final class ScanRoute {
         plane.dispatcher(), page.tenantId(), page.range(), false, page.token(), page.point());
   }
 
-  private void answer(Page page) {
-    BufferBudget.Share answers = plane.answers().of(page.tenantId());
-    long room = answers.reservePart(LEAST_PAGE_BYTES, MOST_PAGE_BYTES);
-    if (room == 0) {
-      waitForRoom(page);
+  private void respond(Page page) {
+    BufferBudget.Share buffers = plane.answers().of(page.tenantId());
+    long reserved = buffers.reservePart(MIN_PAGE_BYTES, MAX_PAGE_BYTES);
+    if (reserved == 0) {
+      enqueue(page);
       return;
     }
     // Only the first page can restart after a shard move; later ones are pinned to revisions.
     boolean isFirst = page.token() == null;
     plane
         .dispatcher()
-        .retryStale(isFirst ? page.deadlineNanos() : plane.nanoTime(), () -> read(page, room))
-        .onComplete(sent -> answers.release(room))
+        .retryStale(isFirst ? page.deadlineNanos() : plane.nanoTime(), () -> read(page, reserved))
+        .onComplete(sent -> buffers.release(reserved))
         .onFailure(failure -> page.exchange().fail(isFirst ? failure : Scanner.failure(failure)));
   }
 
-  private Future<Void> read(Page page, long room) {
+  private Future<Void> read(Page page, long reserved) {
     long now = plane.nanoTime();
     Scanner scanner = scanner(page);
     return scanner
-        .next(new Scanner.Budget(page.limit(), room, now + PAGE_NANOS, page.deadlineNanos() - now))
+        .next(
+            new Scanner.Budget(
+                page.limit(), reserved, now + PAGE_NANOS, page.deadlineNanos() - now))
         .compose(chunk -> send(page, scanner, chunk));
   }
 
   /** Queues a page until buffer space frees up, usually in milliseconds. All share one timer. */
-  private void waitForRoom(Page page) {
-    if (plane.nanoTime() - page.deadlineNanos() >= 0 || waiting.size() >= MOST_WAITING) {
+  private void enqueue(Page page) {
+    if (plane.nanoTime() - page.deadlineNanos() >= 0 || queued.size() >= MAX_QUEUED) {
       throw ErrorCode.OVERLOADED.error("too many scans in progress at this gateway; retry later");
     }
-    waiting.add(page);
-    if (waiting.size() == 1) {
-      plane.dispatcher().timer().schedule(ROOM_DELAY_MS, this::lookForRoom);
+    queued.add(page);
+    if (queued.size() == 1) {
+      plane.dispatcher().timer().schedule(RETRY_DELAY_MS, this::retryQueued);
     }
   }
 
   /** Retries the queued pages in order; those that still get no buffer space are requeued. */
-  private void lookForRoom() {
-    List<Page> pages = List.copyOf(waiting);
-    waiting.clear();
+  private void retryQueued() {
+    List<Page> pages = List.copyOf(queued);
+    queued.clear();
     for (Page page : pages) {
       try {
-        answer(page);
+        respond(page);
       } catch (RuntimeException e) {
         page.exchange().fail(e);
       }

@@ -10,20 +10,21 @@ import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.routing.TenantRoute;
+import io.quorate.proto.routing.TenantRoute.GroupShards;
+import io.quorate.proto.scan.GroupCursor;
+import io.quorate.proto.scan.MergedScan;
+import io.quorate.proto.scan.ScanRange;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges a range of keys over a tenant's groups, in key order, in chunks of the caller's size.
+ * Reads a {@link MergedScan} through the dispatcher, in chunks of the caller's size.
  *
  * <p>A group may hold all of the next rows or none, but fetching a whole chunk from each would
  * multiply the reads by the number of groups. Keys are spread by a hash, so each fetch is for a
@@ -41,13 +42,11 @@ public final class Scanner {
 
   private final Dispatcher dispatcher;
   private final int tenantId;
-  private final long epoch;
   private final long routeEpoch;
   private final long fingerprint;
   private final boolean keysOnly;
   private final boolean stale;
-  private final List<GroupCursor> cursors = new ArrayList<>();
-  private final Comparator<byte[]> order;
+  private final MergedScan merge;
   private byte @Nullable [] lastKey;
   private int emptyFetches;
   // Null once the revisions are chosen.
@@ -79,15 +78,16 @@ public final class Scanner {
   Scanner(
       Dispatcher dispatcher,
       int tenantId,
-      ScanRange asked,
+      ScanRange requested,
       boolean stale,
       @Nullable PageToken token,
       @Nullable ReadPoint point) {
     // An empty range is read only for its revisions; its bounds may be inverted.
     ScanRange range =
-        asked.empty()
-            ? new ScanRange(asked.start(), asked.start(), asked.keysOnly(), asked.reverse())
-            : asked;
+        requested.empty()
+            ? new ScanRange(
+                requested.start(), requested.start(), requested.keysOnly(), requested.reverse())
+            : requested;
     if (token != null) {
       token.requireWithin(range);
     }
@@ -95,25 +95,20 @@ public final class Scanner {
     TenantRoute tenant = table.tenant(tenantId);
     this.dispatcher = dispatcher;
     this.tenantId = tenantId;
-    this.epoch = table.epoch();
     this.routeEpoch = tenant.epoch();
-    this.keysOnly = asked.keysOnly();
-    this.fingerprint = fingerprint(asked, point);
+    this.keysOnly = requested.keysOnly();
+    this.fingerprint = fingerprint(requested, point);
     this.unchosen = token == null ? point : null;
     this.stale = stale;
-    this.order = range.reverse() ? (a, b) -> Arrays.compareUnsigned(b, a) : Arrays::compareUnsigned;
     ScanRange rest = token == null ? range : range.after(token.lastKey());
     // Route by the whole range: the rest may be narrower, but the token lists all its groups.
-    for (TenantRoute.GroupShards part : tenant.groups(range.start(), range.end())) {
-      GroupCursor cursor = new GroupCursor(part, rest);
-      if (token != null) {
-        cursor.pin(pinned(token, part.group().groupId()));
+    List<GroupShards> groups = tenant.groups(range.start(), range.end());
+    this.merge = new MergedScan(tenantId, table.epoch(), groups, rest);
+    if (token != null) {
+      merge.pin(groupId -> pinned(token, groupId));
+      if (token.routeEpoch() != routeEpoch || token.revisions().size() != groups.size()) {
+        throw moved();
       }
-      cursors.add(cursor);
-    }
-    if (token != null
-        && (token.routeEpoch() != routeEpoch || token.revisions().size() != cursors.size())) {
-      throw moved();
     }
   }
 
@@ -160,28 +155,18 @@ public final class Scanner {
     if (point != null) {
       long deadlineNanos = dispatcher.timer().nanoTime() + budget.fetchTimeoutNanos();
       return point
-          .choose(
-              dispatcher,
-              tenantId,
-              cursors.stream().map(GroupCursor::group).toList(),
-              deadlineNanos)
+          .choose(dispatcher, tenantId, merge.groups(), deadlineNanos)
           .compose(
               chosen -> {
-                pin(chosen);
+                merge.pin(chosen.revisionOf());
+                asOf = chosen.asOf();
+                unchosen = null;
                 return next(budget);
               });
     }
     Run run = new Run(budget);
     run.step();
     return run.promise.future();
-  }
-
-  private void pin(ReadPoint.Chosen chosen) {
-    for (int i = 0; i < cursors.size(); i++) {
-      cursors.get(i).pin(chosen.revisions().get(i));
-    }
-    asOf = chosen.asOf();
-    unchosen = null;
   }
 
   /**
@@ -197,11 +182,7 @@ public final class Scanner {
 
   /** Group to revision; complete after the first chunk. */
   public SortedMap<String, Long> revisions() {
-    SortedMap<String, Long> revisions = new TreeMap<>();
-    for (GroupCursor cursor : cursors) {
-      revisions.put(cursor.group().groupId(), cursor.revision());
-    }
-    return revisions;
+    return merge.revisions();
   }
 
   /** Returns the token that resumes after the last returned row, which must exist. */
@@ -234,63 +215,35 @@ public final class Scanner {
     }
 
     void step() {
-      while (true) {
-        if (rows.size() >= budget.rows() || bytes >= budget.bytes()) {
-          finish();
-          return;
-        }
-        List<GroupCursor> dry = cursors.stream().filter(GroupCursor::needsFetch).toList();
-        if (!dry.isEmpty()) {
-          if (!rows.isEmpty() && dispatcher.timer().nanoTime() - budget.deadlineNanos() >= 0) {
-            finish();
-          } else {
-            fetch(dry);
-          }
-          return;
-        }
-        GroupCursor first = first();
-        if (first == null) {
-          finish();
-          return;
-        }
-        Entry row = first.take();
-        rows.add(row);
-        bytes += row.key().length + row.value().length;
+      bytes += merge.take(rows, budget.rows(), budget.bytes() - bytes);
+      List<GroupCursor> drained = merge.drained();
+      boolean isFull = rows.size() >= budget.rows() || bytes >= budget.bytes();
+      boolean isLate =
+          !rows.isEmpty() && dispatcher.timer().nanoTime() - budget.deadlineNanos() >= 0;
+      if (isFull || isLate || drained.isEmpty()) {
+        finish();
+      } else {
+        fetch(drained);
       }
-    }
-
-    private @Nullable GroupCursor first() {
-      GroupCursor first = null;
-      byte[] firstKey = new byte[0];
-      for (GroupCursor cursor : cursors) {
-        Entry head = cursor.head();
-        if (head != null && (first == null || order.compare(head.key(), firstKey) < 0)) {
-          first = cursor;
-          firstKey = head.key();
-        }
-      }
-      return first;
     }
 
     private void finish() {
       if (!rows.isEmpty()) {
         lastKey = rows.get(rows.size() - 1).key();
       }
-      promise.tryComplete(
-          new Chunk(rows, cursors.stream().anyMatch(cursor -> !cursor.exhausted())));
+      promise.tryComplete(new Chunk(rows, merge.activeGroups() > 0));
     }
 
-    private void fetch(List<GroupCursor> dry) {
-      int active = (int) cursors.stream().filter(cursor -> !cursor.exhausted()).count();
+    private void fetch(List<GroupCursor> drained) {
+      int active = merge.activeGroups();
       int wanted = budget.rows() - rows.size();
       int share = active == 1 ? wanted : Math.min(wanted, wanted / active * 5 / 4 + EXTRA_ROWS);
       long shareBytes = (budget.bytes() - bytes) / active;
       int fetchBytes = (int) Math.min(MAX_FETCH_BYTES, Math.max(MIN_FETCH_BYTES, shareBytes));
       long deadline = dispatcher.timer().nanoTime() + budget.fetchTimeoutNanos();
-      inFlight = dry.size();
-      for (GroupCursor cursor : dry) {
-        ReadOperation.Scan scan =
-            cursor.fetch(tenantId, epoch, Math.min(share, Limits.MAX_SCAN_ROWS), fetchBytes);
+      inFlight = drained.size();
+      for (GroupCursor cursor : drained) {
+        ReadOperation.Scan scan = cursor.fetch(Math.min(share, Limits.MAX_SCAN_ROWS), fetchBytes);
         dispatcher
             .scan(cursor.group(), scan, stale, deadline)
             .onComplete(result -> fetched(cursor, result), promise::tryFail);
@@ -298,22 +251,13 @@ public final class Scanner {
     }
 
     private void fetched(GroupCursor cursor, ReadResult result) {
-      if (result instanceof ReadResult.Refused refused) {
-        promise.tryFail(refused.code().error(refused.detail()));
-        return;
-      }
-      if (!(result instanceof ReadResult.Page page)) {
-        promise.tryFail(
-            new IllegalStateException("a scan was answered with a " + result.getClass()));
-        return;
-      }
       try {
-        cursor.fetched(page);
-      } catch (IllegalStateException e) {
+        cursor.fetched(result);
+      } catch (QuorateException | IllegalStateException e) {
         promise.tryFail(e);
         return;
       }
-      emptyFetches = page.entries().isEmpty() && page.more() ? emptyFetches + 1 : 0;
+      emptyFetches = cursor.stalled() ? emptyFetches + 1 : 0;
       if (emptyFetches > MAX_EMPTY_FETCHES) {
         promise.tryFail(ErrorCode.OVERLOADED.error("the scan made no progress; retry it"));
       } else if (--inFlight == 0 && !promise.future().isComplete()) {

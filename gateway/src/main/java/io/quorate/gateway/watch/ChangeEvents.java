@@ -7,6 +7,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Change;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.watch.Positions;
+import io.quorate.proto.watch.RevisionChanges;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -31,7 +32,7 @@ final class ChangeEvents {
     return JsonWriter.write(
         256 + 192 * page.transactions().size(),
         (out, json) -> {
-          for (WatchPage.Transaction transaction : page.transactions()) {
+          for (RevisionChanges transaction : page.transactions()) {
             json.writeRaw(head("change", transaction.at()));
             transaction(out, json, transaction);
             json.flush();
@@ -67,8 +68,8 @@ final class ChangeEvents {
     return "id: " + at.text() + "\nevent: " + event + "\ndata: ";
   }
 
-  private static void transaction(
-      JsonWriter out, JsonGenerator json, WatchPage.Transaction transaction) throws IOException {
+  private static void transaction(JsonWriter out, JsonGenerator json, RevisionChanges transaction)
+      throws IOException {
     json.writeStartObject();
     json.writeStringField("group", transaction.group());
     json.writeNumberField("revision", transaction.revision());

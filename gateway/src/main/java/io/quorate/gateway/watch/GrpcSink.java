@@ -3,6 +3,7 @@ package io.quorate.gateway.watch;
 import io.quorate.gateway.data.GrpcReply;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.rpc.WatchMessages;
 import io.quorate.proto.rpc.WatchResponses;
 import io.quorate.proto.watch.Positions;
 import io.quorate.v1.WatchRequest;
@@ -12,14 +13,19 @@ import io.vertx.grpc.common.GrpcMessage;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * A watch as a gRPC stream; a page for many watchers is serialized once.
- *
- * @param reply the only way by which the stream is ended
- */
-record GrpcSink(GrpcReply<WatchRequest, WatchResponse> reply, BufferBudget.Share queued)
-    implements WatchSink {
+/** A watch as a gRPC stream; a page for many watchers is serialized once. */
+final class GrpcSink implements WatchSink {
   private static final int WRITE_QUEUE_BYTES = 64 << 10;
+
+  /** The only way by which the stream is ended. */
+  private final GrpcReply<WatchRequest, WatchResponse> reply;
+
+  private final BufferBudget.Share queued;
+
+  GrpcSink(GrpcReply<WatchRequest, WatchResponse> reply, BufferBudget.Share queued) {
+    this.reply = reply;
+    this.queued = queued;
+  }
 
   @Override
   public void begin(Positions at, Runnable whenGone) {
@@ -37,21 +43,17 @@ record GrpcSink(GrpcReply<WatchRequest, WatchResponse> reply, BufferBudget.Share
 
   private static List<Buffer> messages(WatchPage page) {
     List<Buffer> messages = new ArrayList<>(1);
-    WatchResponses responses =
-        new WatchResponses(
-            page.before(), response -> messages.add(Buffer.buffer(response.toByteArray())));
-    for (WatchPage.Transaction transaction : page.transactions()) {
-      responses.add(
-          transaction.group(), transaction.revision(), transaction.changes(), transaction.at());
-    }
-    responses.end(page.after());
+    WatchResponses.pack(
+        page.before(),
+        page.transactions(),
+        page.after(),
+        response -> messages.add(Buffer.buffer(response.toByteArray())));
     return messages;
   }
 
   @Override
   public void progress(Positions at) {
-    write(
-        Buffer.buffer(WatchResponse.newBuilder().setResumeToken(at.text()).build().toByteArray()));
+    write(Buffer.buffer(WatchMessages.progress(at).toByteArray()));
   }
 
   @Override

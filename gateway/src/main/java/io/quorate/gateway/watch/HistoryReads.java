@@ -34,25 +34,25 @@ final class HistoryReads {
 
   private final Dispatcher dispatcher;
   private final long timeoutNanos;
-  private final Map<Source, NavigableMap<Long, List<Asker>>> inFlight = new HashMap<>();
+  private final Map<Source, NavigableMap<Long, List<Waiter>>> inFlight = new HashMap<>();
 
   /** Changes of the same keys in the same shards of a group. */
   private record Source(WatchedKeys keys, String groupId, IntBuffer shards, long epoch) {}
 
-  private record Asker(GroupShards share, long after, Promise<Answer> promise) {}
+  private record Waiter(GroupShards route, long after, Promise<Response> promise) {}
 
   /** A group's response, converted to pages for the watchers that requested it. */
-  static final class Answer {
+  static final class Response {
     private final long after;
     private final ReadResult result;
-    private @Nullable WatchPage made;
+    private @Nullable WatchPage cached;
 
     /**
      * Wraps a read result.
      *
      * @param after the revision after which it begins
      */
-    Answer(long after, ReadResult result) {
+    Response(long after, ReadResult result) {
       this.after = after;
       this.result = result;
     }
@@ -73,13 +73,13 @@ final class HistoryReads {
      * @param part the group's index in the watcher's positions
      */
     WatchPage page(int part, ReadResult.Changed changed, Positions own) {
-      WatchPage last = made;
+      WatchPage last = cached;
       if (last != null && last.before().equalTo(own)) {
         return last;
       }
       WatchPage page = WatchPage.of(own.with(part, after), part, changed);
       page = own.at(part) == after ? page : page.seenFrom(own);
-      made = page;
+      cached = page;
       return page;
     }
   }
@@ -90,44 +90,44 @@ final class HistoryReads {
   }
 
   /** Reads the changes after a revision; the response may start earlier. */
-  Future<Answer> read(WatchedKeys keys, GroupShards share, long after) {
+  Future<Response> read(WatchedKeys keys, GroupShards route, long after) {
     long epoch = dispatcher.routing().table().epoch();
-    Source source =
-        new Source(keys, share.group().groupId(), IntBuffer.wrap(share.shards()), epoch);
-    Asker asker = new Asker(share, after, Promise.promise());
-    join(source, asker, false);
-    return asker.promise().future();
+    Source source = new Source(keys, route.groupId(), IntBuffer.wrap(route.shards()), epoch);
+    Waiter waiter = new Waiter(route, after, Promise.promise());
+    join(source, waiter, false);
+    return waiter.promise().future();
   }
 
   /** Joins a read that is in flight, or begins one. */
-  private void join(Source source, Asker asker, boolean isExact) {
-    NavigableMap<Long, List<Asker>> reads = inFlight.getOrDefault(source, new TreeMap<>());
-    Map.Entry<Long, List<Asker>> earlier = reads.floorEntry(asker.after());
-    if (earlier == null || (isExact && earlier.getKey() != asker.after())) {
-      begin(source, asker);
+  private void join(Source source, Waiter waiter, boolean isExact) {
+    NavigableMap<Long, List<Waiter>> reads = inFlight.getOrDefault(source, new TreeMap<>());
+    Map.Entry<Long, List<Waiter>> earlier = reads.floorEntry(waiter.after());
+    if (earlier == null || (isExact && earlier.getKey() != waiter.after())) {
+      begin(source, waiter);
     } else {
-      earlier.getValue().add(asker);
+      earlier.getValue().add(waiter);
     }
   }
 
-  private void begin(Source source, Asker first) {
+  private void begin(Source source, Waiter first) {
     long after = first.after();
-    List<Asker> askers = new ArrayList<>(List.of(first));
-    inFlight.computeIfAbsent(source, none -> new TreeMap<>()).put(after, askers);
-    GroupShards share = first.share();
+    List<Waiter> waiters = new ArrayList<>(List.of(first));
+    inFlight.computeIfAbsent(source, none -> new TreeMap<>()).put(after, waiters);
+    GroupShards route = first.route();
     dispatcher
         .changes(
-            share.group(),
-            source.keys().after(after, share.shards(), source.epoch(), PAGE_BYTES, 0),
+            route.group(),
+            source.keys().after(after, route.shards(), source.epoch(), PAGE_BYTES, 0),
             dispatcher.timer().nanoTime() + timeoutNanos)
         .onComplete(
             (result, failure) -> {
-              over(source, after);
-              answer(source, askers, result == null ? null : new Answer(after, result), failure);
+              remove(source, after);
+              complete(
+                  source, waiters, result == null ? null : new Response(after, result), failure);
             });
   }
 
-  private void over(Source source, long after) {
+  private void remove(Source source, long after) {
     inFlight.computeIfPresent(
         source,
         (same, reads) -> {
@@ -137,26 +137,29 @@ final class HistoryReads {
   }
 
   /** Completes the requests in batches, like {@link WatcherBatch}, not to block the event loop. */
-  private void answer(
-      Source source, List<Asker> askers, @Nullable Answer answer, @Nullable Throwable failure) {
-    int now = Math.min(WatcherBatch.SIZE, askers.size());
-    for (Asker asker : askers.subList(0, now)) {
+  private void complete(
+      Source source,
+      List<Waiter> waiters,
+      @Nullable Response response,
+      @Nullable Throwable failure) {
+    int now = Math.min(WatcherBatch.SIZE, waiters.size());
+    for (Waiter waiter : waiters.subList(0, now)) {
       try {
-        if (answer == null) {
-          asker.promise().tryFail(failure);
-        } else if (answer.isFor(asker.after())) {
-          asker.promise().tryComplete(answer);
+        if (response == null) {
+          waiter.promise().tryFail(failure);
+        } else if (response.isFor(waiter.after())) {
+          waiter.promise().tryComplete(response);
         } else {
           // The shared read ended before this position, as another would: read from here exactly.
-          join(source, asker, true);
+          join(source, waiter, true);
         }
       } catch (RuntimeException e) {
         log.error("delivering history to a watcher failed", e);
       }
     }
-    if (now < askers.size()) {
-      List<Asker> rest = askers.subList(now, askers.size());
-      dispatcher.timer().scheduleNanos(1, () -> answer(source, rest, answer, failure));
+    if (now < waiters.size()) {
+      List<Waiter> rest = waiters.subList(now, waiters.size());
+      dispatcher.timer().scheduleNanos(1, () -> complete(source, rest, response, failure));
     }
   }
 }

@@ -19,14 +19,14 @@ record NotifyThrottle(long pauseNanos, long fetchDelayNanos) {
   private static final long MAX_NANOS = 20_000_000;
 
   /** How often a group is polled in one round over all batches. */
-  private static final int ASKED_PER_ROUND = 8;
+  private static final int POLLS_PER_ROUND = 8;
 
   static NotifyThrottle after(long tookNanos, int batches) {
     if (tookNanos * batches < CHEAP_NANOS) {
       return START;
     }
     long turn = tookNanos + tookNanos / 2;
-    long ask = Math.max(turn, turn * batches / ASKED_PER_ROUND);
-    return new NotifyThrottle(Math.min(MAX_NANOS, tookNanos / 2), Math.min(MAX_NANOS, ask));
+    long pollDelay = Math.max(turn, turn * batches / POLLS_PER_ROUND);
+    return new NotifyThrottle(Math.min(MAX_NANOS, tookNanos / 2), Math.min(MAX_NANOS, pollDelay));
   }
 }

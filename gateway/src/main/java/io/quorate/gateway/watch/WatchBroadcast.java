@@ -55,15 +55,15 @@ final class WatchBroadcast {
 
   private static final class Part {
     final int index;
-    GroupShards share;
+    GroupShards route;
     int failures;
 
     /** Not polled, since too much is pending. */
     boolean isWaiting;
 
-    Part(int index, GroupShards share) {
+    Part(int index, GroupShards route) {
       this.index = index;
-      this.share = share;
+      this.route = route;
     }
   }
 
@@ -74,7 +74,7 @@ final class WatchBroadcast {
    */
   WatchBroadcast(
       WatchedKeys keys,
-      List<GroupShards> shares,
+      List<GroupShards> groups,
       Positions at,
       Dispatcher dispatcher,
       Runnable whenUnused) {
@@ -82,8 +82,8 @@ final class WatchBroadcast {
     this.at = at;
     this.dispatcher = dispatcher;
     this.whenUnused = whenUnused;
-    for (GroupShards share : shares) {
-      parts.add(new Part(parts.size(), share));
+    for (GroupShards route : groups) {
+      parts.add(new Part(parts.size(), route));
     }
   }
 
@@ -104,7 +104,8 @@ final class WatchBroadcast {
 
   /** Adds a watcher to a batch; the watcher may be ahead of the batch's position. */
   WatcherBatch join(Watcher watcher) {
-    WatcherBatch batch = batches.stream().filter(WatcherBatch::hasRoom).findFirst().orElse(null);
+    WatcherBatch batch =
+        batches.stream().filter(WatcherBatch::hasCapacity).findFirst().orElse(null);
     if (batch == null) {
       batch = new WatcherBatch(this, at);
       batches.addLast(batch);
@@ -134,8 +135,8 @@ final class WatchBroadcast {
     int waitMs = MIN_WAIT_MS + dispatcher.timer().random(WAIT_SPREAD_MS);
     dispatcher
         .awaitChanges(
-            part.share.group(),
-            keys.after(at.at(part.index), part.share.shards(), table.epoch(), PAGE_BYTES, waitMs))
+            part.route.group(),
+            keys.after(at.at(part.index), part.route.shards(), table.epoch(), PAGE_BYTES, waitMs))
         .onComplete(result -> polled(part, result), failure -> retryLater(part));
   }
 
@@ -161,19 +162,18 @@ final class WatchBroadcast {
       endAll();
       return;
     }
-    part.share = now.get(part.index);
+    part.route = now.get(part.index);
     poll(part);
   }
 
   /** Whether its keys are in these shards of these groups. */
-  boolean isOf(List<GroupShards> shares) {
-    return parts.size() == shares.size()
-        && parts.stream().allMatch(part -> isSame(part.share, shares.get(part.index)));
+  boolean isOf(List<GroupShards> groups) {
+    return parts.size() == groups.size()
+        && parts.stream().allMatch(part -> isSame(part.route, groups.get(part.index)));
   }
 
   private static boolean isSame(GroupShards one, GroupShards other) {
-    return one.group().groupId().equals(other.group().groupId())
-        && Arrays.equals(one.shards(), other.shards());
+    return one.groupId().equals(other.groupId()) && Arrays.equals(one.shards(), other.shards());
   }
 
   private void polled(Part part, ReadResult result) {
@@ -211,7 +211,7 @@ final class WatchBroadcast {
   /** Notifies the batch that has waited longest, if there are changes for it. */
   private void notifyNext() {
     WatcherBatch batch = batches.peekFirst();
-    if (isPaused || batch == null || !batch.hasNews()) {
+    if (isPaused || batch == null || !batch.hasPending()) {
       return;
     }
     isPaused = true;
@@ -236,7 +236,7 @@ final class WatchBroadcast {
   private void pause(long tookNanos) {
     throttle = NotifyThrottle.after(tookNanos, batches.size());
     WatcherBatch next = batches.peekFirst();
-    if ((next != null && next.hasNews()) || throttle.pauseNanos() > 0) {
+    if ((next != null && next.hasPending()) || throttle.pauseNanos() > 0) {
       dispatcher.timer().scheduleNanos(Math.max(1, throttle.pauseNanos()), this::resume);
     } else {
       isPaused = false;

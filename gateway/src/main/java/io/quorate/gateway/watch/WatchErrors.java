@@ -22,6 +22,6 @@ final class WatchErrors {
     if (result instanceof ReadResult.Refused refused) {
       return refused.code().error("group " + groupId + ": " + refused.detail());
     }
-    throw new IllegalStateException("changes were answered with " + result.getClass());
+    throw new IllegalStateException("unexpected result of a read of changes: " + result.getClass());
   }
 }

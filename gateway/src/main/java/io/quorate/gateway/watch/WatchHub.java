@@ -12,6 +12,7 @@ import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.routing.TenantRoute.GroupShards;
 import io.quorate.proto.watch.Positions;
+import io.quorate.proto.watch.WatchStart;
 import io.quorate.proto.watch.WatchedKeys;
 import io.vertx.core.Future;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ public final class WatchHub {
 
   private static final long MAX_HEARTBEAT_MS = 15_000;
   private static final int TICK_MS = 1_000;
-  private static final int ROOM_RETRY_MS = 10;
+  private static final int THROTTLE_RETRY_MS = 10;
 
   private final Dispatcher dispatcher;
   private final BufferBudget budget;
@@ -46,8 +47,8 @@ public final class WatchHub {
   private final Map<WatchedKeys, WatchBroadcast> broadcasts = new HashMap<>();
   private final Set<Watcher> watchers = new LinkedHashSet<>();
   private final Map<Integer, Integer> watchersOf = new HashMap<>();
-  private final Map<Integer, List<Watcher>> withoutRoom = new LinkedHashMap<>();
-  private boolean isLooking;
+  private final Map<Integer, List<Watcher>> throttled = new LinkedHashMap<>();
+  private boolean isRetryScheduled;
   private int countedLive;
   private int countedBehind;
 
@@ -75,25 +76,13 @@ public final class WatchHub {
     dispatcher.timer().schedule(TICK_MS, this::tick);
   }
 
-  /** Where a watch begins. */
-  public sealed interface Start {
-    /** Starts after all writes that were acknowledged before the watch opened. */
-    record Now() implements Start {}
-
-    /** Resumes after the changes that were delivered with this token. */
-    record Resume(String token) implements Start {}
-
-    /** Starts at this revision, inclusive; one group must hold all the keys. */
-    record FromRevision(long revision) implements Start {}
-  }
-
   /**
    * Opens a watch; the sink is started only once the watch is known to be able to start.
    *
    * @param access called periodically; throws when the client may not read these keys any more
    * @return fails with a QuorateException, and then the sink was not touched
    */
-  public Future<Void> open(WatchedKeys keys, Start start, Runnable access, WatchSink sink) {
+  public Future<Void> open(WatchedKeys keys, WatchStart start, Runnable access, WatchSink sink) {
     if (watchers.size() >= MAX_WATCHES
         || watchersOf.getOrDefault(keys.tenantId(), 0) >= MAX_TENANT_WATCHES) {
       return Future.failedFuture(
@@ -105,56 +94,49 @@ public final class WatchHub {
         dispatcher.timer().nanoTime() + timeoutNanos, () -> attempt(opening));
   }
 
-  private record Opening(WatchedKeys keys, Start start, Runnable access, WatchSink sink) {
-    Positions from(List<GroupShards> shares) {
-      List<String> groups = shares.stream().map(share -> share.group().groupId()).toList();
-      if (start instanceof Start.Resume resume) {
-        return Positions.resume(resume.token(), groups);
-      } else if (start instanceof Start.FromRevision from) {
-        return Positions.before(from.revision(), groups);
-      }
-      return Positions.of(groups, new long[groups.size()]);
-    }
-  }
+  private record Opening(WatchedKeys keys, WatchStart start, Runnable access, WatchSink sink) {}
 
   /** Reads from each group, and starts the watch when all have responded. */
   private Future<Void> attempt(Opening opening) {
     RoutingTable table = dispatcher.routing().table();
-    List<GroupShards> shares = opening.keys().parts(table);
-    Positions from = opening.from(shares);
-    List<Future<HistoryReads.Answer>> reads = new ArrayList<>();
-    for (int part = 0; part < shares.size(); part++) {
-      reads.add(read(opening, shares.get(part), from.at(part), table.epoch()));
+    List<GroupShards> groups = opening.keys().parts(table);
+    Positions from = opening.start().positions(groups);
+    List<Future<HistoryReads.Response>> reads = new ArrayList<>();
+    for (int part = 0; part < groups.size(); part++) {
+      reads.add(read(opening, groups.get(part), from.at(part), table.epoch()));
     }
     return Future.all(reads)
-        .compose(all -> begin(opening, shares, from, reads.stream().map(Future::result).toList()));
+        .compose(all -> begin(opening, groups, from, reads.stream().map(Future::result).toList()));
   }
 
-  private Future<HistoryReads.Answer> read(
-      Opening opening, GroupShards share, long after, long epoch) {
-    return opening.start() instanceof Start.Now
+  private Future<HistoryReads.Response> read(
+      Opening opening, GroupShards route, long after, long epoch) {
+    return opening.start() instanceof WatchStart.Now
         ? dispatcher
             .changes(
-                share.group(),
-                opening.keys().fromNow(share.shards(), epoch),
+                route.group(),
+                opening.keys().fromNow(route.shards(), epoch),
                 dispatcher.timer().nanoTime() + timeoutNanos)
             .map(WatchHub::present)
-        : history.read(opening.keys(), share, after);
+        : history.read(opening.keys(), route, after);
   }
 
   private Future<Void> begin(
-      Opening opening, List<GroupShards> shares, Positions from, List<HistoryReads.Answer> first) {
+      Opening opening,
+      List<GroupShards> groups,
+      Positions from,
+      List<HistoryReads.Response> first) {
     Positions at = from;
     for (int part = 0; part < first.size(); part++) {
       ReadResult result = first.get(part).result();
       if (!(result instanceof ReadResult.Changed changed)) {
-        return Future.failedFuture(WatchErrors.of(shares.get(part).group().groupId(), result));
+        return Future.failedFuture(WatchErrors.of(groups.get(part).groupId(), result));
       }
-      at = opening.start() instanceof Start.Now ? at.with(part, changed.upTo()) : at;
+      at = opening.start() instanceof WatchStart.Now ? at.with(part, changed.upTo()) : at;
     }
     WatchedKeys keys = opening.keys();
     Watcher watcher =
-        new Watcher(this, keys, shares, at, opening.access(), opening.sink(), dispatcher);
+        new Watcher(this, keys, groups, at, opening.access(), opening.sink(), dispatcher);
     watchers.add(watcher);
     watchersOf.merge(keys.tenantId(), 1, Integer::sum);
     watcher.start(first);
@@ -162,8 +144,8 @@ public final class WatchHub {
   }
 
   /** Wraps the first read of a watch that starts now, without history. */
-  private static HistoryReads.Answer present(ReadResult result) {
-    return new HistoryReads.Answer(
+  private static HistoryReads.Response present(ReadResult result) {
+    return new HistoryReads.Response(
         result instanceof ReadResult.Changed changed ? changed.upTo() : 0, result);
   }
 
@@ -177,47 +159,47 @@ public final class WatchHub {
   }
 
   /** Whether a tenant's clients may be sent more. */
-  boolean hasRoom(int tenantId) {
+  boolean maySend(int tenantId) {
     return budget.of(tenantId).hasRoom(0) && mayReceive.test(tenantId);
   }
 
   /** Resumes a watcher once its tenant has buffer space and is within its rate limit. */
-  void whenRoom(Watcher watcher) {
-    withoutRoom.computeIfAbsent(watcher.keys().tenantId(), none -> new ArrayList<>()).add(watcher);
-    lookSoon();
+  void whenUnthrottled(Watcher watcher) {
+    throttled.computeIfAbsent(watcher.keys().tenantId(), none -> new ArrayList<>()).add(watcher);
+    scheduleRetry();
   }
 
-  private void lookSoon() {
-    if (!isLooking) {
-      isLooking = true;
-      dispatcher.timer().schedule(ROOM_RETRY_MS, this::lookForRoom);
+  private void scheduleRetry() {
+    if (!isRetryScheduled) {
+      isRetryScheduled = true;
+      dispatcher.timer().schedule(THROTTLE_RETRY_MS, this::retryThrottled);
     }
   }
 
-  private void lookForRoom() {
-    isLooking = false;
-    for (int tenantId : List.copyOf(withoutRoom.keySet())) {
-      if (hasRoom(tenantId)) {
+  private void retryThrottled() {
+    isRetryScheduled = false;
+    for (int tenantId : List.copyOf(throttled.keySet())) {
+      if (maySend(tenantId)) {
         // Watchers that are throttled again are requeued.
-        requireNonNull(withoutRoom.remove(tenantId)).forEach(Watcher::goOn);
+        requireNonNull(throttled.remove(tenantId)).forEach(Watcher::resume);
       }
     }
-    if (!withoutRoom.isEmpty()) {
-      lookSoon();
+    if (!throttled.isEmpty()) {
+      scheduleRetry();
     }
   }
 
   /** Position of the broadcast for a watcher's keys; null without one over the same groups. */
   @Nullable Positions liveAt(Watcher watcher) {
     WatchBroadcast broadcast = broadcasts.get(watcher.keys());
-    return broadcast == null || !broadcast.isOf(watcher.shares()) ? null : broadcast.at();
+    return broadcast == null || !broadcast.isOf(watcher.groups()) ? null : broadcast.at();
   }
 
   /** Adds a watcher that has caught up to the broadcast of its keys, creating it if necessary. */
   WatcherBatch join(Watcher watcher) {
     WatchedKeys keys = watcher.keys();
     WatchBroadcast present = broadcasts.get(keys);
-    if (present != null && present.isOf(watcher.shares())) {
+    if (present != null && present.isOf(watcher.groups())) {
       return present.join(watcher);
     }
     if (present != null) {
@@ -226,7 +208,7 @@ public final class WatchHub {
     }
     WatchBroadcast fresh =
         new WatchBroadcast(
-            keys, watcher.shares(), watcher.position(), dispatcher, () -> broadcasts.remove(keys));
+            keys, watcher.groups(), watcher.position(), dispatcher, () -> broadcasts.remove(keys));
     broadcasts.put(keys, fresh);
     dispatcher.timer().soon(fresh::start);
     return fresh.join(watcher);

@@ -1,8 +1,8 @@
 package io.quorate.gateway.watch;
 
-import io.quorate.proto.op.Change;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.watch.Positions;
+import io.quorate.proto.watch.RevisionChanges;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,26 +17,14 @@ import org.jspecify.annotations.Nullable;
 public final class WatchPage {
   private final Positions before;
   private final Positions after;
-  private final List<Transaction> transactions;
+  private final List<RevisionChanges> transactions;
   private final SharedBuffer events = new SharedBuffer();
   private @Nullable List<Buffer> messages;
 
   /** Cache of the last suffix requested, since many watchers may be at the same position. */
   private @Nullable WatchPage rest;
 
-  /**
-   * All changes of one revision.
-   *
-   * @param part the index of its group in the positions
-   * @param at the position of a watcher that has received it
-   */
-  public record Transaction(int part, long revision, Positions at, List<Change> changes) {
-    public String group() {
-      return at.group(part);
-    }
-  }
-
-  private WatchPage(Positions before, Positions after, List<Transaction> transactions) {
+  private WatchPage(Positions before, Positions after, List<RevisionChanges> transactions) {
     this.before = before;
     this.after = after;
     this.transactions = transactions;
@@ -48,17 +36,7 @@ public final class WatchPage {
    * @param part the group's index in the positions
    */
   static WatchPage of(Positions before, int part, ReadResult.Changed changed) {
-    List<Transaction> transactions = new ArrayList<>();
-    List<Change> changes = changed.changes();
-    int from = 0;
-    for (int to = 1; to <= changes.size(); to++) {
-      long revision = changes.get(from).revision();
-      if (to == changes.size() || changes.get(to).revision() != revision) {
-        Positions at = before.with(part, to == changes.size() ? changed.upTo() : revision);
-        transactions.add(new Transaction(part, revision, at, changes.subList(from, to)));
-        from = to;
-      }
-    }
+    List<RevisionChanges> transactions = RevisionChanges.split(before, part, changed);
     return new WatchPage(before, before.with(part, changed.upTo()), transactions);
   }
 
@@ -67,29 +45,29 @@ public final class WatchPage {
     if (pages.size() == 1) {
       return pages.get(0);
     }
-    List<Transaction> transactions = new ArrayList<>();
+    List<RevisionChanges> transactions = new ArrayList<>();
     pages.forEach(page -> transactions.addAll(page.transactions));
     return new WatchPage(pages.get(0).before, pages.get(pages.size() - 1).after, transactions);
   }
 
   /** Returns the part of this page that a watcher at another position has not received. */
   WatchPage seenFrom(Positions own) {
-    WatchPage made = rest;
-    if (made == null || !made.before.equalTo(own)) {
-      made = after(own);
-      rest = made;
+    WatchPage cached = rest;
+    if (cached == null || !cached.before.equalTo(own)) {
+      cached = after(own);
+      rest = cached;
     }
-    return made;
+    return cached;
   }
 
   private WatchPage after(Positions own) {
-    List<Transaction> missing = new ArrayList<>();
+    List<RevisionChanges> missing = new ArrayList<>();
     Positions at = own;
-    for (Transaction transaction : transactions) {
+    for (RevisionChanges transaction : transactions) {
       int part = transaction.part();
       if (transaction.revision() > own.at(part)) {
         at = at.with(part, Math.max(at.at(part), transaction.at().at(part)));
-        missing.add(new Transaction(part, transaction.revision(), at, transaction.changes()));
+        missing.add(new RevisionChanges(part, transaction.revision(), at, transaction.changes()));
       }
     }
     return new WatchPage(own, own.farthest(after), missing);
@@ -107,7 +85,7 @@ public final class WatchPage {
     return after;
   }
 
-  public List<Transaction> transactions() {
+  public List<RevisionChanges> transactions() {
     return transactions;
   }
 
@@ -118,11 +96,11 @@ public final class WatchPage {
 
   /** Returns the page as gRPC messages, encoded once. On the heap, since framing copies them. */
   List<Buffer> messages(Function<WatchPage, List<Buffer>> encoder) {
-    List<Buffer> made = messages;
-    if (made == null) {
-      made = encoder.apply(this);
-      messages = made;
+    List<Buffer> cached = messages;
+    if (cached == null) {
+      cached = encoder.apply(this);
+      messages = cached;
     }
-    return made;
+    return cached;
   }
 }

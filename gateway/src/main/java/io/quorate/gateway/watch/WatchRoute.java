@@ -5,22 +5,32 @@ import static io.quorate.proto.error.QuorateException.invalid;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.RawQuery;
-import io.quorate.gateway.scan.ScanRange;
+import io.quorate.gateway.scan.ScanRoute;
 import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.Keys;
+import io.quorate.proto.scan.ScanRange;
+import io.quorate.proto.watch.WatchStart;
 import io.quorate.proto.watch.WatchedKeys;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Set;
 
 /** {@code GET /v1/watch}: changes as server-sent events. */
-public record WatchRoute(DataPlane plane, WatchHub hub) {
+public final class WatchRoute {
   private static final String LAST_EVENT_ID = "Last-Event-ID";
   private static final Set<String> PARAMETERS =
       Set.of("key", "prefix", "start", "end", "after", "start_revision", "previous", "filter");
+
+  private final DataPlane plane;
+  private final WatchHub hub;
+
+  public WatchRoute(DataPlane plane, WatchHub hub) {
+    this.plane = plane;
+    this.hub = hub;
+  }
 
   /**
    * Handles GET and HEAD.
@@ -43,7 +53,7 @@ public record WatchRoute(DataPlane plane, WatchHub hub) {
 
   private static WatchedKeys keys(int tenantId, RawQuery query) {
     byte[] key = query.bytes("key");
-    ScanRange range = ScanRange.of(query, false, false);
+    ScanRange range = ScanRoute.range(query, false, false);
     if (key == null) {
       return new WatchedKeys(tenantId, range.start(), range.end(), filter(query));
     }
@@ -67,7 +77,7 @@ public record WatchRoute(DataPlane plane, WatchHub hub) {
   }
 
   /** Last-Event-ID overrides the query: a reconnecting browser sends it with the original URL. */
-  private static WatchHub.Start start(HttpServerRequest request, RawQuery query) {
+  private static WatchStart start(HttpServerRequest request, RawQuery query) {
     String last = request.getHeader(LAST_EVENT_ID);
     String after = query.text("after");
     long revision = query.number("start_revision", 1, Long.MAX_VALUE, 0);
@@ -75,11 +85,11 @@ public record WatchRoute(DataPlane plane, WatchHub hub) {
       throw invalid("'after' excludes 'start_revision'");
     }
     if (last != null && !last.isEmpty()) {
-      return new WatchHub.Start.Resume(last);
+      return new WatchStart.Resume(last);
     }
     if (after != null) {
-      return new WatchHub.Start.Resume(after);
+      return new WatchStart.Resume(after);
     }
-    return revision > 0 ? new WatchHub.Start.FromRevision(revision) : new WatchHub.Start.Now();
+    return revision > 0 ? new WatchStart.FromRevision(revision) : new WatchStart.Now();
   }
 }

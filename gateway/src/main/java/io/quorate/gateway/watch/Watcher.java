@@ -38,7 +38,7 @@ final class Watcher {
 
   private final WatchHub hub;
   private final WatchedKeys keys;
-  private final List<GroupShards> shares;
+  private final List<GroupShards> groups;
   private final Runnable access;
   private final WatchSink sink;
   private final Dispatcher dispatcher;
@@ -61,19 +61,19 @@ final class Watcher {
   Watcher(
       WatchHub hub,
       WatchedKeys keys,
-      List<GroupShards> shares,
+      List<GroupShards> groups,
       Positions from,
       Runnable access,
       WatchSink sink,
       Dispatcher dispatcher) {
     this.hub = hub;
     this.keys = keys;
-    this.shares = shares;
+    this.groups = groups;
     this.own = from;
     this.access = access;
     this.sink = sink;
     this.dispatcher = dispatcher;
-    this.caughtUp = new boolean[shares.size()];
+    this.caughtUp = new boolean[groups.size()];
     this.sentNanos = dispatcher.timer().nanoTime();
     this.checkedNanos = sentNanos;
   }
@@ -82,8 +82,8 @@ final class Watcher {
     return keys;
   }
 
-  List<GroupShards> shares() {
-    return shares;
+  List<GroupShards> groups() {
+    return groups;
   }
 
   /** Whether it is open and not part of a broadcast. */
@@ -105,11 +105,11 @@ final class Watcher {
   }
 
   /** Starts the watch with the history that was read when it was opened. */
-  void start(List<HistoryReads.Answer> first) {
+  void start(List<HistoryReads.Response> first) {
     guard(() -> begin(first));
   }
 
-  private void begin(List<HistoryReads.Answer> first) {
+  private void begin(List<HistoryReads.Response> first) {
     sink.begin(position(), this::gone);
     for (int part = 0; part < first.size() && !ended; part++) {
       deliver(part, first.get(part));
@@ -118,17 +118,17 @@ final class Watcher {
   }
 
   /** Sends changes unless backpressure applies; in that case they are read again later. */
-  private void deliver(int part, HistoryReads.Answer answer) {
-    if (!(answer.result() instanceof ReadResult.Changed changed)) {
-      end(WatchErrors.of(shares.get(part).group().groupId(), answer.result()));
+  private void deliver(int part, HistoryReads.Response response) {
+    if (!(response.result() instanceof ReadResult.Changed changed)) {
+      end(WatchErrors.of(groups.get(part).groupId(), response.result()));
       return;
     }
-    if (sink.isFull() || !hub.hasRoom(keys.tenantId())) {
+    if (sink.isFull() || !hub.maySend(keys.tenantId())) {
       // Other watchers that shared this read may have used up the buffer budget.
       return;
     }
     caughtUp[part] = !isFull(changed);
-    WatchPage page = answer.page(part, changed, position());
+    WatchPage page = response.page(part, changed, position());
     if (!page.isEmpty()) {
       send(page);
     }
@@ -155,7 +155,7 @@ final class Watcher {
     if (ended) {
       return;
     }
-    if (sink.isFull() || !hub.hasRoom(keys.tenantId())) {
+    if (sink.isFull() || !hub.maySend(keys.tenantId())) {
       fallBehind(page.before());
       return;
     }
@@ -193,12 +193,12 @@ final class Watcher {
     }
     if (sink.isFull()) {
       waiting = true;
-      sink.whenDrained(this::goOn);
+      sink.whenDrained(this::resume);
       return;
     }
-    if (!hub.hasRoom(keys.tenantId())) {
+    if (!hub.maySend(keys.tenantId())) {
       waiting = true;
-      hub.whenRoom(this);
+      hub.whenUnthrottled(this);
       return;
     }
     int part = nextPart();
@@ -212,7 +212,7 @@ final class Watcher {
   }
 
   /** Resumes catching up after backpressure, a backoff or a read. */
-  void goOn() {
+  void resume() {
     waiting = false;
     guard(this::catchUp);
   }
@@ -232,29 +232,29 @@ final class Watcher {
   private void read(int part) {
     waiting = true;
     hub.history()
-        .read(keys, shares.get(part), position().at(part))
-        .onComplete(answer -> guard(() -> answered(part, answer)), failure -> retryLater());
+        .read(keys, groups.get(part), position().at(part))
+        .onComplete(response -> guard(() -> received(part, response)), failure -> retryLater());
   }
 
   private void retryLater() {
-    dispatcher.timer().schedule(dispatcher.timer().backoffMs(failures++), this::goOn);
+    dispatcher.timer().schedule(dispatcher.timer().backoffMs(failures++), this::resume);
   }
 
-  private void answered(int part, HistoryReads.Answer answer) {
+  private void received(int part, HistoryReads.Response response) {
     if (ended) {
       return;
     }
     failures = 0;
-    deliver(part, answer);
-    goOn();
+    deliver(part, response);
+    resume();
   }
 
   /** Called periodically: rechecks authorization, sends heartbeats and detects a stalled client. */
   void tick(long nowNanos) {
-    guard(() -> look(nowNanos));
+    guard(() -> check(nowNanos));
   }
 
-  private void look(long nowNanos) {
+  private void check(long nowNanos) {
     if (ended) {
       hub.remove(this);
       return;

@@ -41,7 +41,7 @@ final class WatcherBatch {
     return pendingBytes;
   }
 
-  boolean hasNews() {
+  boolean hasPending() {
     return !pending.isEmpty();
   }
 
@@ -51,7 +51,7 @@ final class WatcherBatch {
     pendingBytes += bytes;
   }
 
-  boolean hasRoom() {
+  boolean hasCapacity() {
     return watchers.size() < SIZE;
   }
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.gateway.data.RequestKey;
 import io.quorate.gateway.kv.BatchExecution;
-import io.quorate.gateway.kv.BatchOperation;
 import io.quorate.gateway.lease.LeaseOperations;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.routing.CurrentRouting;
@@ -18,6 +17,8 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.Reply;
+import io.quorate.proto.kv.KeyOperation;
+import io.quorate.proto.lease.LeaseGrant;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Operation;
@@ -282,7 +283,7 @@ final class DispatcherTest {
     RequestKey key = new RequestKey(99, null);
     assertThat(
             List.of(
-                leases.grant(key, 5_000, 0, null, deadline),
+                leases.grant(key, new LeaseGrant(5_000, 0, null), deadline),
                 leases.keepAlive(99, 1, deadline),
                 leases.revoke(key, 1, deadline),
                 leases.info(99, 1, 0, deadline)))
@@ -320,12 +321,9 @@ final class DispatcherTest {
     for (int timeoutMs = 300; timeoutMs < 400; timeoutMs += 9) {
       long deadline = loop.nanoTime() + timeoutMs * 1_000_000L;
       Future<Outcome> write =
-          dispatcher.put(
+          dispatcher.write(
               WriteOrigin.of(2),
-              Condition.ALWAYS,
-              bytes("a"),
-              bytes("v"),
-              Lifetime.FOREVER,
+              new KeyOperation.Put(bytes("a"), bytes("v"), Condition.ALWAYS, Lifetime.FOREVER),
               deadline);
       while (loop.nanoTime() < deadline + 50_000_000) {
         loop.advance(1);
@@ -421,8 +419,8 @@ final class DispatcherTest {
     assertThat(batch.result()).allMatch(Outcome.Written.class::isInstance);
   }
 
-  private static BatchOperation write(String key, int valueBytes) {
-    return new BatchOperation.Put(
+  private static KeyOperation write(String key, int valueBytes) {
+    return new KeyOperation.Put(
         bytes(key), new byte[valueBytes], Condition.ALWAYS, Lifetime.FOREVER);
   }
 
@@ -458,12 +456,10 @@ final class DispatcherTest {
     List<Future<Outcome>> uploads = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
       uploads.add(
-          dispatcher.put(
+          dispatcher.write(
               WriteOrigin.of(2),
-              Condition.ALWAYS,
-              bytes("large" + i),
-              new byte[1 << 20],
-              Lifetime.FOREVER,
+              new KeyOperation.Put(
+                  bytes("large" + i), new byte[1 << 20], Condition.ALWAYS, Lifetime.FOREVER),
               loop.nanoTime() + 100 * SECOND_NANOS));
     }
     loop.advance(59_000);
@@ -502,21 +498,15 @@ final class DispatcherTest {
     Dispatcher wide = dispatcher(new BatchLimits(8_000, 64 << 20, 8_000, 64 << 20));
     long deadline = loop.nanoTime() + SECOND_NANOS;
     for (int i = 0; i < 5_000; i++) {
-      wide.put(
+      wide.write(
           WriteOrigin.of(2),
-          Condition.ALWAYS,
-          bytes("a" + i),
-          new byte[0],
-          Lifetime.FOREVER,
+          new KeyOperation.Put(bytes("a" + i), new byte[0], Condition.ALWAYS, Lifetime.FOREVER),
           deadline);
     }
     for (int i = 0; i < 3; i++) {
-      wide.put(
+      wide.write(
           WriteOrigin.of(3),
-          Condition.ALWAYS,
-          bytes("b" + i),
-          new byte[0],
-          Lifetime.FOREVER,
+          new KeyOperation.Put(bytes("b" + i), new byte[0], Condition.ALWAYS, Lifetime.FOREVER),
           deadline);
     }
     loop.run();
@@ -562,7 +552,7 @@ final class DispatcherTest {
 
   @Test
   void aBatchReadsNoMoreValuesThanItsAnswerHolds() {
-    List<BatchOperation> gets = Collections.nCopies(100, new BatchOperation.Get(bytes("a")));
+    List<KeyOperation> gets = Collections.nCopies(100, new KeyOperation.Get(bytes("a")));
     Dispatcher wide = dispatcher(BatchLimits.DEFAULTS);
     Future<List<Object>> batch =
         BatchExecution.run(wide, new RequestKey(2, null), gets, loop.nanoTime() + SECOND_NANOS);
@@ -624,12 +614,9 @@ final class DispatcherTest {
         if (random.nextInt(3) > 0) {
           String key = "k" + futures.size();
           futures.add(
-              dispatcher.put(
+              dispatcher.write(
                   WriteOrigin.of(2),
-                  Condition.ALWAYS,
-                  bytes(key),
-                  new byte[0],
-                  Lifetime.FOREVER,
+                  new KeyOperation.Put(bytes(key), new byte[0], Condition.ALWAYS, Lifetime.FOREVER),
                   loop.nanoTime() + random.nextInt(1, 400) * 1_000_000L));
         }
         if (random.nextBoolean()) {
@@ -689,32 +676,23 @@ final class DispatcherTest {
   }
 
   private Future<Outcome> putOnce(String key) {
-    return dispatcher.put(
+    return dispatcher.write(
         new WriteOrigin(2, RequestId.of(2, key, 0)),
-        Condition.ALWAYS,
-        bytes(key),
-        new byte[] {1},
-        Lifetime.FOREVER,
+        new KeyOperation.Put(bytes(key), new byte[] {1}, Condition.ALWAYS, Lifetime.FOREVER),
         loop.nanoTime() + SECOND_NANOS);
   }
 
   private Future<Outcome> put(int tenantId, String key) {
-    return dispatcher.put(
+    return dispatcher.write(
         WriteOrigin.of(tenantId),
-        Condition.ALWAYS,
-        bytes(key),
-        new byte[] {1},
-        Lifetime.FOREVER,
+        new KeyOperation.Put(bytes(key), new byte[] {1}, Condition.ALWAYS, Lifetime.FOREVER),
         loop.nanoTime() + SECOND_NANOS);
   }
 
   private Future<Outcome> put(Dispatcher to, String key, int valueBytes) {
-    return to.put(
+    return to.write(
         WriteOrigin.of(2),
-        Condition.ALWAYS,
-        bytes(key),
-        new byte[valueBytes],
-        Lifetime.FOREVER,
+        new KeyOperation.Put(bytes(key), new byte[valueBytes], Condition.ALWAYS, Lifetime.FOREVER),
         loop.nanoTime() + SECOND_NANOS);
   }
 

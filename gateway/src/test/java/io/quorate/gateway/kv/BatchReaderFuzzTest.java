@@ -7,6 +7,7 @@ import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.quorate.client.admin.Schema;
 import io.quorate.gateway.http.RequestReader;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Condition;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
@@ -25,7 +26,7 @@ class BatchReaderFuzzTest {
   @FuzzTest
   void whatIsAcceptedIsWhatTheBodySays(byte[] body) {
     small(body);
-    List<BatchOperation> operations;
+    List<KeyOperation> operations;
     try {
       operations = BatchReader.read(body);
     } catch (QuorateException refused) {
@@ -39,17 +40,17 @@ class BatchReaderFuzzTest {
     for (int i = 0; i < operations.size(); i++) {
       assertSays(listed.getJsonObject(i), operations.get(i));
     }
-    List<BatchOperation> again = BatchReader.read(json.toBuffer().getBytes());
+    List<KeyOperation> again = BatchReader.read(json.toBuffer().getBytes());
     assertThat(again).usingRecursiveComparison().isEqualTo(operations);
   }
 
-  private static void assertSays(JsonObject json, BatchOperation operation) {
+  private static void assertSays(JsonObject json, KeyOperation operation) {
     assertThat(json.size()).isOne();
-    if (operation instanceof BatchOperation.Put put) {
+    if (operation instanceof KeyOperation.Put put) {
       JsonObject fields = json.getJsonObject("put");
       assertThat(put.value()).isEqualTo(bytes(fields.getValue("value")));
       assertCondition(fields, put.key(), put.condition());
-    } else if (operation instanceof BatchOperation.Delete delete) {
+    } else if (operation instanceof KeyOperation.Delete delete) {
       assertCondition(json.getJsonObject("delete"), delete.key(), delete.condition());
     } else {
       assertCondition(json.getJsonObject("get"), operation.key(), Condition.ALWAYS);

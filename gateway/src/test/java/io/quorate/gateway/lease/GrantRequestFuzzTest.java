@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.lease.LeaseGrant;
 import io.quorate.proto.op.Limits;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.Json;
@@ -24,7 +25,7 @@ class GrantRequestFuzzTest {
 
   @FuzzTest
   void whatIsAcceptedIsWhatTheBodySays(byte[] body) {
-    GrantRequest request;
+    LeaseGrant request;
     try {
       request = GrantRequest.read(body);
     } catch (QuorateException refused) {

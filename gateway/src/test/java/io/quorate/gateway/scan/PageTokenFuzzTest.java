@@ -9,6 +9,7 @@ import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.XxHash64;
+import io.quorate.proto.scan.ScanRange;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Map;

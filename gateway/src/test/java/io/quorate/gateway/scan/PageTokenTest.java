@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.scan.ScanRange;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;

@@ -34,6 +34,7 @@ import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.proto.scan.ScanRange;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;

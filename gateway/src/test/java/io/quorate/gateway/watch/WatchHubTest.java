@@ -33,6 +33,7 @@ import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.routing.TenantRoute.GroupShards;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.watch.Positions;
+import io.quorate.proto.watch.WatchStart;
 import io.quorate.proto.watch.WatchedKeys;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -241,7 +242,7 @@ final class WatchHubTest {
 
   private Sink watch() {
     Sink sink = new Sink();
-    Future<Void> opened = hub.open(ALL, new WatchHub.Start.Now(), () -> {}, sink);
+    Future<Void> opened = hub.open(ALL, new WatchStart.Now(), () -> {}, sink);
     loop.advance(1_100);
     assertThat(opened.succeeded()).isTrue();
     assertThat(sink.began).isNotNull();
@@ -294,7 +295,7 @@ final class WatchHubTest {
     for (long revision : revisions) {
       Sink sink = new Sink();
       sinks.add(sink);
-      var unused = hub.open(ALL, new WatchHub.Start.Resume("g1:" + revision), () -> {}, sink);
+      var unused = hub.open(ALL, new WatchStart.Resume("g1:" + revision), () -> {}, sink);
     }
     loop.run();
     return sinks;
@@ -503,7 +504,7 @@ final class WatchHubTest {
     answer("g1", 6);
     answer("g2", 7);
     List<Sink> later = List.of(new Sink(), new Sink());
-    later.forEach(sink -> hub.open(ALL, new WatchHub.Start.Now(), () -> {}, sink));
+    later.forEach(sink -> hub.open(ALL, new WatchStart.Now(), () -> {}, sink));
     loop.run();
     answer("g3", 8);
     assertThat(first.told).as("it rests").containsExactly(6L);
@@ -543,7 +544,7 @@ final class WatchHubTest {
     answer("g1", 6);
     answer("g2", 7);
     Sink second = new Sink();
-    Future<Void> opened = hub.open(ALL, new WatchHub.Start.Now(), () -> {}, second);
+    Future<Void> opened = hub.open(ALL, new WatchStart.Now(), () -> {}, second);
     loop.run();
     assertThat(opened.succeeded()).isTrue();
     assertThat(first.told).as("it rests").containsExactly(6L);

@@ -13,13 +13,6 @@ public record KeyRange(byte[] start, byte[] end) {
     return new KeyRange(prefix, KeyPrefix.end(prefix));
   }
 
-  /** The rest of the range after a scan has reached the key. */
-  public KeyRange after(byte[] key, boolean reverse) {
-    return reverse
-        ? new KeyRange(start, key)
-        : new KeyRange(Arrays.copyOf(key, key.length + 1), end);
-  }
-
   public boolean isEmpty() {
     return end.length > 0 && Arrays.compareUnsigned(start, end) >= 0;
   }

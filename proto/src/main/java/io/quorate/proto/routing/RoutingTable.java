@@ -72,7 +72,7 @@ public final class RoutingTable {
     }
     shards.forEach(
         (tenantId, groupOfShard) -> {
-          if (groupOfShard.length > 0 && !table.suspended.contains(tenantId)) {
+          if (groupOfShard.length > 0) {
             long tenantEpoch = epochs.getOrDefault(tenantId, 0L);
             table.tenants.put(tenantId, new TenantRoute(tenantId, tenantEpoch, groupOfShard));
           }
@@ -97,13 +97,18 @@ public final class RoutingTable {
    *     not have (yet)
    */
   public TenantRoute tenant(int tenantId) {
-    TenantRoute tenant = tenants.get(tenantId);
+    requireServed(tenantId);
+    TenantRoute tenant = find(tenantId);
     if (tenant == null) {
-      requireServed(tenantId);
       throw ErrorCode.UNAVAILABLE.error(
           "the routing table has no entry for this tenant; retry in a few seconds");
     }
     return tenant;
+  }
+
+  /** Returns a tenant's routes even if it is suspended; null if it is unknown or has no shards. */
+  public @Nullable TenantRoute find(int tenantId) {
+    return tenants.get(tenantId);
   }
 
   /**

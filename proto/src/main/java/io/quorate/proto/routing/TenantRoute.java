@@ -21,7 +21,11 @@ public final class TenantRoute {
    *
    * @param shards ascending
    */
-  public record GroupShards(GroupRoute group, int[] shards) {}
+  public record GroupShards(GroupRoute group, int[] shards) {
+    public String groupId() {
+      return group.groupId();
+    }
+  }
 
   /**
    * Creates the route and takes ownership of the array.
@@ -43,6 +47,10 @@ public final class TenantRoute {
   /** The routing epoch, which changes exactly when one of this tenant's shards changes groups. */
   public long epoch() {
     return epoch;
+  }
+
+  public int shardOf(byte[] key) {
+    return Shards.shardOf(key, groupOfShard.length);
   }
 
   public GroupRoute groupOf(int shard) {
@@ -96,7 +104,7 @@ public final class TenantRoute {
     }
     return shardsOf.entrySet().stream()
         .map(entry -> new GroupShards(entry.getKey(), entry.getValue()))
-        .sorted((a, b) -> a.group().groupId().compareTo(b.group().groupId()))
+        .sorted((a, b) -> a.groupId().compareTo(b.groupId()))
         .toList();
   }
 }

@@ -2,28 +2,71 @@ package io.quorate.proto.rpc;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Refusals;
+import io.quorate.v1.BatchOperation;
+import io.quorate.v1.BatchRequest;
 import io.quorate.v1.BatchResponse;
 import io.quorate.v1.BatchResult;
+import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.DeleteResponse;
 import io.quorate.v1.GetResponse;
+import io.quorate.v1.PutRequest;
 import io.quorate.v1.PutResponse;
 import java.util.List;
 
-/** Converts conditions and results of key operations from and to the messages of kv.proto. */
+/** Converts key operations and their results from and to the messages of kv.proto. */
 public final class KeyMessages {
   private KeyMessages() {}
+
+  /** Returns the operations of a batch; throws if there are too many. */
+  public static List<BatchOperation> operations(BatchRequest request) {
+    if (request.getOperationsCount() > Limits.MAX_BATCH_OPERATIONS) {
+      throw QuorateException.invalid(
+          "a batch has at most " + Limits.MAX_BATCH_OPERATIONS + " operations");
+    }
+    return request.getOperationsList();
+  }
+
+  /** Validates an operation of a batch. The options of a get are left to the caller. */
+  public static KeyOperation operation(BatchOperation message) {
+    if (!message.getPut().getRequestId().isEmpty()
+        || !message.getDelete().getRequestId().isEmpty()) {
+      throw QuorateException.invalid("set request_id on the batch, not on its operations");
+    }
+    return switch (message.getOperationCase()) {
+      case GET -> new KeyOperation.Get(Keys.check(message.getGet().getKey().toByteArray()));
+      case PUT -> operation(message.getPut());
+      case DELETE -> operation(message.getDelete());
+      case OPERATION_NOT_SET -> throw QuorateException.invalid("an operation is empty");
+    };
+  }
+
+  public static KeyOperation.Put operation(PutRequest put) {
+    Keys.checkValue(put.getValue().size());
+    return new KeyOperation.Put(
+        Keys.check(put.getKey().toByteArray()),
+        put.getValue().toByteArray(),
+        condition(put.getCondition()),
+        Records.lifetime(put.getTtlMs(), put.getLease()));
+  }
+
+  public static KeyOperation.Delete operation(DeleteRequest delete) {
+    return new KeyOperation.Delete(
+        Keys.check(delete.getKey().toByteArray()), condition(delete.getCondition()));
+  }
 
   /**
    * Converts a write's condition. Without one, the write is unconditional.
    *
    * @throws QuorateException INVALID_ARGUMENT
    */
-  public static Condition condition(io.quorate.v1.Condition condition) {
+  private static Condition condition(io.quorate.v1.Condition condition) {
     return switch (condition.getKindCase()) {
       case ABSENT -> requireTrue("absent", condition.getAbsent(), Condition.ABSENT);
       case EXISTS -> requireTrue("exists", condition.getExists(), Condition.EXISTS);

@@ -2,26 +2,28 @@ package io.quorate.proto.rpc;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.Change;
 import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Keys;
+import io.quorate.proto.watch.Positions;
+import io.quorate.proto.watch.WatchStart;
+import io.quorate.proto.watch.WatchedKeys;
 import io.quorate.v1.KeyChange;
 import io.quorate.v1.WatchRequest;
-import java.util.Arrays;
+import io.quorate.v1.WatchResponse;
 
 /** Converts watch requests and changes from and to the messages of watch.proto. */
 public final class WatchMessages {
   private WatchMessages() {}
 
   /**
-   * The key range to watch.
+   * Returns the keys to watch, and the filter on their changes.
    *
    * @throws QuorateException if the range is invalid, or both a resume token and a start revision
    *     are set
    */
-  public static KeyRange range(WatchRequest request) {
+  public static WatchedKeys keys(int tenantId, WatchRequest request) {
     byte[] key = request.getKey().toByteArray();
     boolean hasRange = !request.getStart().isEmpty() || !request.getEnd().isEmpty();
     int ways = (key.length > 0 ? 1 : 0) + (request.getPrefix().isEmpty() ? 0 : 1);
@@ -31,20 +33,33 @@ public final class WatchMessages {
     if (!request.getResumeToken().isEmpty() && request.getStartRevision() != 0) {
       throw QuorateException.invalid("set resume_token or start_revision, not both");
     }
+    ChangeFilter filter =
+        new ChangeFilter(
+            !request.getWithoutPuts(), !request.getWithoutDeletes(), request.getPreviousValues());
     if (key.length > 0) {
-      return new KeyRange(Keys.check(key), Arrays.copyOf(key, key.length + 1));
+      return WatchedKeys.ofKey(tenantId, Keys.check(key), filter);
     }
     if (!request.getPrefix().isEmpty()) {
-      return KeyRange.ofPrefix(Keys.checkBound(request.getPrefix().toByteArray()));
+      byte[] prefix = Keys.checkBound(request.getPrefix().toByteArray());
+      return WatchedKeys.ofPrefix(tenantId, prefix, filter);
     }
-    return new KeyRange(
-        Keys.checkBound(request.getStart().toByteArray()),
-        Keys.checkBound(request.getEnd().toByteArray()));
+    byte[] start = Keys.checkBound(request.getStart().toByteArray());
+    byte[] end = Keys.checkBound(request.getEnd().toByteArray());
+    return new WatchedKeys(tenantId, start, end, filter);
   }
 
-  public static ChangeFilter filter(WatchRequest request) {
-    return new ChangeFilter(
-        !request.getWithoutPuts(), !request.getWithoutDeletes(), request.getPreviousValues());
+  public static WatchStart start(WatchRequest request) {
+    if (!request.getResumeToken().isEmpty()) {
+      return new WatchStart.Resume(request.getResumeToken());
+    }
+    return request.getStartRevision() != 0
+        ? new WatchStart.FromRevision(request.getStartRevision())
+        : new WatchStart.Now();
+  }
+
+  /** A progress notification: a response without changes. */
+  public static WatchResponse progress(Positions at) {
+    return WatchResponse.newBuilder().setResumeToken(at.text()).build();
   }
 
   static KeyChange message(Change change) {

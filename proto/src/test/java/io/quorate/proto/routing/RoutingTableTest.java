@@ -43,6 +43,17 @@ final class RoutingTableTest {
   }
 
   @Test
+  void aSuspendedTenantIsRejectedButKeepsItsRoutes() {
+    CatalogView.Builder view = view();
+    view.getTenantsBuilder(1).setSuspended(true);
+    RoutingTable table = RoutingTable.of(view.build());
+
+    assertThatThrownBy(() -> table.tenant(2)).hasMessageContaining("the tenant is suspended");
+    assertThat(table.find(2)).extracting(TenantRoute::shards).isEqualTo(4);
+    assertThat(table.find(1)).isNull();
+  }
+
+  @Test
   void contradictionsAreRefusedAsAWhole() {
     assertRefused(view().addRoutes(range(2, 1, 1, "g2")));
     assertRefused(view().addRoutes(range(2, 4, 4, "g2")));

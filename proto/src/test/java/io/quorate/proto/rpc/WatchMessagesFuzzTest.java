@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.ChangeFilter;
+import io.quorate.proto.watch.WatchedKeys;
 import io.quorate.v1.WatchRequest;
 import java.util.Arrays;
 
@@ -25,14 +25,14 @@ class WatchMessagesFuzzTest {
       // The gRPC layer refuses it.
       return;
     }
-    KeyRange range;
+    WatchedKeys range;
     try {
-      range = WatchMessages.range(request);
+      range = WatchMessages.keys(2, request);
     } catch (QuorateException refused) {
       assertThat(refused.code().httpStatus()).isBetween(400, 499);
       return;
     }
-    ChangeFilter filter = WatchMessages.filter(request);
+    ChangeFilter filter = range.filter();
     assertThat(filter.puts()).isNotEqualTo(request.getWithoutPuts());
     assertThat(filter.deletes()).isNotEqualTo(request.getWithoutDeletes());
     // Keys near the bounds, where an end is one off.
@@ -43,7 +43,7 @@ class WatchMessagesFuzzTest {
     }
   }
 
-  private static boolean contains(KeyRange range, byte[] key) {
+  private static boolean contains(WatchedKeys range, byte[] key) {
     return Arrays.compareUnsigned(range.start(), key) <= 0
         && (range.end().length == 0 || Arrays.compareUnsigned(key, range.end()) < 0);
   }

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.proto.op.Change;
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.watch.Positions;
+import io.quorate.proto.watch.RevisionChanges;
 import io.quorate.v1.KeyChange;
 import io.quorate.v1.WatchResponse;
 import io.quorate.v1.WatchTransaction;
@@ -17,7 +19,7 @@ final class WatchResponsesTest {
   private static final Positions BEFORE = Positions.of(List.of("g1"), new long[] {6});
 
   private final List<WatchResponse> responses = new ArrayList<>();
-  private final WatchResponses packed = new WatchResponses(BEFORE, responses::add);
+  private final List<Change> changes = new ArrayList<>();
 
   /** With values before and after it, a transaction takes twice what its request did. */
   @Test
@@ -25,7 +27,7 @@ final class WatchResponsesTest {
     add(7, 1, 100);
     add(8, 6, 1 << 20);
     add(9, 1, 100);
-    packed.end(BEFORE.with(0, 12));
+    pack(12);
 
     assertThat(responses)
         .extracting(WatchResponse::getSerializedSize)
@@ -49,18 +51,21 @@ final class WatchResponsesTest {
 
   @Test
   void progressIsAResponseWithoutTransactions() {
-    packed.end(BEFORE.with(0, 7));
+    pack(7);
     assertThat(responses)
         .containsExactly(WatchResponse.newBuilder().setResumeToken("g1:7").build());
   }
 
   private void add(long revision, int keys, int valueBytes) {
-    List<Change> changes = new ArrayList<>();
     for (int i = 0; i < keys; i++) {
       byte[] key = ("k" + i).getBytes(StandardCharsets.UTF_8);
       Entry entry = new Entry(key, new byte[valueBytes], revision, revision, 1, Entry.End.NEVER);
       changes.add(new Change(key, revision, entry, entry, true));
     }
-    packed.add("g1", revision, changes, BEFORE.with(0, revision));
+  }
+
+  private void pack(long upTo) {
+    var transactions = RevisionChanges.split(BEFORE, 0, new ReadResult.Changed(upTo, changes));
+    WatchResponses.pack(BEFORE, transactions, BEFORE.with(0, upTo), responses::add);
   }
 }

@@ -53,7 +53,7 @@ record ChangeReads(
       done.accept(Reply.of(ChangePages.inFuture(asked.after(), machine.position())));
       return;
     }
-    watches.ask(asked, done);
+    watches.poll(asked, done);
     if (!replica.isLeader()) {
       // Leadership may have ended, and pending polls been failed, before this one was added.
       end();
@@ -62,6 +62,6 @@ record ChangeReads(
 
   /** Fails the pending long polls after a loss of leadership. */
   void end() {
-    watches.end(ErrorCode.NOT_LEADER, ErrorCode.NOT_LEADER.title());
+    watches.failAll(ErrorCode.NOT_LEADER, ErrorCode.NOT_LEADER.title());
   }
 }

@@ -212,12 +212,12 @@ public final class Group implements AutoCloseable {
 
   /** Times out long polls for changes; to be called periodically. */
   public void endLongWaits() {
-    watches.endLongWaits();
+    watches.expirePolls();
   }
 
   /** Pending long polls for changes. */
   public int waitingWatches() {
-    return watches.waiting();
+    return watches.pending();
   }
 
   /** Proposes an internal command of the node; fails with a {@link QuorateException}. */
@@ -245,7 +245,7 @@ public final class Group implements AutoCloseable {
    * new revision, whereas their retries learn that the history is gone.
    */
   public CompletionStage<CommandResult> raiseRevision(Command.RaiseRevision raise) {
-    watches.end(ErrorCode.UNAVAILABLE, ReadService.HELD);
+    watches.failAll(ErrorCode.UNAVAILABLE, ReadService.HELD);
     return proposeDespiteHold(raise);
   }
 
@@ -368,7 +368,7 @@ public final class Group implements AutoCloseable {
   private void end(ErrorCode code, String detail) {
     proposer.end(code, detail);
     reads.end(code, detail);
-    watches.end(code, detail);
+    watches.failAll(code, detail);
   }
 
   private final class Events implements GroupStateMachine.Listener {

@@ -29,19 +29,19 @@ public final class ChangePages {
    *
    * @param nowMs the group time, for computing remaining TTLs
    */
-  static ReadResult read(StateView view, ReadOperation.Changes asked, long after, long nowMs) {
-    ReadResult refused = refusal(view, asked);
+  static ReadResult read(StateView view, ReadOperation.Changes request, long after, long nowMs) {
+    ReadResult refused = refusal(view, request);
     if (refused != null) {
       return refused;
     }
-    int previousBytes = asked.filter().previousValues() ? Limits.MAX_PREVIOUS_BYTES : 0;
-    ChangeBudget budget = new ChangeBudget(Limits.MAX_CHANGES, asked.maxBytes(), previousBytes);
+    int previousBytes = request.filter().previousValues() ? Limits.MAX_PREVIOUS_BYTES : 0;
+    ChangeBudget budget = new ChangeBudget(Limits.MAX_CHANGES, request.maxBytes(), previousBytes);
     try {
-      ChangePage page = view.changes(ranges(asked), after, budget);
+      ChangePage page = view.changes(ranges(request), after, budget);
       List<Change> changes = new ArrayList<>(page.changes().size());
       for (MvccStore.Change change : page.changes()) {
         Change shown = change(change, nowMs);
-        if (asked.filter().wants(shown)) {
+        if (request.filter().wants(shown)) {
           changes.add(shown);
         }
       }
@@ -54,8 +54,8 @@ public final class ChangePages {
   }
 
   /** An empty page at the view's revision, for watches that start from now. */
-  public static ReadResult present(StateView view, ReadOperation.Changes asked) {
-    ReadResult refused = refusal(view, asked);
+  public static ReadResult present(StateView view, ReadOperation.Changes request) {
+    ReadResult refused = refusal(view, request);
     return refused != null
         ? refused
         : new ReadResult.Changed(view.position().revision(), List.of());
@@ -69,22 +69,22 @@ public final class ChangePages {
             .formatted(Long.toUnsignedString(revision), present.revision()));
   }
 
-  private static @Nullable ReadResult refusal(StateView view, ReadOperation.Changes asked) {
-    for (int shard : asked.shards()) {
-      if (!view.ownership().owns(asked.tenantId(), shard, asked.epoch())) {
+  private static @Nullable ReadResult refusal(StateView view, ReadOperation.Changes request) {
+    for (int shard : request.shards()) {
+      if (!view.ownership().owns(request.tenantId(), shard, request.epoch())) {
         return new ReadResult.Refused(ErrorCode.STALE_EPOCH, "shard " + shard);
       }
     }
     return null;
   }
 
-  private static List<KeyRange> ranges(ReadOperation.Changes asked) {
-    int[] shards = asked.shards().clone();
+  private static List<KeyRange> ranges(ReadOperation.Changes request) {
+    int[] shards = request.shards().clone();
     Arrays.sort(shards);
     List<KeyRange> ranges = new ArrayList<>(shards.length);
     for (int shard : shards) {
-      byte[] start = StoreKeys.of(asked.tenantId(), shard, asked.start());
-      byte[] end = StoreKeys.endOf(asked.tenantId(), shard, asked.end());
+      byte[] start = StoreKeys.of(request.tenantId(), shard, request.start());
+      byte[] end = StoreKeys.endOf(request.tenantId(), shard, request.end());
       if (Arrays.compareUnsigned(start, end) < 0) {
         ranges.add(new KeyRange(start, end));
       }

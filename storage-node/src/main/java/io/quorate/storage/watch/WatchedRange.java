@@ -14,13 +14,13 @@ import java.util.Arrays;
  * @param shards ascending
  */
 record WatchedRange(byte[] start, byte[] end, int[] shards) {
-  static WatchedRange of(ReadOperation.Changes asked) {
-    byte[] tenant = new ByteWriter(4).i32(asked.tenantId()).toByteArray();
-    int[] shards = asked.shards().clone();
+  static WatchedRange of(ReadOperation.Changes request) {
+    byte[] tenant = new ByteWriter(4).i32(request.tenantId()).toByteArray();
+    int[] shards = request.shards().clone();
     Arrays.sort(shards);
     return new WatchedRange(
-        with(tenant, asked.start()),
-        asked.end().length == 0 ? KeyPrefix.end(tenant) : with(tenant, asked.end()),
+        with(tenant, request.start()),
+        request.end().length == 0 ? KeyPrefix.end(tenant) : with(tenant, request.end()),
         shards);
   }
 

@@ -39,10 +39,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Watches {
   /** The maximum number of pending long polls in one group. */
-  static final int MAX_WAITING = 200_000;
+  static final int MAX_PENDING = 200_000;
 
   /** The cost of one poll's history read, in gets. */
-  private static final int LOOK_COST = 4;
+  private static final int READ_COST = 4;
 
   private final GroupStateMachine machine;
   private final Executor executor;
@@ -51,18 +51,18 @@ public final class Watches {
   private final Function<Throwable, ErrorCode> codeOf;
 
   /** Keyed by sequence number, so that the iteration order is deterministic in simulations. */
-  private final Map<Long, Question> waiting = new ConcurrentHashMap<>();
+  private final Map<Long, LongPoll> pending = new ConcurrentHashMap<>();
 
-  private final AtomicLong asked = new AtomicLong();
+  private final AtomicLong sequence = new AtomicLong();
 
   /** Guarded by itself. */
-  private final IntervalIndex<Question> index = new IntervalIndex<>();
+  private final IntervalIndex<LongPoll> index = new IntervalIndex<>();
 
   /** Keys changed by the batch that is being applied; apply thread only. */
   private List<byte[]> changedKeys = new ArrayList<>();
 
   /** The keys of all batches up to this revision were looked up in the index. */
-  private volatile long lookedUpTo;
+  private volatile long matchedUpTo;
 
   /**
    * Creates the watch registry of one group.
@@ -82,28 +82,28 @@ public final class Watches {
     this.nowMs = nowMs;
     this.nanoTime = nanoTime;
     this.codeOf = codeOf;
-    this.lookedUpTo = machine.position().revision();
+    this.matchedUpTo = machine.position().revision();
   }
 
   /**
    * Starts a long poll: replies as soon as there are changes, or with an empty page on timeout.
    *
-   * @param asked must name a revision that this replica has; the replica must be the leader
+   * @param request must name a revision that this replica has; the replica must be the leader
    */
-  public void ask(ReadOperation.Changes asked, Consumer<Reply<ReadResult>> done) {
-    if (waiting.size() >= MAX_WAITING) {
+  public void poll(ReadOperation.Changes request, Consumer<Reply<ReadResult>> done) {
+    if (pending.size() >= MAX_PENDING) {
       done.accept(
           new Reply.Failed<>(
               ErrorCode.OVERLOADED, "too many pending watches at this node; retry later"));
       return;
     }
-    Question question = new Question(asked, done);
-    if (asked.waitMs() > 0) {
-      question.enter();
+    LongPoll poll = new LongPoll(request, done);
+    if (request.waitMs() > 0) {
+      poll.register();
     }
-    boolean hasNews = machine.position().revision() > asked.after();
-    if (asked.waitMs() == 0 || hasNews || question.mustLookAgain()) {
-      question.startLooking();
+    boolean hasNewRevisions = machine.position().revision() > request.after();
+    if (request.waitMs() == 0 || hasNewRevisions || poll.mustReadAgain()) {
+      poll.scheduleRead();
     }
   }
 
@@ -114,26 +114,26 @@ public final class Watches {
 
   /** Wakes the polls that match the published batch. On the apply thread. */
   public void published(Position position) {
-    long before = lookedUpTo;
+    long before = matchedUpTo;
     if (!changedKeys.isEmpty()) {
       List<byte[]> keys = changedKeys;
       changedKeys = new ArrayList<>();
-      if (!waiting.isEmpty()) {
-        matching(keys).forEach(question -> question.look(before));
+      if (!pending.isEmpty()) {
+        matching(keys).forEach(poll -> poll.wake(before));
       }
     }
-    lookedUpTo = position.revision();
+    matchedUpTo = position.revision();
   }
 
-  private Set<Question> matching(List<byte[]> storeKeys) {
-    Set<Question> found = new LinkedHashSet<>();
+  private Set<LongPoll> matching(List<byte[]> storeKeys) {
+    Set<LongPoll> found = new LinkedHashSet<>();
     synchronized (index) {
       for (byte[] storeKey : storeKeys) {
         index.forEachWith(
             WatchedRange.keyOf(storeKey),
-            question -> {
-              if (question.range.hasShardOf(storeKey)) {
-                found.add(question);
+            poll -> {
+              if (poll.range.hasShardOf(storeKey)) {
+                found.add(poll);
               }
             });
       }
@@ -142,116 +142,116 @@ public final class Watches {
   }
 
   /** Completes timed-out polls with an empty page; to be called periodically. */
-  public void endLongWaits() {
+  public void expirePolls() {
     long now = nanoTime.getAsLong();
-    for (Question question : waiting.values()) {
-      if (now - question.deadlineNanos >= 0) {
-        question.giveUp(lookedUpTo);
+    for (LongPoll poll : pending.values()) {
+      if (now - poll.deadlineNanos >= 0) {
+        poll.timeOut(matchedUpTo);
       }
     }
   }
 
   /** Fails all pending polls, because this replica lost leadership or is closed. */
-  public void end(ErrorCode code, String detail) {
-    for (Question question : waiting.values()) {
-      question.finish(new Reply.Failed<>(code, detail));
+  public void failAll(ErrorCode code, String detail) {
+    for (LongPoll poll : pending.values()) {
+      poll.complete(new Reply.Failed<>(code, detail));
     }
   }
 
   /** The number of pending long polls. */
-  public int waiting() {
-    return waiting.size();
+  public int pending() {
+    return pending.size();
   }
 
   /** One long poll; it gets exactly one reply. */
-  private final class Question {
-    private final long number = Watches.this.asked.incrementAndGet();
-    private final ReadOperation.Changes asked;
+  private final class LongPoll {
+    private final long number = sequence.incrementAndGet();
+    private final ReadOperation.Changes request;
     private final Consumer<Reply<ReadResult>> done;
     private final WatchedRange range;
     private final long deadlineNanos;
 
-    private volatile long known;
-    private volatile boolean answered;
+    private volatile long scannedUpTo;
+    private volatile boolean completed;
     // Guarded by this.
-    private boolean looking = true; // Until it is known whether there is something to read.
-    private boolean lookAgain;
-    private IntervalIndex.@Nullable Node<Question> node;
+    private boolean reading = true; // Until it is known whether there is something to read.
+    private boolean readAgain;
+    private IntervalIndex.@Nullable Node<LongPoll> node;
 
-    Question(ReadOperation.Changes asked, Consumer<Reply<ReadResult>> done) {
-      this.asked = asked;
+    LongPoll(ReadOperation.Changes request, Consumer<Reply<ReadResult>> done) {
+      this.request = request;
       this.done = done;
-      this.range = WatchedRange.of(asked);
-      this.known = asked.after();
-      this.deadlineNanos = nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(asked.waitMs());
+      this.range = WatchedRange.of(request);
+      this.scannedUpTo = request.after();
+      this.deadlineNanos = nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(request.waitMs());
     }
 
-    void enter() {
+    void register() {
       synchronized (index) {
-        IntervalIndex.Node<Question> entered = index.add(range.start(), range.end(), this);
+        IntervalIndex.Node<LongPoll> registered = index.add(range.start(), range.end(), this);
         synchronized (this) {
-          node = entered;
+          node = registered;
         }
       }
-      waiting.put(number, this);
-      if (answered) {
-        waiting.remove(number);
+      pending.put(number, this);
+      if (completed) {
+        pending.remove(number);
       }
     }
 
     /**
      * Schedules a history read, because a key in the range has changed.
      *
-     * @param lookedUp the keys of all batches up to this revision were already looked up
+     * @param matched the keys of all batches up to this revision were already looked up
      */
-    void look(long lookedUp) {
+    void wake(long matched) {
       synchronized (this) {
-        if (answered || looking) {
-          lookAgain = true;
+        if (completed || reading) {
+          readAgain = true;
           return;
         }
-        looking = true;
-        known = Math.max(known, lookedUp);
+        reading = true;
+        scannedUpTo = Math.max(scannedUpTo, matched);
       }
-      startLooking();
+      scheduleRead();
     }
 
-    void startLooking() {
+    void scheduleRead() {
       try {
-        executor.execute(new ReadTask(asked.tenantId(), LOOK_COST, this::read, this::refuse));
+        executor.execute(new ReadTask(request.tenantId(), READ_COST, this::read, this::reject));
       } catch (RejectedExecutionException e) {
-        refuse();
+        reject();
       }
     }
 
-    private void refuse() {
-      finish(new Reply.Failed<>(ErrorCode.OVERLOADED, "too many reads in progress; retry later"));
+    private void reject() {
+      complete(new Reply.Failed<>(ErrorCode.OVERLOADED, "too many reads in progress; retry later"));
     }
 
     private void read() {
       try {
         do {
           readPages();
-        } while (mustLookAgain());
+        } while (mustReadAgain());
       } catch (Throwable e) {
         ErrorCode code = codeOf.apply(e);
-        finish(new Reply.Failed<>(code, code.title()));
+        complete(new Reply.Failed<>(code, code.title()));
       }
     }
 
     /** Reads pages until there is a reply to send, or the published revision is reached. */
     private void readPages() {
-      while (!answered) {
+      while (!completed) {
         try (StateView view = machine.view()) {
           ReadResult result =
-              ChangePages.read(view, asked, known, nowMs.applyAsLong(view.position()));
+              ChangePages.read(view, request, scannedUpTo, nowMs.applyAsLong(view.position()));
           if (!(result instanceof ReadResult.Changed changed)
               || !changed.changes().isEmpty()
-              || asked.waitMs() == 0) {
-            finish(Reply.of(result));
+              || request.waitMs() == 0) {
+            complete(Reply.of(result));
             return;
           }
-          known = changed.upTo();
+          scannedUpTo = changed.upTo();
           if (changed.upTo() >= view.position().revision()) {
             return;
           }
@@ -260,38 +260,38 @@ public final class Watches {
     }
 
     /** Whether another read is needed; if not, the poll goes back to waiting. */
-    synchronized boolean mustLookAgain() {
-      looking = lookAgain && !answered;
-      lookAgain = false;
-      return looking;
+    synchronized boolean mustReadAgain() {
+      reading = readAgain && !completed;
+      readAgain = false;
+      return reading;
     }
 
     /** Times out with an empty page, unless a read is in progress. */
-    void giveUp(long lookedUp) {
+    void timeOut(long matched) {
       long upTo;
       synchronized (this) {
-        if (looking) {
+        if (reading) {
           return;
         }
-        upTo = Math.max(known, lookedUp);
+        upTo = Math.max(scannedUpTo, matched);
       }
-      finish(Reply.of(new ReadResult.Changed(upTo, List.of())));
+      complete(Reply.of(new ReadResult.Changed(upTo, List.of())));
     }
 
-    void finish(Reply<ReadResult> reply) {
-      IntervalIndex.Node<Question> entered;
+    void complete(Reply<ReadResult> reply) {
+      IntervalIndex.Node<LongPoll> registered;
       synchronized (this) {
-        if (answered) {
+        if (completed) {
           return;
         }
-        answered = true;
-        entered = node;
+        completed = true;
+        registered = node;
       }
-      if (entered != null) {
+      if (registered != null) {
         synchronized (index) {
-          index.remove(entered);
+          index.remove(registered);
         }
-        waiting.remove(number);
+        pending.remove(number);
       }
       done.accept(reply);
     }

@@ -11,9 +11,10 @@ import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.config.Secret;
-import io.quorate.proto.key.Shards;
-import io.quorate.storage.command.Command.Mutation;
+import io.quorate.proto.routing.RoutingTable;
+import io.quorate.proto.routing.TenantRoute.GroupShards;
 import io.quorate.storage.command.Command.CatalogUpdate;
+import io.quorate.storage.command.Command.Mutation;
 import io.quorate.storage.config.NodeConfig;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -54,17 +55,14 @@ class BootstrapPlanTest {
 
   @Test
   void givesEveryShardOfTheDefaultTenantToOneGroupEvenly() {
-    KeyRouter routing = new KeyRouter(apply(plan(3, 3, 16)).view());
-    Map<String, int[]> shards = routing.shardsByGroup(2);
+    RoutingTable routing = RoutingTable.of(apply(plan(3, 3, 16)).view());
+    List<GroupShards> groups = routing.tenant(2).groups();
 
-    assertThat(shards.keySet()).containsExactly("g1", "g2", "g3");
-    assertThat(shards.values().stream().map(s -> s.length).toList())
+    assertThat(groups).extracting(GroupShards::groupId).containsExactly("g1", "g2", "g3");
+    assertThat(groups)
+        .extracting(group -> group.shards().length)
         .containsExactlyInAnyOrder(5, 5, 6);
-    byte[] key = "some/key".getBytes(StandardCharsets.UTF_8);
-    KeyRouter.Route route = routing.route(2, key);
-    assertThat(route.shard()).isEqualTo(Shards.shardOf(key, 16));
-    assertThat(shards.get(route.groupId())).contains(route.shard());
-    assertThat(route.epoch()).isEqualTo(1);
+    assertThat(routing.epoch()).isEqualTo(1);
   }
 
   @Test
@@ -103,7 +101,11 @@ class BootstrapPlanTest {
     List<NodeRecord> records = new ArrayList<>();
     for (int i = 1; i <= nodes; i++) {
       records.add(
-          NodeRecord.newBuilder().setNodeId("n" + i).setIncarnation(i == 1 ? "i1" : "").build());
+          NodeRecord.newBuilder()
+              .setNodeId("n" + i)
+              .setAddress("127.0.0.1:710" + i)
+              .setIncarnation(i == 1 ? "i1" : "")
+              .build());
     }
     return new BootstrapPlan(
         "c-1",

@@ -37,9 +37,10 @@ import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.routing.RoutingTable;
+import io.quorate.proto.routing.TenantRoute;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
-import io.quorate.storage.catalog.KeyRouter;
 import io.quorate.storage.node.NodeCalls.Refused;
 import io.quorate.v1.BatchOperation;
 import io.quorate.v1.BatchRequest;
@@ -143,17 +144,16 @@ class ClusterLifeTest {
   @Test
   void writesAndReadsFramesAtTheLeaderOnly() {
     byte[] key = bytes("frames/1");
-    KeyRouter.Route route = new KeyRouter(catalog).route(2, key);
-    String leader = cluster.leaderOf(route.groupId());
+    String leader = cluster.leaderOf(groupOf(key));
 
-    Reply<Outcome> written =
-        at(leader).write(route.groupId(), put(route, key, Condition.ABSENT, "one"));
+    Reply<Outcome> written = at(leader).write(groupOf(key), put(key, Condition.ABSENT, "one"));
     assertThat(results(written).get(0)).isInstanceOf(Outcome.Written.class);
-    assertThat(results(at(leader).write(route.groupId(), put(route, key, Condition.ABSENT, "two"))))
+    assertThat(results(at(leader).write(groupOf(key), put(key, Condition.ABSENT, "two"))))
         .singleElement()
         .isInstanceOf(Outcome.ConditionFailed.class);
-    ReadOperation.Get get = new ReadOperation.Get(2, route.shard(), route.epoch(), 0, false, key);
-    assertThat(results(at(leader).read(route.groupId(), false, get)))
+    ReadOperation.Get get =
+        new ReadOperation.Get(2, tenant().shardOf(key), catalog.getEpoch(), 0, false, key);
+    assertThat(results(at(leader).read(groupOf(key), false, get)))
         .singleElement()
         .isInstanceOfSatisfying(
             ReadResult.Found.class,
@@ -161,7 +161,7 @@ class ClusterLifeTest {
 
     for (String follower : cluster.runningNodes()) {
       if (!follower.equals(leader)) {
-        assertThat(at(follower).write(route.groupId(), put(route, key, Condition.ALWAYS, "x")))
+        assertThat(at(follower).write(groupOf(key), put(key, Condition.ALWAYS, "x")))
             .isInstanceOfSatisfying(
                 Reply.Failed.class,
                 failed -> {
@@ -175,11 +175,10 @@ class ClusterLifeTest {
   @Test
   void refusesAStaleEpochAndMalformedFrames() {
     byte[] key = bytes("frames/2");
-    KeyRouter.Route route = new KeyRouter(catalog).route(2, key);
-    String leader = cluster.leaderOf(route.groupId());
-    KeyRouter.Route old = new KeyRouter.Route(route.shard(), route.groupId(), 0);
+    String leader = cluster.leaderOf(groupOf(key));
 
-    assertThat(results(at(leader).write(route.groupId(), put(old, key, Condition.ALWAYS, "x"))))
+    assertThat(
+            results(at(leader).write(groupOf(key), put(key, Condition.ALWAYS, "x").withEpoch(0))))
         .containsExactly(new Outcome.Refused(ErrorCode.STALE_EPOCH));
     Buffer nonsense = Buffer.buffer("nonsense");
     Buffer answer = cluster.call(leader, Methods.DATA_WRITE, nonsense);
@@ -386,13 +385,12 @@ class ClusterLifeTest {
     assertThat(cluster.leaderOf("g1")).isEqualTo(to);
 
     byte[] key = keyOf("g1");
-    KeyRouter.Route route = new KeyRouter(catalog).route(2, key);
     // A new leader takes writes once it has applied an entry of its own term, a moment after it
     // shows.
     TestCluster.eventually(
         10_000,
         "write at the new leader",
-        () -> results(at(to).write("g1", put(route, key, Condition.ALWAYS, "snap"))));
+        () -> results(at(to).write("g1", put(key, Condition.ALWAYS, "snap"))));
     SnapshotInfo made =
         cluster.call(
             to,
@@ -465,26 +463,33 @@ class ClusterLifeTest {
   }
 
   private static byte[] keyOf(String groupId) {
-    KeyRouter routing = new KeyRouter(catalog);
     for (int i = 0; ; i++) {
       byte[] key = bytes("key-" + i);
-      if (routing.route(2, key).groupId().equals(groupId)) {
+      if (groupOf(key).equals(groupId)) {
         return key;
       }
     }
   }
 
+  private static TenantRoute tenant() {
+    return RoutingTable.of(catalog).tenant(2);
+  }
+
+  private static String groupOf(byte[] key) {
+    return tenant().groupOf(tenant().shardOf(key)).groupId();
+  }
+
   private static String leaderFor(byte[] key) {
-    return cluster.leaderOf(new KeyRouter(catalog).route(2, key).groupId());
+    return cluster.leaderOf(groupOf(key));
   }
 
   private static GroupCalls at(String nodeId) {
     return new GroupCalls(cluster.calls(), cluster.addressOf(nodeId));
   }
 
-  private static Operation put(
-      KeyRouter.Route route, byte[] key, Condition condition, String value) {
-    return new Operation.Put(2, route.shard(), route.epoch(), condition, key, bytes(value));
+  private static Operation put(byte[] key, Condition condition, String value) {
+    return new Operation.Put(
+        2, tenant().shardOf(key), catalog.getEpoch(), condition, key, bytes(value));
   }
 
   private static <T> List<T> results(Reply<T> reply) {

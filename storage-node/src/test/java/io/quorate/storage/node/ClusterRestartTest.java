@@ -11,9 +11,10 @@ import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.RaftHello;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.routing.RoutingTable;
+import io.quorate.proto.routing.TenantRoute;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.apply.DivergenceException;
-import io.quorate.storage.catalog.KeyRouter;
 import io.quorate.storage.command.Command.CatalogUpdate;
 import io.quorate.storage.command.Command.Mutation;
 import io.quorate.storage.file.DurableFiles;
@@ -329,7 +330,8 @@ class ClusterRestartTest {
   }
 
   private static String leader(TestCluster cluster, CatalogView catalog, ByteString key) {
-    String group = new KeyRouter(catalog).route(2, key.toByteArray()).groupId();
+    TenantRoute tenant = RoutingTable.of(catalog).tenant(2);
+    String group = tenant.groupOf(tenant.shardOf(key.toByteArray())).groupId();
     return cluster.leaderOf(group);
   }
 }

@@ -2,7 +2,7 @@ package io.quorate.system.simulation;
 
 import io.quorate.gateway.data.RequestKey;
 import io.quorate.gateway.kv.BatchExecution;
-import io.quorate.gateway.kv.BatchOperation;
+import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Outcome;
@@ -58,15 +58,15 @@ final class BatchCall {
         .onSuccess(results -> watch.answered(results, it -> answered(it, called)));
   }
 
-  private static BatchOperation operation(Part part) {
+  private static KeyOperation operation(Part part) {
     byte[] key = SimulatedKeys.bytes(part.key());
     if (part.action() instanceof Action.Put put) {
-      return new BatchOperation.Put(
+      return new KeyOperation.Put(
           key, SimulatedKeys.bytes(put.value()), Condition.ALWAYS, Lifetime.FOREVER);
     }
     return part.action().isRead()
-        ? new BatchOperation.Get(key)
-        : new BatchOperation.Delete(key, Condition.ALWAYS);
+        ? new KeyOperation.Get(key)
+        : new KeyOperation.Delete(key, Condition.ALWAYS);
   }
 
   private void answered(List<Object> results, long called) {

@@ -1,5 +1,6 @@
 package io.quorate.system.simulation;
 
+import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.LeaseIds;
 import io.quorate.proto.op.Lifetime;
@@ -62,12 +63,13 @@ final class ExpiryCalls {
         (gateway, deadline) ->
             gateway
                 .dispatcher()
-                .put(
+                .write(
                     client.origin(),
-                    world.chance(200) ? Condition.ABSENT : Condition.ALWAYS,
-                    SimulatedKeys.bytes(key),
-                    value,
-                    lifetime,
+                    new KeyOperation.Put(
+                        SimulatedKeys.bytes(key),
+                        value,
+                        world.chance(200) ? Condition.ABSENT : Condition.ALWAYS,
+                        lifetime),
                     deadline),
         answer -> {});
   }

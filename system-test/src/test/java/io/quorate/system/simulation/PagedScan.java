@@ -2,11 +2,11 @@ package io.quorate.system.simulation;
 
 import static io.quorate.system.simulation.World.MS;
 
-import io.quorate.gateway.scan.ScanRange;
 import io.quorate.gateway.scan.Scanner;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.routing.TenantRoute.GroupShards;
+import io.quorate.proto.scan.ScanRange;
 import io.quorate.system.simulation.ReferenceState.Place;
 import io.quorate.system.simulation.ReferenceState.Row;
 import java.util.ArrayList;

@@ -4,6 +4,7 @@ import static io.quorate.system.simulation.World.MS;
 
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.batch.WriteOrigin;
+import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Outcome;
@@ -251,13 +252,15 @@ final class SimulatedClient {
 
   private Future<Outcome> send(Dispatcher dispatcher, String key, Action action, long deadline) {
     return action instanceof Action.Delete
-        ? dispatcher.delete(origin(), Condition.ALWAYS, SimulatedKeys.bytes(key), deadline)
-        : dispatcher.put(
+        ? dispatcher.write(
+            origin(), new KeyOperation.Delete(SimulatedKeys.bytes(key), Condition.ALWAYS), deadline)
+        : dispatcher.write(
             origin(),
-            conditionOf(action),
-            SimulatedKeys.bytes(key),
-            SimulatedKeys.bytes(valueOf(action)),
-            Lifetime.FOREVER,
+            new KeyOperation.Put(
+                SimulatedKeys.bytes(key),
+                SimulatedKeys.bytes(valueOf(action)),
+                conditionOf(action),
+                Lifetime.FOREVER),
             deadline);
   }
 

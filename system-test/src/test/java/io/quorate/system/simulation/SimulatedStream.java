@@ -6,6 +6,7 @@ import io.quorate.gateway.watch.WatchPage;
 import io.quorate.gateway.watch.WatchSink;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.watch.Positions;
+import io.quorate.proto.watch.RevisionChanges;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,7 @@ final class SimulatedStream implements WatchSink {
   interface Reader {
     void begun(Positions at);
 
-    void told(WatchPage.Transaction transaction);
+    void told(RevisionChanges transaction);
 
     void progress(Positions at);
 
@@ -58,7 +59,7 @@ final class SimulatedStream implements WatchSink {
 
   @Override
   public void changes(WatchPage page) {
-    for (WatchPage.Transaction transaction : page.transactions()) {
+    for (RevisionChanges transaction : page.transactions()) {
       bring("change", () -> reader.told(transaction));
     }
   }

@@ -2,12 +2,12 @@ package io.quorate.system.simulation;
 
 import static io.quorate.system.simulation.World.MS;
 
-import io.quorate.gateway.watch.WatchHub;
-import io.quorate.gateway.watch.WatchPage;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.ChangeFilter;
 import io.quorate.proto.watch.Positions;
+import io.quorate.proto.watch.RevisionChanges;
+import io.quorate.proto.watch.WatchStart;
 import io.quorate.proto.watch.WatchedKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -53,7 +53,7 @@ final class SimulatedWatcher implements SimulatedStream.Reader {
   /** The events that were received without a gap, starting at a position. */
   static final class Span {
     private final Map<String, Long> start;
-    private final List<WatchPage.Transaction> told = new ArrayList<>();
+    private final List<RevisionChanges> told = new ArrayList<>();
     private Positions at;
 
     Span(Positions at) {
@@ -69,7 +69,7 @@ final class SimulatedWatcher implements SimulatedStream.Reader {
       return revisions(at);
     }
 
-    List<WatchPage.Transaction> told() {
+    List<RevisionChanges> told() {
       return told;
     }
 
@@ -141,7 +141,7 @@ final class SimulatedWatcher implements SimulatedStream.Reader {
         .watches()
         .open(
             keys,
-            known == null ? new WatchHub.Start.Now() : new WatchHub.Start.Resume(known.at.text()),
+            known == null ? new WatchStart.Now() : new WatchStart.Resume(known.at.text()),
             () -> {}, // Tokens are no matter of the simulation.
             fresh)
         .onComplete(
@@ -226,7 +226,7 @@ final class SimulatedWatcher implements SimulatedStream.Reader {
   }
 
   @Override
-  public void told(WatchPage.Transaction transaction) {
+  public void told(RevisionChanges transaction) {
     Span present = present();
     present.told.add(transaction);
     present.at = transaction.at();

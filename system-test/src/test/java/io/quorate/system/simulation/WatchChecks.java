@@ -1,8 +1,8 @@
 package io.quorate.system.simulation;
 
-import io.quorate.gateway.watch.WatchPage;
 import io.quorate.proto.op.Change;
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.watch.RevisionChanges;
 import io.quorate.system.simulation.ReferenceState.Place;
 import io.quorate.system.simulation.ReferenceState.Row;
 import java.util.ArrayList;
@@ -101,7 +101,7 @@ final class WatchChecks {
   private static List<String> told(
       SimulatedWatcher.Span span, String group, ShardKeeper keeper, SimulatedWatcher watcher) {
     List<String> shown = new ArrayList<>();
-    for (WatchPage.Transaction transaction : span.told()) {
+    for (RevisionChanges transaction : span.told()) {
       List<String> changes = new ArrayList<>();
       for (Change change : transaction.changes()) {
         String key = ReferenceState.text(change.key());

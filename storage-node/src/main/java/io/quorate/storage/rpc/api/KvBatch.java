@@ -4,7 +4,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
-import io.quorate.proto.op.Limits;
+import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.rpc.KeyMessages;
@@ -33,7 +33,7 @@ final class KvBatch {
   private final InboundCall<BatchRequest, BatchResponse> call;
   private final String requestId;
   private final Object[] results;
-  private final AtomicInteger unanswered = new AtomicInteger(1);
+  private final AtomicInteger pending = new AtomicInteger(1);
   private final Map<String, Part> parts = new TreeMap<>();
 
   /** The operations for one group. */
@@ -68,11 +68,8 @@ final class KvBatch {
 
   static void run(
       KvSession session, InboundCall<BatchRequest, BatchResponse> call, BatchRequest request) {
-    if (request.getOperationsCount() > Limits.MAX_BATCH_OPERATIONS) {
-      throw QuorateException.invalid(
-          "a batch has at most " + Limits.MAX_BATCH_OPERATIONS + " operations");
-    }
-    new KvBatch(session, call, request).run(request.getOperationsList());
+    List<BatchOperation> operations = KeyMessages.operations(request);
+    new KvBatch(session, call, request).run(operations);
   }
 
   private void run(List<BatchOperation> operations) {
@@ -91,35 +88,20 @@ final class KvBatch {
     parts.forEach(
         (groupId, part) -> led.put(session.leaders().require(groupId, !part.needsLeader()), part));
     led.forEach(this::send);
-    answered();
+    countDown();
   }
 
-  private void assign(int index, BatchOperation operation) {
-    switch (operation.getOperationCase()) {
-      case GET -> {
-        ReadOperation.Get get = KvMessages.get(session, operation.getGet());
-        Part part = part(get.shard());
-        (operation.getGet().getStale() ? part.stale : part.linearizable).add(index, get);
-      }
-      case PUT -> {
-        requireNone(operation.getPut().getRequestId());
-        write(index, KvMessages.put(session, operation.getPut()));
-      }
-      case DELETE -> {
-        requireNone(operation.getDelete().getRequestId());
-        write(index, KvMessages.delete(session, operation.getDelete()));
-      }
-      case OPERATION_NOT_SET -> throw QuorateException.invalid("an operation is empty");
-    }
-  }
-
-  private void write(int index, Operation operation) {
-    part(operation.shard()).writes.add(index, session.signed(operation, requestId, index));
-  }
-
-  private static void requireNone(String requestIdOfOne) {
-    if (!requestIdOfOne.isEmpty()) {
-      throw QuorateException.invalid("set request_id on the batch, not on its operations");
+  private void assign(int index, BatchOperation message) {
+    KeyOperation operation = KeyMessages.operation(message);
+    if (operation instanceof KeyOperation.Write write) {
+      Operation routed = session.route(write);
+      part(routed.shard())
+          .writes
+          .add(index, KvSession.encode(routed, session.requestId(requestId, index)));
+    } else {
+      ReadOperation.Get get = session.route(operation.key(), message.getGet());
+      Part part = part(get.shard());
+      (message.getGet().getStale() ? part.stale : part.linearizable).add(index, get);
     }
   }
 
@@ -130,7 +112,7 @@ final class KvBatch {
   private void send(Group group, Part part) {
     Frame<byte[]> writes = part.writes;
     if (!writes.operations.isEmpty()) {
-      unanswered.incrementAndGet();
+      pending.incrementAndGet();
       group.write(writes.operations, reply -> take(group.groupId(), reply, writes.indexes));
     }
     read(group, part.linearizable, false);
@@ -139,7 +121,7 @@ final class KvBatch {
 
   private void read(Group group, Frame<ReadOperation> reads, boolean stale) {
     if (!reads.operations.isEmpty()) {
-      unanswered.incrementAndGet();
+      pending.incrementAndGet();
       group.read(
           new ReadFrames.Request(group.groupId(), stale, reads.operations),
           reply -> take(group.groupId(), reply, reads.indexes));
@@ -153,11 +135,11 @@ final class KvBatch {
               ? failed.code().error("group " + groupId + ": " + failed.detail())
               : ((Reply.Results<T>) reply).results().get(i);
     }
-    answered();
+    countDown();
   }
 
-  private void answered() {
-    if (unanswered.decrementAndGet() == 0) {
+  private void countDown() {
+    if (pending.decrementAndGet() == 0) {
       call.reply(KeyMessages.batch(Arrays.asList(results)));
     }
   }

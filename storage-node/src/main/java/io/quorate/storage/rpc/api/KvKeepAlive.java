@@ -7,7 +7,6 @@ import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.rpc.Records;
-import io.quorate.storage.catalog.KeyRouter;
 import io.quorate.storage.rpc.GrpcFailure;
 import io.quorate.v1.LeaseKeepAliveRequest;
 import io.quorate.v1.LeaseKeepAliveResponse;
@@ -51,20 +50,19 @@ final class KvKeepAlive extends KvStream<LeaseKeepAliveRequest, LeaseKeepAliveRe
     grpc.pause();
     isInFlight = true;
     Authorizer.requireAllLeases(session.callerNow().get());
-    KeyRouter.Route route = KvLeases.route(session, leaseId);
-    Operation keep =
-        new Operation.KeepLease(session.tenantId(), route.shard(), route.epoch(), leaseId);
+    int shard = KvLeases.shardOf(session, leaseId);
+    String groupId = session.groupOf(shard);
+    Operation keep = new Operation.KeepLease(session.tenantId(), shard, session.epoch(), leaseId);
     session
         .leaders()
-        .require(route.groupId(), false)
+        .require(groupId, false)
         .write(
-            List.of(KvMessages.encode(keep)),
+            List.of(KvSession.encode(keep, null)),
             reply ->
-                context.runOnContext(
-                    ignored -> attempt(() -> answer(leaseId, route.groupId(), reply))));
+                context.runOnContext(ignored -> attempt(() -> respond(leaseId, groupId, reply))));
   }
 
-  private void answer(long leaseId, String groupId, Reply<Outcome> reply) {
+  private void respond(long leaseId, String groupId, Reply<Outcome> reply) {
     Outcome outcome = session.leaders().result(groupId, reply);
     LeaseKeepAliveResponse.Builder message = LeaseKeepAliveResponse.newBuilder().setId(leaseId);
     try {

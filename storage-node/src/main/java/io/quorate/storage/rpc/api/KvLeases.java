@@ -1,21 +1,19 @@
 package io.quorate.storage.rpc.api;
 
-import com.google.protobuf.ByteString;
 import io.quorate.proto.auth.Authorizer;
-import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.op.Keys;
+import io.quorate.proto.lease.LeaseGrant;
+import io.quorate.proto.lease.LeaseShards;
+import io.quorate.proto.lease.MergedLease;
 import io.quorate.proto.op.LeaseIds;
 import io.quorate.proto.op.LeaseKey;
-import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
-import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.op.RequestId;
-import io.quorate.storage.catalog.KeyRouter;
+import io.quorate.proto.rpc.LeaseMessages;
 import io.quorate.storage.rpc.InboundCall;
 import io.quorate.v1.LeaseGrantRequest;
 import io.quorate.v1.LeaseGrantResponse;
@@ -24,6 +22,7 @@ import io.quorate.v1.LeaseRevokeResponse;
 import io.quorate.v1.LeaseTimeToLiveRequest;
 import io.quorate.v1.LeaseTimeToLiveResponse;
 import java.security.SecureRandom;
+import java.util.stream.Stream;
 
 /**
  * {@code quorate.v1.Lease} on a storage node, for single-shard leases. A lease without a scope
@@ -46,11 +45,12 @@ final class KvLeases {
       throw QuorateException.invalid(
           "storage nodes only grant leases with a scope; grant this one at a gateway");
     }
-    long ttlMs = Lifetime.checkTtl(request.getTtlMs());
-    KeyRouter.Route route = session.route(Keys.check(request.getScope().toByteArray()));
-    long leaseId = LeaseIds.ofShard(route.shard(), number(session, request.getRequestId()));
+    LeaseGrant lease = LeaseMessages.grant(request);
+    RequestId requestId = session.requestId(request.getRequestId(), 0);
+    long leaseId = lease.leaseId(requestId, RANDOM::nextLong, session.tenant()::shards);
     Operation grant =
-        new Operation.GrantLease(session.tenantId(), route.shard(), route.epoch(), leaseId, ttlMs);
+        new Operation.GrantLease(
+            session.tenantId(), shardOf(session, leaseId), session.epoch(), leaseId, lease.ttlMs());
     session.write(
         grant,
         request.getRequestId(),
@@ -62,24 +62,14 @@ final class KvLeases {
                 .build());
   }
 
-  /** Picks a lease number: derived from the request id, if any, so that a retry gets the same. */
-  private static long number(KvSession session, String requestId) {
-    if (requestId.isEmpty()) {
-      return RANDOM.nextLong();
-    }
-    RequestId.requireKey(requestId, "request_id");
-    return RequestId.of(session.tenantId(), requestId, 0).low();
-  }
-
   static void revoke(
       KvSession session,
       InboundCall<LeaseRevokeRequest, LeaseRevokeResponse> call,
       LeaseRevokeRequest request) {
     Authorizer.requireAllLeases(session.caller());
-    KeyRouter.Route route = route(session, request.getId());
+    int shard = shardOf(session, request.getId());
     Operation revoke =
-        new Operation.RevokeLease(
-            session.tenantId(), route.shard(), route.epoch(), request.getId());
+        new Operation.RevokeLease(session.tenantId(), shard, session.epoch(), request.getId());
     session.write(
         revoke,
         request.getRequestId(),
@@ -94,54 +84,26 @@ final class KvLeases {
       KvSession session,
       InboundCall<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse> call,
       LeaseTimeToLiveRequest request) {
-    KeyRouter.Route route = route(session, request.getId());
+    int shard = shardOf(session, request.getId());
     if (request.getKeys()) {
       Authorizer.requireRead(session.caller(), NO_BOUND, NO_BOUND);
     }
     int keys = request.getKeys() ? Limits.MAX_LEASE_PAGE : 0;
     session.read(
-        route.groupId(),
+        session.groupOf(shard),
         new ReadOperation.Lease(
-            session.tenantId(),
-            route.shard(),
-            route.epoch(),
-            request.getId(),
-            keys,
-            LeaseKey.FIRST),
+            session.tenantId(), shard, session.epoch(), request.getId(), keys, LeaseKey.FIRST),
         false,
         call,
-        KvLeases::message);
+        result -> LeaseMessages.timeToLive(MergedLease.of(Stream.of(result), keys)));
   }
 
-  private static LeaseTimeToLiveResponse message(ReadResult result) {
-    if (result instanceof ReadResult.LeaseFound found) {
-      LeaseTimeToLiveResponse.Builder message =
-          LeaseTimeToLiveResponse.newBuilder()
-              .setId(found.lease().leaseId())
-              .setTtlMs(found.lease().ttlMs())
-              .setRemainingMs(found.lease().remainingMs())
-              .setMoreKeys(found.more());
-      found.keys().forEach(key -> message.addKeys(ByteString.copyFrom(key.key())));
-      return message.build();
-    }
-    throw Refusals.of(result);
-  }
-
-  /** Returns the route of a single-shard lease. */
-  static KeyRouter.Route route(KvSession session, long leaseId) {
+  /** Returns the shard of a lease with a scope. */
+  static int shardOf(KvSession session, long leaseId) {
     if (!LeaseIds.isOfShard(leaseId)) {
       throw QuorateException.invalid(
           "storage nodes only serve leases with a scope; use this one at a gateway");
     }
-    return session
-        .routing()
-        .route(
-            session.tenantId(),
-            shards -> {
-              if (LeaseIds.shard(leaseId) >= shards) {
-                throw ErrorCode.LEASE_NOT_FOUND.error("there is no lease " + leaseId);
-              }
-              return LeaseIds.shard(leaseId);
-            });
+    return LeaseShards.of(session.tenant(), leaseId).get(0);
   }
 }

@@ -4,32 +4,32 @@ import io.quorate.internal.v1.Cut;
 import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.frame.Reply;
-import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
-import io.quorate.proto.op.Refusals;
-import io.quorate.proto.rpc.Records;
+import io.quorate.proto.routing.GroupRoute;
+import io.quorate.proto.routing.TenantRoute.GroupShards;
+import io.quorate.proto.rpc.ScanMessages;
+import io.quorate.proto.scan.GroupCursor;
+import io.quorate.proto.scan.MergedScan;
+import io.quorate.proto.scan.ScanRange;
 import io.quorate.storage.rpc.GrpcFailure;
 import io.quorate.v1.ScanRequest;
 import io.quorate.v1.ScanResponse;
 import io.vertx.grpc.server.GrpcServerRequest;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One {@code Kv/Scan}: reads pages of all groups of the tenant, merges them in key order, and
- * streams them with backpressure. Each group's pages are read at the revision of its first one, so
- * the stream is a consistent snapshot per group; a snapshot scan reads at the revisions of a cut.
- * Memory is bounded by a page per group and the stream's write queue.
+ * One {@code Kv/Scan}: feeds a {@link MergedScan} with pages of local groups, and streams its rows
+ * with backpressure. Each group's pages are read at the revision of its first one, so the stream is
+ * a consistent snapshot per group; a snapshot scan reads at the revisions of a cut. Memory is
+ * bounded by a page per group and the stream's write queue.
  *
  * <p>All fields belong to the call's event loop.
  */
@@ -40,13 +40,9 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
   private static final int CHUNK_BYTES = 256 << 10;
 
   private final BiFunction<List<String>, Integer, CompletionStage<Cut>> cuts;
-  private final List<Cursor> cursors = new ArrayList<>();
-  private ScanRequest request = ScanRequest.getDefaultInstance();
-  private KeyRange range = new KeyRange(new byte[0], new byte[0]);
-  private long rowsLeft;
-  private int pagesInFlight;
-  private boolean revisionsSent;
-  private long asOfMs;
+
+  /** Null until the request has arrived. */
+  private @Nullable Run run;
 
   KvScan(
       KvSession session,
@@ -56,50 +52,6 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
     this.cuts = cuts;
   }
 
-  /** The scan's position in one group. */
-  private final class Cursor {
-    final String groupId;
-    final int[] shards;
-    final Deque<Entry> rows = new ArrayDeque<>();
-    KeyRange rest;
-    long revision;
-    boolean more = true;
-
-    Cursor(String groupId, int[] shards, KeyRange range) {
-      this.groupId = groupId;
-      this.shards = shards;
-      this.rest = range;
-    }
-
-    boolean needsPage() {
-      return rows.isEmpty() && more;
-    }
-
-    ReadOperation.Scan page() {
-      return new ReadOperation.Scan(
-          session.tenantId(),
-          shards,
-          session.routing().epoch(),
-          revision,
-          rest.start(),
-          rest.end(),
-          (int) Math.min(PAGE_ROWS, rowsLeft),
-          PAGE_BYTES,
-          request.getKeysOnly(),
-          request.getReverse());
-    }
-
-    void take(ReadResult.Page page) {
-      revision = page.revision();
-      more = page.more();
-      rows.addAll(page.entries());
-      if (!page.entries().isEmpty()) {
-        byte[] last = page.entries().get(page.entries().size() - 1).key();
-        rest = rest.after(last, request.getReverse());
-      }
-    }
-  }
-
   @Override
   public void openStream() {
     failAtDeadline(ErrorCode.DEADLINE_EXCEEDED, "the deadline passed");
@@ -107,130 +59,112 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
   }
 
   @Override
-  protected void start(ScanRequest message) {
-    request = message;
-    rowsLeft =
-        message.getLimit() == 0 ? Long.MAX_VALUE : Integer.toUnsignedLong(message.getLimit());
-    range = range(message);
-    forEachGroup(
-        range.start(),
-        range.end(),
-        message.getStale(),
-        (groupId, shards) -> cursors.add(new Cursor(groupId, shards, range)));
-    if (!message.getSnapshot()) {
-      proceed();
-    } else if (message.getStale()) {
-      throw QuorateException.invalid("set either stale or snapshot");
+  protected void start(ScanRequest request) {
+    Run started = new Run(request);
+    run = started;
+    if (ScanMessages.isSnapshot(request)) {
+      started.takeCut();
     } else {
-      pagesInFlight = 1;
-      cuts.apply(cursors.stream().map(cursor -> cursor.groupId).toList(), session.tenantId())
+      started.proceed();
+    }
+  }
+
+  /** A node limits all bounds to the length of a key; a gateway allows one more byte in start. */
+  static ScanRange range(ScanRequest request) {
+    Stream.of(request.getPrefix(), request.getStart(), request.getEnd())
+        .forEach(bound -> Keys.checkBound(bound.toByteArray()));
+    return ScanMessages.range(request);
+  }
+
+  @Override
+  protected void proceed() {
+    if (run != null) {
+      run.proceed();
+    }
+  }
+
+  /** The state of the scan after its request was accepted. */
+  private final class Run {
+    private final ScanRange range;
+    private final boolean stale;
+    private final MergedScan merge;
+    private long rowsLeft;
+    private int readsInFlight;
+    private boolean revisionsSent;
+    private long asOfMs;
+
+    Run(ScanRequest request) {
+      range = range(request);
+      stale = request.getStale();
+      rowsLeft = ScanMessages.limit(request);
+      List<GroupShards> groups = groups(range.start(), range.end(), stale);
+      merge = new MergedScan(session.tenantId(), session.epoch(), groups, range);
+    }
+
+    void takeCut() {
+      readsInFlight = 1;
+      cuts.apply(merge.groups().stream().map(GroupRoute::groupId).toList(), session.tenantId())
           .whenComplete(
               (cut, error) -> context.runOnContext(ignored -> attempt(() -> pin(cut, error))));
     }
-  }
 
-  private void pin(Cut cut, @Nullable Throwable error) {
-    if (error != null) {
-      fail(GrpcFailure.of(GrpcFailure.unwrap(error), "taking a cut for a scan"));
-      return;
-    }
-    for (Cursor cursor : cursors) {
-      cursor.revision = cut.getGroupsOrThrow(cursor.groupId).getRevision();
-      // A read at revision 0 would return the latest state, not the empty one.
-      cursor.more = cursor.revision > 0;
-    }
-    asOfMs = cut.getAtMs();
-    pagesInFlight = 0;
-    proceed();
-  }
-
-  static KeyRange range(ScanRequest request) {
-    byte[] prefix = Keys.checkBound(request.getPrefix().toByteArray());
-    byte[] start = Keys.checkBound(request.getStart().toByteArray());
-    byte[] end = Keys.checkBound(request.getEnd().toByteArray());
-    if (prefix.length == 0) {
-      return new KeyRange(start, end);
-    }
-    if (start.length > 0 || end.length > 0) {
-      throw QuorateException.invalid("give either a prefix, or start and end");
-    }
-    return KeyRange.ofPrefix(prefix);
-  }
-
-  /** Fetches pages and sends chunks, until a read is in flight or the write queue is full. */
-  @Override
-  protected void proceed() {
-    while (hasRequest() && !hasEnded() && pagesInFlight == 0 && !grpc.response().writeQueueFull()) {
-      if (rowsLeft > 0 && readMissing()) {
+    private void pin(Cut cut, @Nullable Throwable error) {
+      if (error != null) {
+        fail(GrpcFailure.of(GrpcFailure.unwrap(error), "taking a cut for a scan"));
         return;
       }
-      sendChunk();
-      boolean rowsRemain = cursors.stream().anyMatch(c -> c.more || !c.rows.isEmpty());
-      if ((rowsLeft == 0 || !rowsRemain) && end()) {
+      merge.pin(groupId -> cut.getGroupsOrThrow(groupId).getRevision());
+      asOfMs = cut.getAtMs();
+      readsInFlight = 0;
+      proceed();
+    }
+
+    /** Fetches pages and sends chunks, until a read is in flight or the write queue is full. */
+    void proceed() {
+      while (!hasEnded() && readsInFlight == 0 && !grpc.response().writeQueueFull()) {
+        List<GroupCursor> drained = merge.drained();
+        if (drained.isEmpty()) {
+          sendChunk();
+        } else {
+          readsInFlight = drained.size();
+          drained.forEach(this::fetch);
+        }
+      }
+    }
+
+    private void fetch(GroupCursor cursor) {
+      String groupId = cursor.group().groupId();
+      ReadOperation page = cursor.fetch((int) Math.min(PAGE_ROWS, rowsLeft), PAGE_BYTES);
+      read(groupId, stale, page, reply -> take(cursor, session.leaders().result(groupId, reply)));
+    }
+
+    private void take(GroupCursor cursor, ReadResult result) {
+      readsInFlight--;
+      Authorizer.requireRead(session.callerNow().get(), range.start(), range.end());
+      try {
+        cursor.fetched(result);
+      } catch (QuorateException e) {
+        throw session.leaders().failure(cursor.group().groupId(), e);
+      }
+      proceed();
+    }
+
+    /** Sends the rows that can be merged without a fetch, and ends the stream after the last. */
+    private void sendChunk() {
+      List<Entry> rows = new ArrayList<>();
+      merge.take(rows, Math.min(CHUNK_ROWS, rowsLeft), CHUNK_BYTES);
+      rowsLeft -= rows.size();
+      ScanResponse.Builder chunk = ScanMessages.response(rows);
+      if (!revisionsSent) {
+        chunk.putAllRevisions(merge.revisions()).setAsOfMs(asOfMs);
+      }
+      if (!rows.isEmpty() || !revisionsSent) {
+        revisionsSent = true;
+        grpc.response().write(chunk.build());
+      }
+      if ((rowsLeft == 0 || merge.activeGroups() == 0) && end()) {
         grpc.response().end();
       }
     }
-  }
-
-  /** Requests the next page for each drained cursor; returns whether there were any. */
-  private boolean readMissing() {
-    List<Cursor> missing = cursors.stream().filter(Cursor::needsPage).toList();
-    pagesInFlight = missing.size();
-    for (Cursor cursor : missing) {
-      read(cursor.groupId, request.getStale(), cursor.page(), reply -> take(cursor, reply));
-    }
-    return !missing.isEmpty();
-  }
-
-  private void take(Cursor cursor, Reply<ReadResult> reply) {
-    pagesInFlight--;
-    ReadResult result = session.leaders().result(cursor.groupId, reply);
-    Authorizer.requireRead(session.callerNow().get(), range.start(), range.end());
-    if (result instanceof ReadResult.Page page) {
-      cursor.take(page);
-      if (pagesInFlight == 0) {
-        proceed();
-      }
-    } else {
-      fail(session.leaders().failure(cursor.groupId, Refusals.of(result)));
-    }
-  }
-
-  /** Merges rows until a group needs its next page or the chunk is full, and sends the chunk. */
-  private void sendChunk() {
-    ScanResponse.Builder chunk = ScanResponse.newBuilder();
-    if (!revisionsSent) {
-      cursors.forEach(cursor -> chunk.putRevisions(cursor.groupId, cursor.revision));
-      chunk.setAsOfMs(asOfMs);
-    }
-    int bytes = 0;
-    while (rowsLeft > 0 && chunk.getKvsCount() < CHUNK_ROWS && bytes < CHUNK_BYTES) {
-      Cursor next = null;
-      for (Cursor cursor : cursors) {
-        if (cursor.needsPage()) {
-          next = null;
-          break;
-        }
-        if (!cursor.rows.isEmpty() && (next == null || isBefore(cursor, next))) {
-          next = cursor;
-        }
-      }
-      if (next == null) {
-        break;
-      }
-      Entry row = next.rows.removeFirst();
-      bytes += row.key().length + row.value().length;
-      rowsLeft--;
-      chunk.addKvs(Records.message(row));
-    }
-    if (chunk.getKvsCount() > 0 || !revisionsSent) {
-      revisionsSent = true;
-      grpc.response().write(chunk.build());
-    }
-  }
-
-  private boolean isBefore(Cursor a, Cursor b) {
-    int order = Arrays.compareUnsigned(a.rows.getFirst().key(), b.rows.getFirst().key());
-    return request.getReverse() ? order > 0 : order < 0;
   }
 }

@@ -11,17 +11,18 @@ import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.auth.TokenVerifier;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.op.Txn;
+import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.rpc.KeyMessages;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.rpc.TxnMessages;
 import io.quorate.storage.catalog.CatalogFeed;
-import io.quorate.storage.catalog.KeyRouter;
 import io.quorate.storage.group.Groups;
 import io.quorate.storage.rpc.FrameMeters;
 import io.quorate.storage.rpc.GrpcFailure;
@@ -51,23 +52,30 @@ import org.jspecify.annotations.Nullable;
  * lead is rejected with the leader's address, and so is a batch or scan that touches such a group.
  *
  * <p>The token is verified from the call's headers, before its message is read.
- *
- * @param cuts takes a consistent cut of some groups for a tenant
  */
-public record KvService(
-    CatalogFeed feed,
-    Groups groups,
-    RangeDeletionJournal deletions,
-    BiFunction<List<String>, Integer, CompletionStage<Cut>> cuts,
-    Counter calls)
-    implements Service {
+public final class KvService implements Service {
+  private final CatalogFeed feed;
+  private final Groups groups;
+  private final RangeDeletionJournal deletions;
+  private final BiFunction<List<String>, Integer, CompletionStage<Cut>> cuts;
+  private final Counter calls;
+
+  /**
+   * Creates the service.
+   *
+   * @param cuts takes a consistent cut of some groups for a tenant
+   */
   public KvService(
       CatalogFeed feed,
       Groups groups,
       RangeDeletionJournal deletions,
       BiFunction<List<String>, Integer, CompletionStage<Cut>> cuts,
       MeterRegistry registry) {
-    this(feed, groups, deletions, cuts, FrameMeters.counter(registry, "direct"));
+    this.feed = feed;
+    this.groups = groups;
+    this.deletions = deletions;
+    this.cuts = cuts;
+    this.calls = FrameMeters.counter(registry, "direct");
   }
 
   @Override
@@ -81,7 +89,7 @@ public record KvService(
         new TokenVerifier(feed::require, () -> System.currentTimeMillis() / 1_000, check -> {});
     private final GrpcServer server;
     private long routedRevision;
-    private @Nullable KeyRouter routing;
+    private @Nullable RoutingTable routing;
 
     Loop(GrpcServer server) {
       this.server = server;
@@ -153,9 +161,9 @@ public record KvService(
         throw ErrorCode.PERMISSION_DENIED.error("your roles do not allow this");
       }
       CatalogView view = feed.require();
-      KeyRouter table = routing;
+      RoutingTable table = routing;
       if (table == null || routedRevision != view.getRevision()) {
-        table = new KeyRouter(view);
+        table = RoutingTable.of(view);
         routing = table;
         routedRevision = view.getRevision();
       }
@@ -170,19 +178,19 @@ public record KvService(
 
   private static void get(
       KvSession session, InboundCall<GetRequest, GetResponse> call, GetRequest request) {
-    ReadOperation.Get get = KvMessages.get(session, request);
+    ReadOperation.Get get = session.route(Keys.check(request.getKey().toByteArray()), request);
     session.read(session.groupOf(get.shard()), get, request.getStale(), call, KeyMessages::get);
   }
 
   private static void put(
       KvSession session, InboundCall<PutRequest, PutResponse> call, PutRequest request) {
-    Operation put = KvMessages.put(session, request);
+    Operation put = session.route(KeyMessages.operation(request));
     session.write(put, request.getRequestId(), call, KeyMessages::put);
   }
 
   private static void delete(
       KvSession session, InboundCall<DeleteRequest, DeleteResponse> call, DeleteRequest request) {
-    Operation delete = KvMessages.delete(session, request);
+    Operation delete = session.route(KeyMessages.operation(request));
     session.write(delete, request.getRequestId(), call, KeyMessages::delete);
   }
 
@@ -193,9 +201,9 @@ public record KvService(
     if (txn.leaseIds().findAny().isPresent()) {
       Authorizer.requireAllLeases(session.caller());
     }
-    KeyRouter.Route route = session.routing().route(session.tenantId(), txn::shard);
+    int shard = txn.shard(session.tenant().shards());
     session.write(
-        new Operation.Transact(session.tenantId(), route.shard(), route.epoch(), txn),
+        new Operation.Transact(session.tenantId(), shard, session.epoch(), txn),
         request.getRequestId(),
         call,
         outcome -> {

@@ -1,22 +1,30 @@
 package io.quorate.storage.rpc.api;
 
+import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Principal;
+import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
+import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.OperationCodec;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.RequestId;
-import io.quorate.storage.catalog.KeyRouter;
+import io.quorate.proto.routing.RoutingTable;
+import io.quorate.proto.routing.TenantRoute;
 import io.quorate.storage.rpc.GrpcFailure;
 import io.quorate.storage.rpc.InboundCall;
 import io.quorate.storage.rpc.Leaders;
+import io.quorate.v1.GetRequest;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An authenticated caller, and the catalog as of the start of the call.
@@ -25,34 +33,68 @@ import java.util.function.Supplier;
  *     token is no longer valid
  */
 record KvSession(
-    Principal caller, KeyRouter routing, Leaders leaders, Supplier<Principal> callerNow) {
+    Principal caller, RoutingTable routing, Leaders leaders, Supplier<Principal> callerNow) {
 
   int tenantId() {
     return caller.tenantId();
   }
 
-  KeyRouter.Route route(byte[] key) {
-    return routing.route(caller.tenantId(), key);
+  /** The caller's routes. A suspended tenant has them too: its groups reject its requests. */
+  TenantRoute tenant() {
+    TenantRoute tenant = routing.find(tenantId());
+    if (tenant == null) {
+      throw ErrorCode.PERMISSION_DENIED.error("this tenant holds no data");
+    }
+    return tenant;
+  }
+
+  long epoch() {
+    return routing.epoch();
+  }
+
+  /** Authorizes and routes a get of a validated key. */
+  ReadOperation.Get route(byte[] key, GetRequest options) {
+    Authorizer.requireRead(caller, key);
+    return new ReadOperation.Get(
+        tenantId(),
+        tenant().shardOf(key),
+        epoch(),
+        options.getRevision(),
+        options.getKeysOnly(),
+        key);
+  }
+
+  /** Authorizes and routes a write. */
+  Operation route(KeyOperation.Write write) {
+    write.requireRights(caller);
+    if (write instanceof KeyOperation.Put put) {
+      Authorizer.requireAllLeases(caller, put.lifetime());
+    }
+    return write.route(tenantId(), tenant().shards(), epoch());
   }
 
   String groupOf(int shard) {
-    return routing.route(caller.tenantId(), shards -> shard).groupId();
+    return tenant().groupOf(shard).groupId();
   }
 
   /**
-   * Encodes an operation, with the request id for deduplication if there is one.
+   * Returns the deduplication id of a write; null if the request has no {@code request_id}.
    *
-   * @param requestId empty for none
    * @param part distinguishes the writes of one request
    * @throws QuorateException INVALID_ARGUMENT for an invalid request id
    */
-  byte[] signed(Operation operation, String requestId, long part) {
-    if (requestId.isEmpty()) {
-      return KvMessages.encode(operation);
+  @Nullable RequestId requestId(String field, long part) {
+    if (field.isEmpty()) {
+      return null;
     }
-    RequestId.requireKey(requestId, "request_id");
-    RequestId id = RequestId.of(tenantId(), requestId, part);
-    return KvMessages.encode(Operation.Idempotent.of(id, operation));
+    RequestId.requireKey(field, "request_id");
+    return RequestId.of(tenantId(), field, part);
+  }
+
+  /** Encodes an operation for the log, with its deduplication id if it has one. */
+  static byte[] encode(Operation operation, @Nullable RequestId id) {
+    Operation logged = id == null ? operation : Operation.Idempotent.of(id, operation);
+    return OperationCodec.write(logged, new ByteWriter(256)).toByteArray();
   }
 
   /** Runs a single write, and completes the call with its result. */
@@ -62,8 +104,8 @@ record KvSession(
       InboundCall<?, R> call,
       Function<Outcome, R> response) {
     String groupId = groupOf(operation.shard());
-    byte[] bytes = signed(operation, requestId, 0);
-    leaders.require(groupId, false).write(List.of(bytes), answer(groupId, call, response));
+    byte[] bytes = encode(operation, requestId(requestId, 0));
+    leaders.require(groupId, false).write(List.of(bytes), respond(groupId, call, response));
   }
 
   /** Runs a single read, and completes the call with its result. */
@@ -74,10 +116,10 @@ record KvSession(
       InboundCall<?, R> call,
       Function<ReadResult, R> response) {
     ReadFrames.Request request = new ReadFrames.Request(groupId, stale, List.of(operation));
-    leaders.require(groupId, stale).read(request, answer(groupId, call, response));
+    leaders.require(groupId, stale).read(request, respond(groupId, call, response));
   }
 
-  private <T, R> Consumer<Reply<T>> answer(
+  private <T, R> Consumer<Reply<T>> respond(
       String groupId, InboundCall<?, R> call, Function<T, R> response) {
     return reply -> {
       try {

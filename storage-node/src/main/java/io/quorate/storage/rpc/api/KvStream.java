@@ -5,10 +5,10 @@ import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.routing.TenantRoute.GroupShards;
 import io.quorate.storage.rpc.ServedCall;
 import io.vertx.grpc.server.GrpcServerRequest;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -28,20 +28,14 @@ abstract class KvStream<Q, R> extends ServedCall<Q, R> {
   }
 
   /**
-   * Visits the groups that may hold keys of a range, with their shards. Fails if the caller may not
-   * read the range, or a group can't be served here.
+   * Returns the groups and shards that may hold keys of a range. Fails if the caller may not read
+   * the range, or a group can't be served here.
    */
-  void forEachGroup(
-      byte[] start, byte[] end, boolean anyReplica, BiConsumer<String, int[]> groups) {
+  List<GroupShards> groups(byte[] start, byte[] end, boolean anyReplica) {
     Authorizer.requireRead(session.caller(), start, end);
-    session
-        .routing()
-        .shardsByGroup(session.tenantId(), start, end)
-        .forEach(
-            (groupId, shards) -> {
-              var unused = session.leaders().require(groupId, anyReplica);
-              groups.accept(groupId, shards);
-            });
+    List<GroupShards> groups = session.tenant().groups(start, end);
+    groups.forEach(group -> session.leaders().require(group.groupId(), anyReplica));
+    return groups;
   }
 
   /** Reads from a group, and handles the reply on this stream's event loop. */

@@ -4,19 +4,21 @@ import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.Reply;
-import io.quorate.proto.key.KeyRange;
-import io.quorate.proto.op.Change;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Refusals;
+import io.quorate.proto.routing.TenantRoute.GroupShards;
 import io.quorate.proto.rpc.WatchMessages;
 import io.quorate.proto.rpc.WatchResponses;
 import io.quorate.proto.watch.Positions;
+import io.quorate.proto.watch.RevisionChanges;
+import io.quorate.proto.watch.WatchStart;
+import io.quorate.proto.watch.WatchedKeys;
 import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
 import io.vertx.grpc.server.GrpcServerRequest;
-import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One {@code Watch/Watch} at a node that leads all groups of the range: runs a long poll at each
@@ -31,125 +33,89 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
   /** Long poll timeout: how often an idle watch gets a progress notification and a token check. */
   private static final int WAIT_MS = 3_000;
 
-  private final List<Part> parts = new ArrayList<>();
-  private WatchRequest request = WatchRequest.getDefaultInstance();
-  private KeyRange range = new KeyRange(new byte[0], new byte[0]);
+  private List<GroupShards> groups = List.of();
+
+  /** For each group, whether a read of its changes is in flight. */
+  private boolean[] polling = {};
+
   private Positions at = Positions.of(List.of(), new long[0]);
+
+  /** The number of groups whose current revision is still unknown, in a watch that starts now. */
   private int opening;
 
-  /** The watch's state for one group. */
-  private static final class Part {
-    final int index;
-    final String groupId;
-    final int[] shards;
-    boolean asking;
-
-    Part(int index, String groupId, int[] shards) {
-      this.index = index;
-      this.groupId = groupId;
-      this.shards = shards;
-    }
-  }
+  /** Null until the request has arrived. */
+  private @Nullable WatchedKeys keys;
 
   KvWatch(KvSession session, GrpcServerRequest<WatchRequest, WatchResponse> grpc) {
     super(session, grpc);
   }
 
   @Override
-  protected void start(WatchRequest message) {
-    request = message;
-    range = WatchMessages.range(message);
-    forEachGroup(
-        range.start(),
-        range.end(),
-        false,
-        (groupId, shards) -> parts.add(new Part(parts.size(), groupId, shards)));
-    List<String> groups = parts.stream().map(part -> part.groupId).toList();
-    if (!message.getResumeToken().isEmpty()) {
-      begin(Positions.resume(message.getResumeToken(), groups));
-    } else if (message.getStartRevision() != 0) {
-      begin(Positions.before(message.getStartRevision(), groups));
+  protected void start(WatchRequest request) {
+    WatchedKeys watched = WatchMessages.keys(session.tenantId(), request);
+    WatchStart start = WatchMessages.start(request);
+    keys = watched;
+    groups = groups(watched.start(), watched.end(), false);
+    polling = new boolean[groups.size()];
+    at = start.positions(groups);
+    if (start instanceof WatchStart.Now) {
+      opening = groups.size();
+      for (int part = 0; part < groups.size(); part++) {
+        poll(part, watched.fromNow(groups.get(part).shards(), session.epoch()));
+      }
     } else {
-      at = Positions.of(groups, new long[parts.size()]);
-      opening = parts.size();
-      parts.forEach(part -> ask(part, true));
+      begin();
     }
   }
 
-  private void begin(Positions from) {
-    at = from;
-    grpc.response().write(WatchResponse.newBuilder().setResumeToken(from.text()).build());
+  private void begin() {
+    grpc.response().write(WatchMessages.progress(at));
     proceed();
   }
 
   @Override
   protected void proceed() {
-    for (Part part : parts) {
-      if (!hasEnded() && opening == 0 && !part.asking && !grpc.response().writeQueueFull()) {
-        ask(part, false);
+    for (int part = 0; keys != null && part < groups.size(); part++) {
+      if (!hasEnded() && opening == 0 && !polling[part] && !grpc.response().writeQueueFull()) {
+        int[] shards = groups.get(part).shards();
+        poll(part, keys.after(at.at(part), shards, session.epoch(), PAGE_BYTES, WAIT_MS));
       }
     }
   }
 
-  private void ask(Part part, boolean fromNow) {
-    part.asking = true;
-    ReadOperation.Changes changes =
-        new ReadOperation.Changes(
-            session.tenantId(),
-            part.shards,
-            session.routing().epoch(),
-            fromNow,
-            at.at(part.index),
-            range.start(),
-            range.end(),
-            WatchMessages.filter(request),
-            PAGE_BYTES,
-            fromNow ? 0 : WAIT_MS);
-    read(part.groupId, false, changes, reply -> take(part, reply));
+  private void poll(int part, ReadOperation.Changes changes) {
+    polling[part] = true;
+    read(at.group(part), false, changes, reply -> take(part, changes, reply));
   }
 
-  private void take(Part part, Reply<ReadResult> reply) {
-    part.asking = false;
-    requireRight();
-    ReadResult result = session.leaders().result(part.groupId, reply);
+  private void take(int part, ReadOperation.Changes changes, Reply<ReadResult> reply) {
+    polling[part] = false;
+    // The caller may have lost the right to read these events since the watch began.
+    if (System.currentTimeMillis() / 1_000 >= session.caller().expiresAtSeconds()) {
+      throw ErrorCode.TOKEN_EXPIRED.error("the access token has expired");
+    }
+    Authorizer.requireRead(session.callerNow().get(), changes.start(), changes.end());
+    String groupId = at.group(part);
+    ReadResult result = session.leaders().result(groupId, reply);
     if (result instanceof ReadResult.Changed changed) {
       Positions before = at;
-      at = before.with(part.index, changed.upTo());
+      at = before.with(part, changed.upTo());
       if (opening == 0) {
-        send(part, before, changed);
+        WatchResponses.pack(
+            before,
+            RevisionChanges.split(before, part, changed),
+            at,
+            response -> grpc.response().write(response));
         proceed();
       } else if (--opening == 0) {
-        begin(at);
+        begin();
       }
     } else {
       QuorateException refusal =
           result instanceof ReadResult.Compacted compacted
-              ? compacted.error(part.groupId)
+              ? compacted.error(groupId)
               : Refusals.of(result);
-      fail(session.leaders().failure(part.groupId, refusal));
+      fail(session.leaders().failure(groupId, refusal));
     }
-  }
-
-  /** Checked before events are sent: the caller may have lost the right to read them. */
-  private void requireRight() {
-    if (System.currentTimeMillis() / 1_000 >= session.caller().expiresAtSeconds()) {
-      throw ErrorCode.TOKEN_EXPIRED.error("the access token has expired");
-    }
-    Authorizer.requireRead(session.callerNow().get(), range.start(), range.end());
-  }
-
-  private void send(Part part, Positions before, ReadResult.Changed changed) {
-    WatchResponses responses =
-        new WatchResponses(before, response -> grpc.response().write(response));
-    List<Change> changes = changed.changes();
-    for (int from = 0, to = 1; to <= changes.size(); to++) {
-      long revision = changes.get(from).revision();
-      if (to == changes.size() || changes.get(to).revision() != revision) {
-        Positions at = before.with(part.index, revision);
-        responses.add(part.groupId, revision, changes.subList(from, to), at);
-        from = to;
-      }
-    }
-    responses.end(before.with(part.index, changed.upTo()));
   }
 }

@@ -6,18 +6,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.key.XxHash64;
+import io.quorate.proto.kv.KeyOperation;
+import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationCodec;
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.routing.RoutingTable;
+import io.quorate.proto.rpc.KeyMessages;
+import io.quorate.proto.scan.ScanRange;
 import io.quorate.storage.apply.StoreKeys;
-import io.quorate.storage.catalog.KeyRouter;
 import io.quorate.v1.BatchOperation;
 import io.quorate.v1.BatchRequest;
 import io.quorate.v1.ScanRequest;
@@ -34,6 +39,7 @@ class KvMessagesFuzzTest {
   private static final CatalogView CATALOG =
       CatalogView.newBuilder()
           .setEpoch(3)
+          .addGroups(GroupRecord.newBuilder().setGroupId("g1").addReplicas("n1"))
           .addTenants(TenantRecord.newBuilder().setTenantId(TENANT).setShards(SHARDS))
           .addRoutes(
               ShardRangeRecord.newBuilder()
@@ -44,7 +50,7 @@ class KvMessagesFuzzTest {
   private static final KvSession SESSION =
       new KvSession(
           new Principal("u", TENANT, "t", Set.of(Role.WRITER), 1, "k", "s", 1),
-          new KeyRouter(CATALOG),
+          RoutingTable.of(CATALOG),
           null,
           null);
 
@@ -68,11 +74,11 @@ class KvMessagesFuzzTest {
 
   private static void operation(BatchOperation message) {
     try {
-      switch (message.getOperationCase()) {
-        case GET -> routed(KvMessages.get(SESSION, message.getGet()).key());
-        case PUT -> logged(KvMessages.put(SESSION, message.getPut()));
-        case DELETE -> logged(KvMessages.delete(SESSION, message.getDelete()));
-        case OPERATION_NOT_SET -> {}
+      KeyOperation operation = KeyMessages.operation(message);
+      if (operation instanceof KeyOperation.Write write) {
+        logged(SESSION.route(write));
+      } else {
+        routed(SESSION.route(operation.key(), message.getGet()));
       }
     } catch (QuorateException refused) {
       assertThat(refused.code().httpStatus()).isBetween(400, 499);
@@ -80,21 +86,21 @@ class KvMessagesFuzzTest {
   }
 
   private static void logged(Operation operation) {
-    byte[] bytes = KvMessages.encode(operation);
+    byte[] bytes = KvSession.encode(operation, null);
     Operation read = OperationCodec.read(new ByteReader(bytes));
     assertThat(read).usingRecursiveComparison().isEqualTo(operation);
   }
 
   /** The shard by the published rule, written down another way. */
-  private static void routed(byte[] key) {
-    String text = new String(key, ISO_8859_1);
+  private static void routed(ReadOperation.Get get) {
+    String text = new String(get.key(), ISO_8859_1);
     String routing = text.replaceFirst("(?s)^[^{]*\\{([^}]+)\\}.*$", "$1");
     long hash = XxHash64.hash(routing.getBytes(ISO_8859_1));
-    assertThat(SESSION.route(key).shard()).isEqualTo((int) Long.remainderUnsigned(hash, SHARDS));
+    assertThat(get.shard()).isEqualTo((int) Long.remainderUnsigned(hash, SHARDS));
   }
 
   private static void scan(ScanRequest message) {
-    KeyRange range;
+    ScanRange range;
     try {
       range = KvScan.range(message);
     } catch (QuorateException refused) {
@@ -105,26 +111,20 @@ class KvMessagesFuzzTest {
     byte[] prefix = message.getPrefix().toByteArray();
     byte[] longer = Arrays.copyOf(range.start(), range.start().length + 1);
     for (byte[] key : new byte[][] {range.start(), range.end(), prefix, longer}) {
-      boolean within = contains(range, key);
+      boolean within = range.contains(key);
       boolean begins = Arrays.equals(Arrays.copyOf(key, prefix.length), prefix);
       if (prefix.length > 0) {
         assertThat(within).isEqualTo(key.length >= prefix.length && begins);
       }
-      assertThat(contains(range.after(key, false), key)).isFalse();
-      if (key.length > 0) {
-        assertThat(contains(range.after(key, true), key)).isFalse();
+      if (key.length > 0 && key.length <= Limits.MAX_KEY_BYTES) {
+        assertThat(range.after(key).contains(key)).isFalse();
       }
       assertThat(inStore(range, key)).isEqualTo(within);
     }
   }
 
-  private static boolean contains(KeyRange range, byte[] key) {
-    return Arrays.compareUnsigned(range.start(), key) <= 0
-        && (range.end().length == 0 || Arrays.compareUnsigned(key, range.end()) < 0);
-  }
-
   /** The same where the key stands in the store, which sorts as keys do within one shard only. */
-  private static boolean inStore(KeyRange range, byte[] key) {
+  private static boolean inStore(ScanRange range, byte[] key) {
     int last = (1 << 14) - 1;
     byte[] start = StoreKeys.of(TENANT, last, range.start());
     byte[] end = StoreKeys.endOf(TENANT, last, range.end());

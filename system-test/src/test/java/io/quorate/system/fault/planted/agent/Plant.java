@@ -69,7 +69,7 @@ public enum Plant {
       new Graft("org.mapdb.DBMaker$Maker", "make", 0, StoreBugs.HeaderNotChecked.class)),
   /** A long poll at a leader misses the first revision of the batch that wakes it. */
   SKIPPED_REVISION(
-      Server.NODE, new Graft("watch.Watches$Question", "look", 1, WatchBugs.SkippedRevision.class)),
+      Server.NODE, new Graft("watch.Watches$LongPoll", "wake", 1, WatchBugs.SkippedRevision.class)),
   /** A watch from a compacted revision gets the remaining changes instead of an error. */
   COMPACTION_HIDDEN(
       Server.NODE, new Graft("watch.ChangePages", "read", 4, WatchBugs.CompactionHidden.class)),
@@ -125,7 +125,8 @@ public enum Plant {
       Server.GATEWAY, new Graft("batch.Dispatcher", "get", 7, GatewayBugs.FollowerRead.class)),
   /** Each page of a scan is read at the revision of its own time. */
   PAGE_UNPINNED(
-      Server.GATEWAY, new Graft("scan.GroupCursor", "pin", 1, GatewayBugs.PageUnpinned.class)),
+      Server.GATEWAY,
+      new Graft("io.quorate.proto.scan.GroupCursor", "pin", 1, GatewayBugs.PageUnpinned.class)),
 
   /** Fault: some applied entries are reported as lost, as when a leader steps down. */
   LOST_ANSWER(Server.NODE, new Graft("group.EntryInFlight", "applied", 1, Faults.LostAnswer.class)),

@@ -1,8 +1,10 @@
-package io.quorate.gateway.scan;
+package io.quorate.proto.scan;
 
+import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.op.Refusals;
 import io.quorate.proto.routing.GroupRoute;
 import io.quorate.proto.routing.TenantRoute.GroupShards;
 import java.util.List;
@@ -12,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  * One group's part of a scan: rows that were fetched and not yet taken, and where the next fetch
  * begins. All fetches after the first are at the first one's revision.
  */
-final class GroupCursor {
+public final class GroupCursor {
+  private final int tenantId;
+  private final long epoch;
   private final GroupShards part;
   private ScanRange rest;
   private long revision;
@@ -22,7 +26,9 @@ final class GroupCursor {
   private int next;
 
   /** Creates a cursor before the first row. */
-  GroupCursor(GroupShards part, ScanRange range) {
+  GroupCursor(int tenantId, long epoch, GroupShards part, ScanRange range) {
+    this.tenantId = tenantId;
+    this.epoch = epoch;
     this.part = part;
     this.rest = range;
     // A new scan always fetches, even for an empty range: the reply pins the revision.
@@ -37,7 +43,7 @@ final class GroupCursor {
     more = chosen > 0 && !rest.empty();
   }
 
-  GroupRoute group() {
+  public GroupRoute group() {
     return part.group();
   }
 
@@ -58,11 +64,17 @@ final class GroupCursor {
     return next == rows.size() && more;
   }
 
+  /** Whether the last page had no rows, although the group reported more. */
+  public boolean stalled() {
+    return rows.isEmpty() && more;
+  }
+
   boolean exhausted() {
     return next == rows.size() && !more;
   }
 
-  ReadOperation.Scan fetch(int tenantId, long epoch, int limit, int maxBytes) {
+  /** Returns the read for the next page. */
+  public ReadOperation.Scan fetch(int limit, int maxBytes) {
     return new ReadOperation.Scan(
         tenantId,
         part.shards(),
@@ -76,10 +88,18 @@ final class GroupCursor {
         rest.reverse());
   }
 
-  void fetched(ReadResult.Page page) {
+  /**
+   * Accepts the result of a {@link #fetch}.
+   *
+   * @throws QuorateException if the group rejected the read
+   */
+  public void fetched(ReadResult result) {
+    if (!(result instanceof ReadResult.Page page)) {
+      throw Refusals.of(result);
+    }
     if (pinned && page.revision() != revision) {
       throw new IllegalStateException(
-          "asked for revision " + revision + " of " + group() + ", got " + page.revision());
+          "requested revision " + revision + " of " + group() + ", got " + page.revision());
     }
     pinned = true;
     revision = page.revision();

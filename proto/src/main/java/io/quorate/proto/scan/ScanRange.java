@@ -1,8 +1,5 @@
-package io.quorate.gateway.scan;
+package io.quorate.proto.scan;
 
-import static io.quorate.proto.error.QuorateException.invalid;
-
-import io.quorate.gateway.http.RawQuery;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.key.KeyPrefix;
@@ -18,7 +15,6 @@ import java.util.Arrays;
  * @param reverse from the end downwards
  */
 public record ScanRange(byte[] start, byte[] end, boolean keysOnly, boolean reverse) {
-  private static final byte[] NO_BOUND = {};
 
   public ScanRange {
     // A page may resume at the successor of the longest key, which is one byte longer.
@@ -28,45 +24,28 @@ public record ScanRange(byte[] start, byte[] end, boolean keysOnly, boolean reve
     }
   }
 
-  /**
-   * Parses {@code prefix}, or {@code start} and {@code end}; without them the range is all keys.
-   */
-  public static ScanRange of(RawQuery query, boolean keysOnly, boolean reverse) {
-    byte[] prefix = query.bytes("prefix");
-    byte[] start = query.bytes("start");
-    byte[] end = query.bytes("end");
-    if (prefix == null) {
-      return new ScanRange(
-          start == null ? NO_BOUND : start, end == null ? NO_BOUND : end, keysOnly, reverse);
-    }
-    if (start != null || end != null) {
-      throw invalid("'prefix' excludes 'start' and 'end'");
-    }
-    return ofPrefix(prefix, keysOnly, reverse);
-  }
-
   public static ScanRange ofPrefix(byte[] prefix, boolean keysOnly, boolean reverse) {
     return new ScanRange(prefix, KeyPrefix.end(prefix), keysOnly, reverse);
   }
 
   /** Returns the rest of the range after a key, in scan direction. */
-  ScanRange after(byte[] key) {
+  public ScanRange after(byte[] key) {
     return reverse
         ? new ScanRange(start, key, keysOnly, true)
         : new ScanRange(Arrays.copyOf(key, key.length + 1), end, keysOnly, false);
   }
 
-  boolean contains(byte[] key) {
+  public boolean contains(byte[] key) {
     return Arrays.compareUnsigned(key, start) >= 0
         && (end.length == 0 || Arrays.compareUnsigned(key, end) < 0);
   }
 
-  boolean empty() {
+  public boolean empty() {
     return end.length > 0 && Arrays.compareUnsigned(start, end) >= 0;
   }
 
   /** A hash that identifies the range in page tokens. */
-  long fingerprint() {
+  public long fingerprint() {
     ByteWriter bytes = new ByteWriter(start.length + end.length + 16);
     bytes.u8((keysOnly ? 1 : 0) | (reverse ? 2 : 0)).bytes(start).bytes(end);
     return XxHash64.hash(bytes.array(), 0, bytes.size());

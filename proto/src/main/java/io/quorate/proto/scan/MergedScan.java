@@ -1,0 +1,101 @@
+package io.quorate.proto.scan;
+
+import io.quorate.proto.op.Entry;
+import io.quorate.proto.routing.GroupRoute;
+import io.quorate.proto.routing.TenantRoute.GroupShards;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A k-way merge of the pages of several groups, in key order. It does no I/O: the caller fetches a
+ * page for each {@linkplain #drained drained} cursor, takes rows, and repeats. Not thread-safe.
+ */
+public final class MergedScan {
+  private final List<GroupCursor> cursors;
+  private final boolean reverse;
+
+  /**
+   * Creates a scan before the first row of the range.
+   *
+   * @param epoch of the routing table that the groups came from
+   */
+  public MergedScan(int tenantId, long epoch, List<GroupShards> groups, ScanRange range) {
+    this.cursors =
+        groups.stream().map(group -> new GroupCursor(tenantId, epoch, group, range)).toList();
+    this.reverse = range.reverse();
+  }
+
+  public List<GroupRoute> groups() {
+    return cursors.stream().map(GroupCursor::group).toList();
+  }
+
+  /** Sets the revision at which each group is read, by the group's id, before the first fetch. */
+  public void pin(ToLongFunction<String> revisionOf) {
+    cursors.forEach(cursor -> cursor.pin(revisionOf.applyAsLong(cursor.group().groupId())));
+  }
+
+  /** The revision of each group; complete once it is pinned or each group has returned a page. */
+  public SortedMap<String, Long> revisions() {
+    SortedMap<String, Long> revisions = new TreeMap<>();
+    cursors.forEach(cursor -> revisions.put(cursor.group().groupId(), cursor.revision()));
+    return revisions;
+  }
+
+  /** The cursors that need their next page before another row can be taken. */
+  public List<GroupCursor> drained() {
+    return cursors.stream().filter(GroupCursor::needsFetch).toList();
+  }
+
+  /** The number of groups that may have more rows; 0 at the end of the scan. */
+  public int activeGroups() {
+    return (int) cursors.stream().filter(cursor -> !cursor.exhausted()).count();
+  }
+
+  /**
+   * Appends the next rows to a list, until a cursor is drained, the scan ends or a limit is
+   * reached.
+   *
+   * @param maxRows the limit on the size of the list
+   * @param maxBytes stops after the row that reaches this many bytes of keys and values
+   * @return the bytes of the appended keys and values
+   */
+  public long take(List<Entry> rows, long maxRows, long maxBytes) {
+    long bytes = 0;
+    while (rows.size() < maxRows && bytes < maxBytes) {
+      GroupCursor first = first();
+      if (first == null) {
+        break;
+      }
+      Entry row = first.take();
+      rows.add(row);
+      bytes += row.key().length + row.value().length;
+    }
+    return bytes;
+  }
+
+  /** The cursor with the next row; null at the end, and while a drained cursor may have it. */
+  private @Nullable GroupCursor first() {
+    GroupCursor first = null;
+    Entry firstRow = null;
+    for (GroupCursor cursor : cursors) {
+      if (cursor.needsFetch()) {
+        return null;
+      }
+      Entry head = cursor.head();
+      if (head != null && (firstRow == null || isBefore(head, firstRow))) {
+        first = cursor;
+        firstRow = head;
+      }
+    }
+    return first;
+  }
+
+  private boolean isBefore(Entry one, Entry other) {
+    int order = Arrays.compareUnsigned(one.key(), other.key());
+    return reverse ? order > 0 : order < 0;
+  }
+}
