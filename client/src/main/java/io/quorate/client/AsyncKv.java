@@ -66,7 +66,8 @@ public final class AsyncKv {
   public CompletableFuture<WriteResult> put(byte[] key, byte[] value, PutOptions options) {
     HttpCall call =
         conditional(
-                new HttpCall("PUT", path(key) + options.query(), HttpCall.Effect.NOT_IDEMPOTENT).bytes(value),
+                new HttpCall("PUT", path(key) + options.query(), HttpCall.Effect.NOT_IDEMPOTENT)
+                    .bytes(value),
                 options.condition())
             .once();
     return transport.send(

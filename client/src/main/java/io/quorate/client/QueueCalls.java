@@ -135,7 +135,8 @@ final class QueueCalls {
   }
 
   JsonNode put(String target, byte[] body) {
-    return send(new HttpCall("PUT", target, HttpCall.Effect.NOT_IDEMPOTENT).bytes(body).once(), ANSWER);
+    return send(
+        new HttpCall("PUT", target, HttpCall.Effect.NOT_IDEMPOTENT).bytes(body).once(), ANSWER);
   }
 
   private JsonNode send(HttpCall call, Duration timeout) {

@@ -268,7 +268,8 @@ final class GroupBatcher<O, R> {
   }
 
   /** Records the batch's timing. Must precede completing its operations, which ends their spans. */
-  private void recordTimes(Frame<O, R> frame, @Nullable ErrorCode error, @Nullable NodeTimes times) {
+  private void recordTimes(
+      Frame<O, R> frame, @Nullable ErrorCode error, @Nullable NodeTimes times) {
     BatchTiming batch =
         new BatchTiming(
             traits.batchKind(),

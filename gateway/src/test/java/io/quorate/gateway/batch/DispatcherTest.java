@@ -718,7 +718,9 @@ final class DispatcherTest {
 
   private static Stream<Operation.Put> puts(FakeNodes.Call call) {
     return call.writes().stream()
-        .map(write -> write instanceof Operation.Idempotent idempotent ? idempotent.operation() : write)
+        .map(
+            write ->
+                write instanceof Operation.Idempotent idempotent ? idempotent.operation() : write)
         .map(Operation.Put.class::cast);
   }
 

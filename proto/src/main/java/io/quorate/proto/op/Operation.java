@@ -166,7 +166,8 @@ public sealed interface Operation {
    *
    * @param fingerprint hash of the operation: a retry must have the same one
    */
-  record Idempotent(RequestId requestId, long fingerprint, Operation operation) implements Operation {
+  record Idempotent(RequestId requestId, long fingerprint, Operation operation)
+      implements Operation {
     private static final int USUAL_BYTES = 256;
 
     public Idempotent {

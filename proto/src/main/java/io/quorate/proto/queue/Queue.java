@@ -18,7 +18,8 @@ public record Queue(List<Candidate> places) {
 
   /** Builds the queue from its keys, ignoring those that are not places. */
   public static Queue of(QueueName name, Collection<Entry> entries) {
-    return new Queue(entries.stream().flatMap(entry -> Candidate.of(name, entry).stream()).toList());
+    return new Queue(
+        entries.stream().flatMap(entry -> Candidate.of(name, entry).stream()).toList());
   }
 
   /** The status of a lease in the queue. */
@@ -31,7 +32,8 @@ public record Queue(List<Candidate> places) {
      * @param before the predecessor to wait for; when it leaves, others may still be ahead
      * @param ahead the number of places ahead of this one
      */
-    record Waits(Candidate own, Candidate before, Candidate holder, int ahead) implements Standing {}
+    record Waits(Candidate own, Candidate before, Candidate holder, int ahead)
+        implements Standing {}
 
     record Absent() implements Standing {}
   }

@@ -160,7 +160,8 @@ final class Applier {
 
   /** Whether the operation is a retry of an applied idempotent write. For any thread. */
   boolean hasApplied(Operation operation) {
-    return operation instanceof Operation.Idempotent idempotent && requests.has(idempotent.requestId());
+    return operation instanceof Operation.Idempotent idempotent
+        && requests.has(idempotent.requestId());
   }
 
   /** A retry of an applied request returns its first outcome. */
@@ -173,7 +174,8 @@ final class Applier {
     }
     Outcome outcome = apply(idempotent.operation(), true);
     if (isFinal(outcome)) {
-      requests.add(idempotent.tenantId(), idempotent.requestId(), idempotent.fingerprint(), outcome);
+      requests.add(
+          idempotent.tenantId(), idempotent.requestId(), idempotent.fingerprint(), outcome);
     }
     return outcome;
   }

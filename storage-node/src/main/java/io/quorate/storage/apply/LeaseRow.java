@@ -18,10 +18,11 @@ import java.util.Arrays;
  * </pre>
  *
  * @param expiresAtMs the group time at which the lease expires without a keep-alive
- * @param isDraining the lease was revoked or has expired, and further steps must delete its remaining
- *     keys
+ * @param isDraining the lease was revoked or has expired, and further steps must delete its
+ *     remaining keys
  */
-public record LeaseRow(int tenantId, long leaseId, long ttlMs, long expiresAtMs, boolean isDraining) {
+public record LeaseRow(
+    int tenantId, long leaseId, long ttlMs, long expiresAtMs, boolean isDraining) {
   static final byte[] KEY_ROW_VALUE = {1};
 
   private static final int FORMAT = 1;

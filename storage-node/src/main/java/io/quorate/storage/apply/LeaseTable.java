@@ -147,7 +147,10 @@ final class LeaseTable {
   Ended expire(long upToMs, int limit, long revision) {
     int ended = 0;
     int keys = 0;
-    while (ended < limit && keys < limit && !byExpiry.isEmpty() && expiryOf(byExpiry.first()) <= upToMs) {
+    while (ended < limit
+        && keys < limit
+        && !byExpiry.isEmpty()
+        && expiryOf(byExpiry.first()) <= upToMs) {
       LeaseRow lease = byExpiry.first();
       keys += end(lease, revision);
       ended++;

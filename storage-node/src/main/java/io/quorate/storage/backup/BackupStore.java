@@ -61,7 +61,13 @@ public final class BackupStore implements StoredBackups {
   private static final int KNOWN_BACKUPS = 1_000;
   private static final int ATTEMPTS = 10;
   private static final Set<ErrorCode> STORE_ERRORS =
-      Set.of(ErrorCode.BACKUP_STORE_MISSING, ErrorCode.BACKUP_STORE_DENIED, ErrorCode.BACKUP_STORE_FULL, ErrorCode.BACKUP_STORE_FAILED, ErrorCode.BACKUP_STORE_NOT_FOUND, ErrorCode.BACKUP_STORE_MISMATCH);
+      Set.of(
+          ErrorCode.BACKUP_STORE_MISSING,
+          ErrorCode.BACKUP_STORE_DENIED,
+          ErrorCode.BACKUP_STORE_FULL,
+          ErrorCode.BACKUP_STORE_FAILED,
+          ErrorCode.BACKUP_STORE_NOT_FOUND,
+          ErrorCode.BACKUP_STORE_MISMATCH);
 
   private final @Nullable BackupFiles files;
   private final Encryption encryption;

@@ -41,7 +41,8 @@ final class SegmentChain {
    *
    * @param startMs a time at which the group was at that point, or an earlier one
    */
-  static SegmentChain after(ChangeArchive archive, HistoryPoint start, long startMs) throws IOException {
+  static SegmentChain after(ChangeArchive archive, HistoryPoint start, long startMs)
+      throws IOException {
     SegmentChain chain = new SegmentChain(archive, start, startMs);
     List<Segment> roots = new ArrayList<>();
     for (Segment segment : chain.listing.segments()) {

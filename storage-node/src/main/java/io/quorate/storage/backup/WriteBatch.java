@@ -75,7 +75,8 @@ final class WriteBatch {
 
   /** Adds a write, and writes the batch when it is full. */
   void add(Operation write, byte[] key, int valueBytes) {
-    writes.put(new TenantKey(write.tenantId(), new String(key, StandardCharsets.ISO_8859_1)), write);
+    writes.put(
+        new TenantKey(write.tenantId(), new String(key, StandardCharsets.ISO_8859_1)), write);
     bytes += key.length + valueBytes;
     if (writes.size() >= fullKeys || bytes >= MAX_BYTES) {
       flush();

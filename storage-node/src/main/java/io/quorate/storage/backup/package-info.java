@@ -17,9 +17,9 @@
  *       cuts, and archives them in the same way.
  *   <li><b>Restore to 10:00:30.</b> {@code PointInTime} finds the last archived cut at or before
  *       that time, for example {@code g1=150/A, g2=55/B} at 10:00:29.7. For g1, {@code
- *       SegmentChain} links the segments from the backup's point to the cut's point, and all of them
- *       are verified. {@code BackupReader} then writes the backup's keys and the changes 101 to 150
- *       into the new tenant. The job reports the cut's time as the time that it reached.
+ *       SegmentChain} links the segments from the backup's point to the cut's point, and all of
+ *       them are verified. {@code BackupReader} then writes the backup's keys and the changes 101
+ *       to 150 into the new tenant. The job reports the cut's time as the time that it reached.
  *   <li><b>A second history.</b> Suppose that all disks are rolled back to revision 130 of g1. The
  *       group issues the revisions from 131 again, but under a new history id, and archives {@code
  *       130/A..160/C}. The segments now form a tree. A cut names either {@code 150/A} or {@code

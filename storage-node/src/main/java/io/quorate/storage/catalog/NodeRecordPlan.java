@@ -2,9 +2,9 @@ package io.quorate.storage.catalog;
 
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.storage.command.Command.CatalogUpdate;
 import io.quorate.storage.command.Command.Guard;
 import io.quorate.storage.command.Command.Mutation;
-import io.quorate.storage.command.Command.CatalogUpdate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -82,7 +82,8 @@ public final class TenantRules implements Admission {
   }
 
   private static boolean grants(Operation operation) {
-    Operation inner = operation instanceof Operation.Idempotent idempotent ? idempotent.operation() : operation;
+    Operation inner =
+        operation instanceof Operation.Idempotent idempotent ? idempotent.operation() : operation;
     return inner instanceof Operation.GrantLease;
   }
 

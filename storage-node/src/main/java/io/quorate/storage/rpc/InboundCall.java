@@ -36,7 +36,8 @@ public final class InboundCall<Q, R> extends ServedCall<Q, R> {
   }
 
   /** Serves a method that responds at once, on the event loop. */
-  public static <Q, R> void serveInline(GrpcServer server, Method<Q, R> method, Function<Q, R> work) {
+  public static <Q, R> void serveInline(
+      GrpcServer server, Method<Q, R> method, Function<Q, R> work) {
     serve(
         server,
         method,
@@ -84,7 +85,8 @@ public final class InboundCall<Q, R> extends ServedCall<Q, R> {
   }
 
   /** Accepts a call whose headers were checked, and whose request message was not read yet. */
-  public static <Q, R> void accept(GrpcServerRequest<Q, R> grpc, ErrorCode onDeadline, Body<Q, R> body) {
+  public static <Q, R> void accept(
+      GrpcServerRequest<Q, R> grpc, ErrorCode onDeadline, Body<Q, R> body) {
     InboundCall<Q, R> call = new InboundCall<>(grpc, body);
     call.failAtDeadline(onDeadline, "the caller's deadline passed");
     call.openUnary();

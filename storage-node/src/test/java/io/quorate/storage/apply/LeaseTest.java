@@ -86,7 +86,8 @@ class LeaseTest {
     long rows = 0;
     for (Row row : fixture.content().rows()) {
       byte[] key = row.key();
-      boolean isEnd = key[3] == 0 && key[5] >= StoreKeys.EXPIRATIONS && key[5] <= StoreKeys.LEASE_KEYS;
+      boolean isEnd =
+          key[3] == 0 && key[5] >= StoreKeys.EXPIRATIONS && key[5] <= StoreKeys.LEASE_KEYS;
       rows += isEnd && !row.versions().get(0).isDeleted() ? 1 : 0;
     }
     return rows;

@@ -274,8 +274,7 @@ class ModelTest {
         }
       }
       boolean changes =
-          update.mutations().stream()
-              .anyMatch(m -> !m.delete() || own.containsKey(text(m.key())));
+          update.mutations().stream().anyMatch(m -> !m.delete() || own.containsKey(text(m.key())));
       revision += changes ? 1 : 0;
       for (Command.Mutation mutation : update.mutations()) {
         String key = text(mutation.key());

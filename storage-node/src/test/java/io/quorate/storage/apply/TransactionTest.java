@@ -284,7 +284,8 @@ class TransactionTest {
   void onceIsOnce() {
     Operation increment =
         new Operation.Transact(1, 0, 1, new Txn(List.of(), List.of(increment("n", 1)), List.of()));
-    Operation.Idempotent idempotent = Operation.Idempotent.of(RequestId.of(1, "first", 0), increment);
+    Operation.Idempotent idempotent =
+        Operation.Idempotent.of(RequestId.of(1, "first", 0), increment);
     Outcome first = fixture.apply(idempotent);
     assertThat(fixture.apply(idempotent)).isEqualTo(first);
     fixture.restartTrusted();

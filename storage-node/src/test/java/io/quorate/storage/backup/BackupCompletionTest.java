@@ -121,7 +121,9 @@ class BackupCompletionTest {
   private void put(String key, byte[] record) {
     Command.Mutation put = new Command.Mutation(CatalogKeys.bytes(key), false, record);
     var unused =
-        meta.propose(new Command.CatalogUpdate(List.of(), List.of(put))).toCompletableFuture().join();
+        meta.propose(new Command.CatalogUpdate(List.of(), List.of(put)))
+            .toCompletableFuture()
+            .join();
   }
 
   private Path part(JobRecord.Builder job) {

@@ -140,7 +140,8 @@ class ClusterRestartTest {
     try (TestCluster cluster = new TestCluster(directory, "dev", 1, 1)) {
       cluster.startAndAwaitReady();
       byte[] arabicNine = CatalogKeys.bytes(CatalogKeys.AUDIT_LINES + "\u0669/x");
-      CatalogUpdate old = new CatalogUpdate(List.of(), List.of(new Mutation(arabicNine, false, new byte[1])));
+      CatalogUpdate old =
+          new CatalogUpdate(List.of(), List.of(new Mutation(arabicNine, false, new byte[1])));
       cluster.group("n1", "meta").orElseThrow().propose(old).toCompletableFuture().join();
       cluster.stopAll();
 

@@ -35,8 +35,16 @@ final class ScanSnapshotsTest {
     put("p/a", "3", 30, 3);
     assertThat(
             judge(
-                scan(25, 2, new RecordedScan.Row("p/a", "1", 1), new RecordedScan.Row("p/b", "2", 2)),
-                scan(25, 3, new RecordedScan.Row("p/a", "3", 3), new RecordedScan.Row("p/b", "2", 2)),
+                scan(
+                    25,
+                    2,
+                    new RecordedScan.Row("p/a", "1", 1),
+                    new RecordedScan.Row("p/b", "2", 2)),
+                scan(
+                    25,
+                    3,
+                    new RecordedScan.Row("p/a", "3", 3),
+                    new RecordedScan.Row("p/b", "2", 2)),
                 scan(25, 0)))
         .isEmpty();
   }
@@ -47,7 +55,13 @@ final class ScanSnapshotsTest {
     put("p/a", "3", 30, 3);
     put("p/b", "4", 40, 4);
     // Of revision 4 by b, but a is older.
-    assertThat(judge(scan(42, 4, new RecordedScan.Row("p/a", "1", 1), new RecordedScan.Row("p/b", "4", 4))))
+    assertThat(
+            judge(
+                scan(
+                    42,
+                    4,
+                    new RecordedScan.Row("p/a", "1", 1),
+                    new RecordedScan.Row("p/b", "4", 4))))
         .singleElement()
         .asString()
         .contains("value=3");

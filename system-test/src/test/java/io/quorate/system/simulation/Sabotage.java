@@ -51,7 +51,9 @@ final class Sabotage {
   private static Operation changed(Mistake mistake, Operation operation) {
     if (operation instanceof Operation.Idempotent idempotent) {
       return new Operation.Idempotent(
-          idempotent.requestId(), idempotent.fingerprint(), changed(mistake, idempotent.operation()));
+          idempotent.requestId(),
+          idempotent.fingerprint(),
+          changed(mistake, idempotent.operation()));
     }
     boolean skips = mistake == Mistake.SKIPPED_CONDITION;
     long epoch = mistake == Mistake.IGNORED_EPOCH ? ANY_EPOCH : operation.epoch();

@@ -13,7 +13,8 @@ import java.time.Duration;
  * @param streams calls at a time on each connection; by HTTP it is 1
  * @param perSecond 0: a closed loop
  */
-public record LoadSpec(Workload workload, Wire wire, int connections, int streams, double perSecond) {
+public record LoadSpec(
+    Workload workload, Wire wire, int connections, int streams, double perSecond) {
   public static final int KEYS = 100_000;
   public static final int VALUE_BYTES = 256;
   private static final int SCAN_ROWS = 100;

@@ -62,7 +62,8 @@ final class ReplicationExecutor extends ThreadPoolExecutor {
 
   /**
    * How many tasks ran inline. They are recognized by the names of JRaft's classes and threads, so
-   * a test checks this count: an upgrade of JRaft could otherwise turn the inline path off silently.
+   * a test checks this count: an upgrade of JRaft could otherwise turn the inline path off
+   * silently.
    */
   static long inlineTasks() {
     return INSTANCE.inlineTasks.sum();

@@ -1,6 +1,5 @@
 package io.quorate.system.fault.planted;
 
-
 import io.quorate.system.fault.planted.agent.Plant;
 import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Await;

@@ -1,6 +1,5 @@
 package io.quorate.system.fault.planted;
 
-
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.ServerProcess;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.quorate.system.fault.planted;
 
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.system.checker.ScanValidity;
 import io.quorate.system.fault.planted.agent.Plant;

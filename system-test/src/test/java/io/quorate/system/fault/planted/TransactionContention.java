@@ -1,6 +1,5 @@
 package io.quorate.system.fault.planted;
 
-
 import io.quorate.system.checker.transaction.Anomaly;
 import io.quorate.system.checker.transaction.CounterChecker;
 import io.quorate.system.checker.transaction.TransactionChecker;

@@ -9,7 +9,12 @@ import org.jspecify.annotations.Nullable;
  * @param value what the counter was after it; null unless it is known to have happened
  */
 public record Increment(
-    int client, String key, long calledNanos, long returnedNanos, Completion fate, @Nullable Long value) {
+    int client,
+    String key,
+    long calledNanos,
+    long returnedNanos,
+    Completion fate,
+    @Nullable Long value) {
 
   public Increment {
     if (returnedNanos < calledNanos) {
