@@ -10,26 +10,20 @@ import org.jspecify.annotations.Nullable;
  * <p>It replaces mutual TLS where that is off, and is sent in addition otherwise. Compared in
  * constant time.
  */
-public final class ClusterKey {
+public record ClusterKey(String headerValue) {
   public static final String HEADER = "quorate-cluster-key";
 
-  private final String key;
-
-  public ClusterKey(String key) {
-    if (key.isEmpty()) {
+  public ClusterKey {
+    if (headerValue.isEmpty()) {
       throw new IllegalArgumentException("the cluster key is empty");
     }
-    this.key = key;
-  }
-
-  public String headerValue() {
-    return key;
   }
 
   public boolean matches(@Nullable String presented) {
     return presented != null
         && MessageDigest.isEqual(
-            key.getBytes(StandardCharsets.UTF_8), presented.getBytes(StandardCharsets.UTF_8));
+            headerValue.getBytes(StandardCharsets.UTF_8),
+            presented.getBytes(StandardCharsets.UTF_8));
   }
 
   @Override

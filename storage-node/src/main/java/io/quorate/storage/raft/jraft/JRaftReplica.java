@@ -323,7 +323,7 @@ final class JRaftReplica implements RaftReplica {
 
   @Override
   public CompletionStage<Void> snapshot() {
-    SnapshotRequest request = new SnapshotRequest(groupId);
+    SnapshotRequest request = new SnapshotRequest(groupId, new CompletableFuture<>());
     // JRaft takes locks and makes a directory: not on the caller's thread.
     scheduler.execute(() -> snapshot(request));
     return request.result();

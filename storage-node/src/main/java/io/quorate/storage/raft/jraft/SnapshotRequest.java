@@ -6,18 +6,7 @@ import io.quorate.proto.error.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 
 /** A pending snapshot request, which turns JRaft's status into a future. */
-final class SnapshotRequest implements Closure {
-  private final String groupId;
-  private final CompletableFuture<Void> result = new CompletableFuture<>();
-
-  SnapshotRequest(String groupId) {
-    this.groupId = groupId;
-  }
-
-  CompletableFuture<Void> result() {
-    return result;
-  }
-
+record SnapshotRequest(String groupId, CompletableFuture<Void> result) implements Closure {
   @Override
   public void run(Status status) {
     if (status.isOk()) {
