@@ -10,9 +10,4 @@ import java.util.List;
  * @param wallMs the proposing leader's Unix time; 0 in an entry of format 1
  * @param commands to be applied in this order
  */
-public record LogEntry(long stampMs, long wallMs, List<Command> commands) {
-  /** An entry of format 1. */
-  public LogEntry(long stampMs, List<Command> commands) {
-    this(stampMs, 0, commands);
-  }
-}
+public record LogEntry(long stampMs, long wallMs, List<Command> commands) {}

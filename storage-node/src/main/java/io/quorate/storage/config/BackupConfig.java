@@ -23,7 +23,6 @@ public record BackupConfig(
     long archiveMs,
     int ownerRestores,
     long bytesPerSecond) {
-
   /**
    * A bucket in S3 or an S3-compatible store. Credentials come from the standard AWS sources.
    *
@@ -38,12 +37,6 @@ public record BackupConfig(
       Optional<URI> endpoint,
       Optional<Path> ca,
       Addressing addressing) {
-
-    public S3Bucket(
-        String name, String prefix, String region, Optional<URI> endpoint, Optional<Path> ca) {
-      this(name, prefix, region, endpoint, ca, Addressing.AUTO);
-    }
-
     public boolean usesPathStyle() {
       return addressing == Addressing.AUTO ? endpoint.isPresent() : addressing == Addressing.PATH;
     }

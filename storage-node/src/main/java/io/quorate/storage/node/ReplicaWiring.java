@@ -116,9 +116,7 @@ final class ReplicaWiring implements ReplicaFactory {
   }
 
   private static ReplicaOptions replicaOptions(NodeConfig config) {
-    return ReplicaOptions.defaults()
-        .withElectionTimeoutMs(config.raft().electionTimeoutMs())
-        .withSnapshotAfterLogBytes(config.raft().snapshotLogBytes());
+    return new ReplicaOptions(config.raft().electionTimeoutMs(), config.raft().snapshotLogBytes());
   }
 
   private static Housekeeping.Settings housekeeping(NodeConfig config) {

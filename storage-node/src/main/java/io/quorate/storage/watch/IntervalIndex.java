@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 final class IntervalIndex<T> {
   private @Nullable Node<T> root;
   private long added;
-  private int size;
 
   /** An interval in the index. */
   static final class Node<T> {
@@ -60,10 +59,6 @@ final class IntervalIndex<T> {
     }
   }
 
-  int size() {
-    return size;
-  }
-
   /**
    * Adds an interval; duplicates are allowed.
    *
@@ -72,14 +67,12 @@ final class IntervalIndex<T> {
   Node<T> add(byte[] start, byte[] end, T value) {
     Node<T> node = new Node<>(start, end, added++, value);
     root = insert(root, node);
-    size++;
     return node;
   }
 
   /** Removes an interval that is in the index. */
   void remove(Node<T> node) {
     root = remove(root, node);
-    size--;
   }
 
   /** Visits the intervals that contain a key. */

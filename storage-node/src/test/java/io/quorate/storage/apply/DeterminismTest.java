@@ -86,7 +86,7 @@ class DeterminismTest {
     List<LogEntry> entries = new ArrayList<>();
     for (int from = 0; from < commands.size(); ) {
       int to = Math.min(commands.size(), from + 1 + random.nextInt(most));
-      entries.add(new LogEntry(1_000 + 100L * to, commands.subList(from, to)));
+      entries.add(new LogEntry(1_000 + 100L * to, 0, commands.subList(from, to)));
       from = to;
     }
     return entries;

@@ -211,7 +211,7 @@ class GroupStateMachineTest {
 
   @Test
   void aMalformedEntryStopsTheReplicaAndLosesWhatTheRunHasAnswers() {
-    Recorder first = new Recorder(new LogEntry(1, List.of(new Command.Data(put(0, 5, "a")))));
+    Recorder first = new Recorder(new LogEntry(1, 0, List.of(new Command.Data(put(0, 5, "a")))));
     ListRun good = new ListRun(List.of(new Indexed(2, first.entry(), first)));
     assertThatThrownBy(() -> fixture.machine().apply(new ThenMalformed(good)))
         .isInstanceOf(MalformedException.class);
@@ -275,7 +275,7 @@ class GroupStateMachineTest {
 
   @Test
   void answersComeWhenReadersSeeTheWrite() {
-    LogEntry entry = new LogEntry(1, List.of(new Command.Data(put(0, 5, "a"))));
+    LogEntry entry = new LogEntry(1, 0, List.of(new Command.Data(put(0, 5, "a"))));
     List<Long> seen = new ArrayList<>();
     Recorder recorder =
         new Recorder(entry) {
@@ -292,15 +292,15 @@ class GroupStateMachineTest {
   void entriesThatTheStateHasAreSkipped() {
     fixture.apply(put(0, 5, "a"));
     Position before = fixture.machine().position();
-    LogEntry again = new LogEntry(1, List.of(new Command.Data(put(0, 5, "a"))));
+    LogEntry again = new LogEntry(1, 0, List.of(new Command.Data(put(0, 5, "a"))));
     fixture.machine().apply(new ListRun(List.of(new Indexed(2, again, null))));
     assertThat(fixture.machine().position()).isEqualTo(before);
   }
 
   @Test
   void theGroupsTimeNeverGoesBack() {
-    LogEntry late = new LogEntry(5_000, List.of());
-    LogEntry early = new LogEntry(4_000, List.of());
+    LogEntry late = new LogEntry(5_000, 0, List.of());
+    LogEntry early = new LogEntry(4_000, 0, List.of());
     fixture
         .machine()
         .apply(new ListRun(List.of(new Indexed(2, late, null), new Indexed(3, early, null))));

@@ -84,7 +84,7 @@ public final class MachineFixture {
   }
 
   public static EntryBuilder.Built entry(long stampMs, List<Command> commands) {
-    return encoded(new LogEntry(stampMs, commands));
+    return encoded(new LogEntry(stampMs, 0, commands));
   }
 
   private static EntryBuilder.Built encoded(LogEntry entry) {

@@ -15,6 +15,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.proto.secret.MasterKeys;
 import io.quorate.storage.apply.StoreKeys;
+import io.quorate.storage.config.BackupConfig.Addressing;
 import io.quorate.storage.config.BackupConfig;
 import io.quorate.storage.config.BackupConfig.S3Bucket;
 import io.quorate.storage.file.DurableFiles;
@@ -247,7 +248,7 @@ abstract class BackupStoreTest {
     void whatCanNotBeReachedSaysWhy() {
       S3Bucket bucket = server.bucket("x");
       BackupStore absent =
-          store(new S3Bucket("absent", "", "us-east-1", bucket.endpoint(), Optional.empty()));
+          store(new S3Bucket("absent", "", "us-east-1", bucket.endpoint(), Optional.empty(), Addressing.AUTO));
       assertThat(failure(absent::list)).isEqualTo(ErrorCode.BACKUP_STORE_NOT_FOUND);
       BackupStore unreachable =
           store(
@@ -256,7 +257,8 @@ abstract class BackupStoreTest {
                   "",
                   "us-east-1",
                   Optional.of(URI.create("http://127.0.0.1:1")),
-                  Optional.empty()));
+                  Optional.empty(),
+                  Addressing.AUTO));
       assertThat(failure(unreachable::list)).isEqualTo(ErrorCode.BACKUP_STORE_FAILED);
       S3Server.setCredentials("wrong");
       assertThat(failure(store(bucket)::list)).isEqualTo(ErrorCode.BACKUP_STORE_DENIED);

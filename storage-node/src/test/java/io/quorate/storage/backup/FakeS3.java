@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.quorate.storage.config.BackupConfig.Addressing;
 import io.quorate.storage.config.BackupConfig.S3Bucket;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -70,7 +71,7 @@ final class FakeS3 implements AutoCloseable {
 
   S3Bucket bucket() {
     URI endpoint = URI.create("http://127.0.0.1:" + port());
-    return new S3Bucket(BUCKET, "", "us-east-1", Optional.of(endpoint), Optional.empty());
+    return new S3Bucket(BUCKET, "", "us-east-1", Optional.of(endpoint), Optional.empty(), Addressing.AUTO);
   }
 
   /** Leaves an upload behind, as a killed node does. */

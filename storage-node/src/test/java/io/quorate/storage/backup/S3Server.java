@@ -1,5 +1,6 @@
 package io.quorate.storage.backup;
 
+import io.quorate.storage.config.BackupConfig.Addressing;
 import io.quorate.storage.config.BackupConfig.S3Bucket;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -89,7 +90,7 @@ public final class S3Server implements AutoCloseable {
   }
 
   public S3Bucket bucket(String prefix) {
-    return new S3Bucket("backups", prefix, "us-east-1", Optional.of(endpoint()), Optional.empty());
+    return new S3Bucket("backups", prefix, "us-east-1", Optional.of(endpoint()), Optional.empty(), Addressing.AUTO);
   }
 
   public URI endpoint() {

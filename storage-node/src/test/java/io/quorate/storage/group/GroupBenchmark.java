@@ -6,7 +6,7 @@ import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.storage.apply.InMemorySnapshots;
 import io.quorate.storage.command.Command;
-import io.quorate.storage.raft.jraft.ReplicaOptions;
+import io.quorate.storage.raft.jraft.TestOptions;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ final class GroupBenchmark {
     GroupLimits limits = limits(Integer.parseInt(args[2]));
     Path directory = Files.createTempDirectory("group-benchmark");
     try (GroupCluster cluster =
-        new GroupCluster(directory, new InMemorySnapshots(), ReplicaOptions.defaults(), limits)) {
+        new GroupCluster(directory, new InMemorySnapshots(), TestOptions.DEFAULT, limits)) {
       Group group = cluster.leader().group;
       GroupFixture.await(
           group

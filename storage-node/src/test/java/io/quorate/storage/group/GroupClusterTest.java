@@ -7,6 +7,7 @@ import io.quorate.storage.apply.InMemorySnapshots;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.raft.jraft.ReplicaOptions;
+import io.quorate.storage.raft.jraft.TestOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +38,7 @@ class GroupClusterTest {
 
   @Test
   void replicasStayEqualAndReadsLinearizableWhileLeadersGo() throws Exception {
-    ReplicaOptions options = ReplicaOptions.defaults().withElectionTimeoutMs(500);
+    ReplicaOptions options = TestOptions.withElectionTimeoutMs(500);
     ExecutorService clients = Executors.newCachedThreadPool();
     try (GroupCluster cluster = new GroupCluster(directory, new InMemorySnapshots(), options)) {
       GroupFixture.await(

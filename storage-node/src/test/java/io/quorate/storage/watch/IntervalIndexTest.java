@@ -37,7 +37,6 @@ final class IntervalIndexTest {
             .toList();
     assertThat(found).doesNotHaveDuplicates();
     assertThat(new TreeSet<>(found)).isEqualTo(new TreeSet<>(expected));
-    assertThat(index.size()).isEqualTo(model.size());
   }
 
   @ParameterizedTest

@@ -215,10 +215,6 @@ final class History {
     return floor;
   }
 
-  int count() {
-    return generations.size();
-  }
-
   List<Path> files() {
     return generations.stream().map(Generation::file).toList();
   }

@@ -18,10 +18,6 @@ public record ReplicaOptions(int electionTimeoutMs, long snapshotAfterLogBytes) 
     }
   }
 
-  public static ReplicaOptions defaults() {
-    return new ReplicaOptions(800, 64L << 20);
-  }
-
   /**
    * Whether a snapshot is worth its cost, which grows with the state. After a large snapshot, the
    * log must grow by as much, capped at what a restart can replay in a minute.
@@ -32,13 +28,5 @@ public record ReplicaOptions(int electionTimeoutMs, long snapshotAfterLogBytes) 
   boolean isSnapshotDue(long appendedBytes, long newestBytes) {
     long most = snapshotAfterLogBytes * MOST_TIMES_LOG;
     return appendedBytes >= Math.min(most, Math.max(snapshotAfterLogBytes, newestBytes));
-  }
-
-  public ReplicaOptions withElectionTimeoutMs(int ms) {
-    return new ReplicaOptions(ms, snapshotAfterLogBytes);
-  }
-
-  public ReplicaOptions withSnapshotAfterLogBytes(long bytes) {
-    return new ReplicaOptions(electionTimeoutMs, bytes);
   }
 }

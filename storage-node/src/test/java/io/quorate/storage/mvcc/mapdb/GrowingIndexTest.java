@@ -167,7 +167,7 @@ final class GrowingIndexTest {
       history.add(key, new Version(i, i, 1, 0, 0, NONE), i + 1L);
       model.add(new Entry(key, i + 1L, i));
     }
-    assertThat(history.count()).isEqualTo(2);
+    assertThat(history.generations()).hasSize(2);
     try (HistoryCursor cursor = history.cursor(NONE, NONE, 0, Long.MAX_VALUE)) {
       for (Entry entry : model) {
         assertThat(cursor.next()).isTrue();

@@ -29,7 +29,7 @@ class HistoryTest {
   /** Adds until there are so many generations; returns the revision that began the last. */
   private static long fill(History history, long after, int generations) throws IOException {
     long revision = after;
-    while (history.count() < generations) {
+    while (history.generations().size() < generations) {
       history.add(KEY, null, ++revision);
     }
     return revision;

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusterTest {
   private static final String G = "g1";
   private static final List<String> ONE = List.of(G);
-  private static final ReplicaOptions FAST = ReplicaOptions.defaults().withElectionTimeoutMs(300);
+  private static final ReplicaOptions FAST = TestOptions.withElectionTimeoutMs(300);
 
   @TempDir Path directory;
 
@@ -418,7 +418,7 @@ class ClusterTest {
 
   @Test
   void aSnapshotThatIsDueDuringAnotherOneFollowsIt() throws Exception {
-    ReplicaOptions often = FAST.withSnapshotAfterLogBytes(10_000);
+    ReplicaOptions often = new ReplicaOptions(FAST.electionTimeoutMs(), 10_000);
     try (TestCluster cluster = new TestCluster(directory, 1, ONE, often)) {
       TestNode node = cluster.leader(G);
       JRaftReplica replica = (JRaftReplica) node.replicas.get(G);
@@ -440,7 +440,7 @@ class ClusterTest {
 
   @Test
   void entriesFromBeforeARestartCountTowardsTheNextSnapshot() {
-    ReplicaOptions often = FAST.withSnapshotAfterLogBytes(10_000);
+    ReplicaOptions often = new ReplicaOptions(FAST.electionTimeoutMs(), 10_000);
     try (TestCluster cluster = new TestCluster(directory, 1, ONE, often)) {
       cluster.write(G, "a".repeat(6_000));
       TestNode node = cluster.leader(G);

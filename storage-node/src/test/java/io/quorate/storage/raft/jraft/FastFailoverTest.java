@@ -27,7 +27,7 @@ final class FastFailoverTest {
 
   @BeforeEach
   void start() {
-    ReplicaOptions slow = ReplicaOptions.defaults().withElectionTimeoutMs(TIMEOUT_MS);
+    ReplicaOptions slow = TestOptions.withElectionTimeoutMs(TIMEOUT_MS);
     cluster = new TestCluster(directory, 3, GROUPS, slow);
     gone = cluster.nodes().get(0);
     others().forEach(node -> gone.engine.transport().connect(node.id));

@@ -164,7 +164,7 @@ class MembershipTest {
   @Test
   void aSurvivorThatIsTheNewHalfOfAJointConfigurationIsRecovered() throws Exception {
     try (TestCluster cluster =
-        new TestCluster(directory, 2, List.of(G), fast().withElectionTimeoutMs(1_000))) {
+        new TestCluster(directory, 2, List.of(G), TestOptions.withElectionTimeoutMs(1_000))) {
       write(cluster, 1);
       TestNode survivor = cluster.leader(G);
       RaftReplica replica = survivor.replicas.get(G);
@@ -185,7 +185,7 @@ class MembershipTest {
   @Test
   void leadershipGoesOnlyToAVoterThatHasAppliedItsLog() throws Exception {
     try (TestCluster cluster =
-        new TestCluster(directory, 3, List.of(G), fast().withElectionTimeoutMs(1_000))) {
+        new TestCluster(directory, 3, List.of(G), TestOptions.withElectionTimeoutMs(1_000))) {
       RaftReplica leader = cluster.leader(G).replicas.get(G);
       TestNode slow = cluster.follower(G);
       CompletableFuture<Void> resumed = new CompletableFuture<>();
@@ -254,7 +254,7 @@ class MembershipTest {
   }
 
   private static ReplicaOptions fast() {
-    return ReplicaOptions.defaults().withElectionTimeoutMs(500);
+    return TestOptions.withElectionTimeoutMs(500);
   }
 
   private static void write(TestCluster cluster, int entries) {

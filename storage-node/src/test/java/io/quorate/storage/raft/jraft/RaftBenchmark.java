@@ -26,7 +26,7 @@ public final class RaftBenchmark {
     Path directory = Files.createTempDirectory("raft-benchmark");
     AtomicLong applied = new AtomicLong();
     try (TestCluster cluster =
-        new TestCluster(directory, 3, names, ReplicaOptions.defaults(), false)) {
+        new TestCluster(directory, 3, names, TestOptions.DEFAULT, false)) {
       for (String name : names) {
         RaftReplica leader = cluster.leader(name).replicas.get(name);
         for (int i = 0; i < inFlight; i++) {

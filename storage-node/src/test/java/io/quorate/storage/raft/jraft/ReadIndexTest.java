@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Read rounds of real replicas, over the real transport. */
 class ReadIndexTest {
   private static final String G = "g1";
-  private static final ReplicaOptions FAST = ReplicaOptions.defaults().withElectionTimeoutMs(300);
+  private static final ReplicaOptions FAST = TestOptions.withElectionTimeoutMs(300);
 
   @TempDir Path directory;
 

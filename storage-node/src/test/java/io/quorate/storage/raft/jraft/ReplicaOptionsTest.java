@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ReplicaOptionsTest {
-  private final ReplicaOptions options = ReplicaOptions.defaults().withSnapshotAfterLogBytes(1_000);
+  private final ReplicaOptions options = new ReplicaOptions(800, 1_000);
 
   @Test
   void aLargeSnapshotIsMadeMoreRarelyButNotTooRarely() {

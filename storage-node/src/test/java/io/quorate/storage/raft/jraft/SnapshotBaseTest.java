@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A damaged snapshot costs a replica nothing that it promised, so it must come back. */
 class SnapshotBaseTest {
   private static final String G = "g1";
-  private static final ReplicaOptions FAST = ReplicaOptions.defaults().withElectionTimeoutMs(300);
+  private static final ReplicaOptions FAST = TestOptions.withElectionTimeoutMs(300);
 
   @TempDir Path directory;
 

@@ -1,0 +1,12 @@
+package io.quorate.storage.raft.jraft;
+
+/** Replica options for tests that need no snapshots by log size. */
+public final class TestOptions {
+  public static final ReplicaOptions DEFAULT = withElectionTimeoutMs(800);
+
+  private TestOptions() {}
+
+  public static ReplicaOptions withElectionTimeoutMs(int ms) {
+    return new ReplicaOptions(ms, 64L << 20);
+  }
+}
