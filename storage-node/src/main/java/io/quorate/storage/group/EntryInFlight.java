@@ -64,7 +64,7 @@ final class EntryInFlight implements AppliedProposal {
 
   @Override
   public void rejected(Rejection reason, String detail) {
-    fail(RaftErrors.codeOf(reason), detail);
+    fail(reason.code(), detail);
   }
 
   @Override

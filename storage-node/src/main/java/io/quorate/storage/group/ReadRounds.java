@@ -169,7 +169,7 @@ final class ReadRounds {
 
     @Override
     public void failed(Rejection reason, String detail) {
-      fail(RaftErrors.codeOf(reason), detail);
+      fail(reason.code(), detail);
     }
 
     void fail(ErrorCode code, String detail) {

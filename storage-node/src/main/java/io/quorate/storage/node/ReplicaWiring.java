@@ -172,7 +172,7 @@ final class ReplicaWiring implements ReplicaFactory {
 
   private GroupClock clock() {
     return new GroupClock(
-        raft.options().electionTimeoutMs(), System::currentTimeMillis, System::nanoTime);
+        process.config.raft().electionTimeoutMs(), System::currentTimeMillis, System::nanoTime);
   }
 
   /**
@@ -180,8 +180,8 @@ final class ReplicaWiring implements ReplicaFactory {
    * open.
    */
   private void createLog(String groupId, List<String> voters, long joinedEpoch) {
-    if (!raft.log().exists(groupId) && !directory.identity().replicas().containsKey(groupId)) {
-      raft.log().create(groupId);
+    if (!log.exists(groupId) && !directory.identity().replicas().containsKey(groupId)) {
+      log.create(groupId);
     }
     directory.recordReplica(groupId, voters, joinedEpoch);
   }
@@ -194,7 +194,7 @@ final class ReplicaWiring implements ReplicaFactory {
   /** The node identity is changed last, so a deletion that a crash interrupts is repeated. */
   @Override
   public void delete(String groupId) {
-    raft.log().destroy(groupId);
+    log.destroy(groupId);
     archives.delete(groupId);
     directory.forgetReplica(groupId);
   }

@@ -136,7 +136,7 @@ public final class StorageNode {
             process.feed,
             local.replicas,
             controller.deletions,
-            controller.cuts.cuts()::take,
+            controller.cuts.cuts(),
             process.registry),
         new HealthService(this::readiness));
   }

@@ -1,5 +1,6 @@
 package io.quorate.storage.raft;
 
+import io.quorate.proto.error.ErrorCode;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -102,7 +103,16 @@ public interface RaftReplica extends AutoCloseable {
     BUSY,
     SHUTTING_DOWN,
     /** The replica failed and serves no more. */
-    FAILED
+    FAILED;
+
+    public ErrorCode code() {
+      return switch (this) {
+        case NOT_LEADER -> ErrorCode.NOT_LEADER;
+        case BUSY -> ErrorCode.OVERLOADED;
+        case SHUTTING_DOWN -> ErrorCode.UNAVAILABLE;
+        case FAILED -> ErrorCode.REPLICA_FAILED;
+      };
+    }
   }
 
   interface ReadCallback {

@@ -122,6 +122,7 @@ final class Generation {
     return refs.tryRetain();
   }
 
+  /** The last release deletes the file, unless {@link #close} has kept it. */
   void release() {
     refs.release();
   }
@@ -191,11 +192,6 @@ final class Generation {
     }
     @Nullable GrowingIndex index = growing;
     return index == null ? ranges(start, end) : index.ranges(start, end);
-  }
-
-  /** Deletes the file once the last reader releases it. */
-  void drop() {
-    refs.release();
   }
 
   /** Seals and closes the file and keeps it; false when a reader holds it past the timeout. */

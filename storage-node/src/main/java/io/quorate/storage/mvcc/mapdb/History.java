@@ -139,7 +139,7 @@ final class History {
     if (newest != null && gone.contains(newest)) {
       newest = null;
     }
-    gone.forEach(Generation::drop);
+    gone.forEach(Generation::release);
   }
 
   /** The version of a key at a revision, if it was superseded since. */
@@ -233,6 +233,6 @@ final class History {
     List<Generation> all = generations;
     generations = List.of();
     newest = null;
-    all.forEach(Generation::drop);
+    all.forEach(Generation::release);
   }
 }

@@ -30,9 +30,9 @@ record PinnedRows(History history, Position position) {
    * @return the start of the next chunk, or null at the end or when the sink returns false
    */
   byte @Nullable [] chunk(CurrentTree tree, byte[] from, KeySink sink) {
-    Chunk chunk = tree.ascending(from, RevisionReader.noEnd(), CHUNK_ROWS, CHUNK_BYTES, Values.ALL);
+    Chunk chunk = tree.ascending(from, RevisionReader.NO_END, CHUNK_ROWS, CHUNK_BYTES, Values.ALL);
     byte[] to =
-        chunk.last() == null ? RevisionReader.noEnd() : RevisionReader.successor(chunk.last());
+        chunk.last() == null ? RevisionReader.NO_END : RevisionReader.successor(chunk.last());
     try (HistoryCursor cursor =
         history.cursor(from, to, position.compactRevision(), position.revision())) {
       boolean more = cursor.next();

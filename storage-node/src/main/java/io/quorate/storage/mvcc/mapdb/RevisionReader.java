@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class RevisionReader {
   private static final int CHUNK_ROWS = 1_024;
   private static final long CHUNK_BYTES = 1 << 20;
-  private static final byte[] NO_END = new byte[0];
+  static final byte[] NO_END = new byte[0];
 
   private final History history;
 
@@ -194,10 +194,6 @@ final class RevisionReader {
   /** The lowest key above a key. */
   static byte[] successor(byte[] key) {
     return Arrays.copyOf(key, key.length + 1);
-  }
-
-  static byte[] noEnd() {
-    return NO_END;
   }
 
   private interface MergeSink {

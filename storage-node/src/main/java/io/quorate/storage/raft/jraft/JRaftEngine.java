@@ -136,10 +136,6 @@ public final class JRaftEngine implements AutoCloseable {
     return transport;
   }
 
-  public ReplicaOptions options() {
-    return options;
-  }
-
   /** The shared log, which knows the groups on this node and their damage. */
   public SharedLog log() {
     return sharedLog;
@@ -228,7 +224,7 @@ public final class JRaftEngine implements AutoCloseable {
     long needed = firstLogIndex - 1;
     long newest = SnapshotDirectories.newestIndex(snapshots);
     if (newest < needed) {
-      throw sharedLog.damaged(
+      throw sharedLog.note(
           new LogDamage(
               groupId,
               LogDamage.Kind.SNAPSHOT_MISSING,

@@ -92,7 +92,8 @@ public final class SharedLog implements AutoCloseable {
     return record;
   }
 
-  private LogDamageException note(LogDamage damage) {
+  /** Records damage, also if it was found elsewhere, such as a missing snapshot. */
+  public synchronized LogDamageException note(LogDamage damage) {
     if (!damage.equals(damages.put(damage.groupId(), damage))) {
       LOG.error("{}", damage);
     }
@@ -158,11 +159,6 @@ public final class SharedLog implements AutoCloseable {
       throw note(damage);
     }
     return new GroupLog(log, group, record);
-  }
-
-  /** Records damage that was found elsewhere, such as a missing snapshot. */
-  public synchronized LogDamageException damaged(LogDamage damage) {
-    return note(damage);
   }
 
   /** Deletes a group and its log, damaged or not. Its replica must be closed. */

@@ -14,14 +14,13 @@ import io.quorate.proto.rpc.ScanMessages;
 import io.quorate.proto.scan.GroupCursor;
 import io.quorate.proto.scan.MergedScan;
 import io.quorate.proto.scan.ScanRange;
+import io.quorate.storage.cut.Cuts;
 import io.quorate.storage.rpc.GrpcFailure;
 import io.quorate.v1.ScanRequest;
 import io.quorate.v1.ScanResponse;
 import io.vertx.grpc.server.GrpcServerRequest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,15 +38,12 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
   private static final int CHUNK_ROWS = 1_000;
   private static final int CHUNK_BYTES = 256 << 10;
 
-  private final BiFunction<List<String>, Integer, CompletionStage<Cut>> cuts;
+  private final Cuts cuts;
 
   /** Null until the request has arrived. */
   private @Nullable Run run;
 
-  KvScan(
-      KvSession session,
-      GrpcServerRequest<ScanRequest, ScanResponse> grpc,
-      BiFunction<List<String>, Integer, CompletionStage<Cut>> cuts) {
+  KvScan(KvSession session, GrpcServerRequest<ScanRequest, ScanResponse> grpc, Cuts cuts) {
     super(session, grpc);
     this.cuts = cuts;
   }
@@ -103,7 +99,7 @@ final class KvScan extends KvStream<ScanRequest, ScanResponse> {
 
     void takeCut() {
       readsInFlight = 1;
-      cuts.apply(merge.groups().stream().map(GroupRoute::groupId).toList(), session.tenantId())
+      cuts.take(merge.groups().stream().map(GroupRoute::groupId).toList(), session.tenantId())
           .whenComplete(
               (cut, error) -> context.runOnContext(ignored -> attempt(() -> pin(cut, error))));
     }

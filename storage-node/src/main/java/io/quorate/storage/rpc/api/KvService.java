@@ -3,7 +3,6 @@ package io.quorate.storage.rpc.api;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.internal.v1.Cut;
 import io.quorate.proto.audit.KeyEvents;
 import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.auth.Authorizer;
@@ -23,6 +22,7 @@ import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.rpc.TxnMessages;
 import io.quorate.storage.catalog.CatalogFeed;
+import io.quorate.storage.cut.Cuts;
 import io.quorate.storage.group.Groups;
 import io.quorate.storage.rpc.FrameMeters;
 import io.quorate.storage.rpc.GrpcFailure;
@@ -39,8 +39,6 @@ import io.quorate.v1.TxnRequest;
 import io.quorate.v1.TxnResponse;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerRequest;
-import java.util.List;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -57,7 +55,7 @@ public final class KvService implements Service {
   private final CatalogFeed feed;
   private final Groups groups;
   private final RangeDeletionJournal deletions;
-  private final BiFunction<List<String>, Integer, CompletionStage<Cut>> cuts;
+  private final Cuts cuts;
   private final Counter calls;
 
   /**
@@ -69,7 +67,7 @@ public final class KvService implements Service {
       CatalogFeed feed,
       Groups groups,
       RangeDeletionJournal deletions,
-      BiFunction<List<String>, Integer, CompletionStage<Cut>> cuts,
+      Cuts cuts,
       MeterRegistry registry) {
     this.feed = feed;
     this.groups = groups;

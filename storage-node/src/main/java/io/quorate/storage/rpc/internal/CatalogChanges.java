@@ -9,13 +9,13 @@ import io.quorate.storage.admin.Administration.Decision;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.command.CommandResult;
 import io.quorate.storage.group.Group;
+import io.quorate.storage.group.OwnKeys;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 
 /**
  * Changes the catalog at the leader of {@code meta}: reads, plans, and writes under guards on what
@@ -30,16 +30,14 @@ final class CatalogChanges {
   private static final int MAX_ATTEMPTS = 5;
 
   private final Administration administration;
-  private final LongSupplier nowMs;
   private final AtomicInteger pending = new AtomicInteger();
 
   /** Completes when the newest change has ended, successfully or not. */
   private final AtomicReference<CompletionStage<?>> last =
       new AtomicReference<>(CompletableFuture.completedStage(true));
 
-  CatalogChanges(Administration administration, LongSupplier nowMs) {
+  CatalogChanges(Administration administration) {
     this.administration = administration;
-    this.nowMs = nowMs;
   }
 
   /**
@@ -63,15 +61,12 @@ final class CatalogChanges {
 
   /** Makes one attempt, from the applied state of a leader that is the only member. */
   CompletionStage<CatalogChanged> submitDespiteHold(Group meta, CatalogChange request) {
-    Decision decision =
-        meta.readOwnLocally(
-            keys -> administration.decide(new StoredCatalog(keys), request, nowMs.getAsLong()));
+    Decision decision = meta.readOwnLocally(keys -> decide(keys, request));
     return write(meta::proposeDespiteHold, decision).thenApply(Optional::orElseThrow);
   }
 
   private CompletionStage<CatalogChanged> attempt(Group meta, CatalogChange request, int number) {
-    return meta.readOwn(
-            keys -> administration.decide(new StoredCatalog(keys), request, nowMs.getAsLong()))
+    return meta.readOwn(keys -> decide(keys, request))
         .thenCompose(decision -> write(meta::propose, decision))
         .thenCompose(
             changed -> {
@@ -107,5 +102,9 @@ final class CatalogChanges {
               return Optional.of(
                   decision.answer().toBuilder().setRevision(committed.revision()).build());
             });
+  }
+
+  private Decision decide(OwnKeys keys, CatalogChange request) {
+    return administration.decide(new StoredCatalog(keys), request, System.currentTimeMillis());
   }
 }

@@ -67,7 +67,7 @@ public final class CatalogService implements Service {
     this.feed = feed;
     this.groups = groups;
     this.watchers = new CatalogWatchers(feed);
-    this.changes = new CatalogChanges(administration, System::currentTimeMillis);
+    this.changes = new CatalogChanges(administration);
   }
 
   @Override

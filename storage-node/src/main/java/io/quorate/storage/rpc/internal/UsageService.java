@@ -70,12 +70,10 @@ public final class UsageService implements Service {
 
   /** A second process must not replace the node's address in the catalog, nor its reports. */
   private void requireOnlyProcess(NodeState state) {
-    duplicates
-        .apply(state)
-        .ifPresent(
-            refusal -> {
-              throw ErrorCode.CONFLICT.error(refusal);
-            });
+    Optional<String> refusal = duplicates.apply(state);
+    if (refusal.isPresent()) {
+      throw ErrorCode.CONFLICT.error(refusal.get());
+    }
   }
 
   private UsageTotals get(TenantUsageRequest request) {
