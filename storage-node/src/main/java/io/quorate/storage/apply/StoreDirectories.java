@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The directories of a replica's stores, {@code store-<number>}: one in use, and while a snapshot
@@ -22,12 +21,10 @@ record StoreDirectories(Path parent) {
   List<Path> newestFirst() {
     try {
       Files.createDirectories(parent);
-      try (Stream<Path> children = Files.list(parent)) {
-        return children
-            .filter(path -> NAME.matcher(path.getFileName().toString()).matches())
-            .sorted(Comparator.comparingLong(StoreDirectories::number).reversed())
-            .toList();
-      }
+      return DurableFiles.list(parent).stream()
+          .filter(path -> NAME.matcher(path.getFileName().toString()).matches())
+          .sorted(Comparator.comparingLong(StoreDirectories::number).reversed())
+          .toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -124,8 +124,7 @@ public final class LeaderSpreader {
         return;
       }
       Map.Entry<String, Long> entry = i.next();
-      Optional<Group> group =
-          replicas.serving(entry.getKey()).filter(led -> led.replica().isLeader());
+      Optional<Group> group = replicas.led(entry.getKey());
       String target = Placement.preferredLeader(view, entry.getKey());
       if (group.isEmpty()
           || target.isEmpty()

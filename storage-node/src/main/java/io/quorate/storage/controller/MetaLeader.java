@@ -67,9 +67,8 @@ public final class MetaLeader {
   void tick(LocalCatalog localCatalog) {
     replicas.serving(CatalogKeys.GROUP).ifPresent(recovery::tick);
     replicas
-        .serving(CatalogKeys.GROUP)
-        .filter(meta -> meta.replica().isLeader() && !meta.hold().isActive())
-        .filter(meta -> step.isDone())
+        .led(CatalogKeys.GROUP)
+        .filter(meta -> !meta.hold().isActive() && step.isDone())
         .ifPresent(meta -> lead(meta, localCatalog.read(meta)));
   }
 

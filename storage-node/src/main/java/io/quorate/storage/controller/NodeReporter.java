@@ -63,7 +63,7 @@ public final class NodeReporter implements UsageReporter.Node {
     Map<String, SortedMap<Integer, Usage>> usages = new TreeMap<>();
     replicas
         .led()
-        .filter(group -> !group.groupId().equals(CatalogKeys.GROUP))
+        .filter(group -> !group.isMeta())
         .forEach(group -> usages.put(group.groupId(), group.machine().usageByTenant()));
     return usages;
   }
@@ -101,7 +101,7 @@ public final class NodeReporter implements UsageReporter.Node {
             .setRevision(group.machine().position().revision())
             .addAllBehind(behind(status));
     backups.addTo(state);
-    if (view.getRemovedTenantsCount() > 0 && !group.groupId().equals(CatalogKeys.GROUP)) {
+    if (view.getRemovedTenantsCount() > 0 && !group.isMeta()) {
       state.addAllRemovedTenants(TenantDataPurger.removed(group, view));
     }
     return state.build();

@@ -2,7 +2,6 @@ package io.quorate.storage.controller;
 
 import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
-import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.storage.catalog.CounterFloors;
 import io.quorate.storage.command.Command.RaiseRevision;
 import io.quorate.storage.group.Group;
@@ -58,8 +57,7 @@ public final class RevisionFloors {
    *     leader would not be
    */
   boolean tick(Group group, GroupRecord record) {
-    boolean isMeta = group.groupId().equals(CatalogKeys.GROUP);
-    if (!isMeta) {
+    if (!group.isMeta()) {
       // Clients see no revisions of meta, and a hold would interrupt the job that set the floor.
       group.hold().below(record.getRevisionFloor());
     }
@@ -69,7 +67,7 @@ public final class RevisionFloors {
     }
     if (!group.hold().isRecovering()) {
       raiseTo(record.getRevisionFloor(), group);
-    } else if (!(isMeta && directory.isMetaToRecover())
+    } else if (!(group.isMeta() && directory.isMetaToRecover())
         && raiseSurvivor(group, record.getChange().getRevisionFloor())) {
       release(group);
     }

@@ -2,7 +2,6 @@ package io.quorate.storage.controller;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.RemovedTenant;
-import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.storage.apply.Ownership;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.command.Command.RemoveTenant;
@@ -33,7 +32,7 @@ final class TenantDataPurger {
   void tick(Group group, CatalogView view) {
     CompletableFuture<Void> before = inFlight.get(group.groupId());
     if (view.getRemovedTenantsCount() == 0
-        || group.groupId().equals(CatalogKeys.GROUP)
+        || group.isMeta()
         || !group.replica().isLeader()
         || (before != null && !before.isDone())) {
       return;

@@ -48,7 +48,7 @@ public final class CutParticipant {
   CompletionStage<RoundReply> observe(ObserveRequest request) {
     List<CompletionStage<RoundReply>> replies = new ArrayList<>();
     for (String groupId : request.getGroupsList()) {
-      Optional<Group> led = groups.serving(groupId).filter(group -> group.replica().isLeader());
+      Optional<Group> led = groups.led(groupId);
       replies.add(
           led.isPresent()
               ? observe(led.get(), request)
@@ -106,7 +106,7 @@ public final class CutParticipant {
   }
 
   private CompletionStage<RoundReply> confirm(String groupId, long revision, int tenantId) {
-    Optional<Group> led = groups.serving(groupId).filter(group -> group.replica().isLeader());
+    Optional<Group> led = groups.led(groupId);
     if (led.isEmpty()) {
       return CompletableFuture.completedStage(notLed(groupId));
     }

@@ -80,8 +80,7 @@ public final class CutRecorder {
    */
   public CompletionStage<?> tick() {
     CatalogView view = feed.current().filter(FormatLevel.RECOVERY::isActiveIn).orElse(null);
-    Group meta =
-        groups.serving(CatalogKeys.GROUP).filter(group -> group.replica().isLeader()).orElse(null);
+    Group meta = groups.led(CatalogKeys.GROUP).orElse(null);
     if (view == null
         || meta == null
         || !isEnabled.getAsBoolean()

@@ -12,9 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
+import java.util.List;
 import java.util.stream.Stream;
 
-/** Writes files that survive a power loss, and deletes directory trees. Blocks. */
+/** Writes files that survive a power loss, and lists and deletes directories. Blocks. */
 public final class DurableFiles {
   private DurableFiles() {}
 
@@ -84,6 +85,13 @@ public final class DurableFiles {
   public static void syncDirectory(Path directory) throws IOException {
     try (FileChannel channel = FileChannel.open(directory, READ)) {
       channel.force(true);
+    }
+  }
+
+  /** Lists a directory's entries, in no particular order. */
+  public static List<Path> list(Path directory) throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.toList();
     }
   }
 

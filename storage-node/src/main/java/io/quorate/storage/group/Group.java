@@ -2,6 +2,7 @@ package io.quorate.storage.group;
 
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
+import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.ReadFrames;
@@ -95,6 +96,10 @@ public final class Group implements AutoCloseable {
 
   public String groupId() {
     return replica.groupId();
+  }
+
+  public boolean isMeta() {
+    return groupId().equals(CatalogKeys.GROUP);
   }
 
   public RaftReplica replica() {

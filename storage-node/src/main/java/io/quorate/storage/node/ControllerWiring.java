@@ -196,7 +196,7 @@ final class ControllerWiring {
   /** Connects a replica that was just opened to the control plane. */
   void opened(Group group) {
     floors.opened(group);
-    if (group.groupId().equals(CatalogKeys.GROUP)) {
+    if (group.isMeta()) {
       group.onPublished(position -> reconciler.kick());
     }
   }

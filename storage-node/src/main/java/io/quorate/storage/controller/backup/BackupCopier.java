@@ -7,7 +7,6 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.proto.catalog.BackupWorks;
-import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.storage.backup.BackupCompletion;
 import io.quorate.storage.backup.BackupReader;
 import io.quorate.storage.backup.BackupStore;
@@ -57,7 +56,7 @@ final class BackupCopier {
   /** Whether a restore must wait for the archive to reach the requested time. */
   boolean awaitsArchive(Group group, JobRecord job, CatalogView view) {
     return BackupWorks.current(job).getRestore()
-        && isMeta(group)
+        && group.isMeta()
         && restoreStart.awaitsArchive(job, view);
   }
 
@@ -77,12 +76,12 @@ final class BackupCopier {
     CatalogView view = catalog.get();
     BackupWork work = BackupWorks.current(job);
     BackupWriter writer = new BackupWriter(store, nodeId, throttle, cancelled, copied);
-    if (!work.getRestore() && isMeta(group)) {
+    if (!work.getRestore() && group.isMeta()) {
       result.addAllDeletedBackups(
           new BackupCompletion(writer, witness).complete(job, group, catalog));
     } else if (!work.getRestore()) {
       result.setPart(writer.write(work, group, view));
-    } else if (isMeta(group)) {
+    } else if (group.isMeta()) {
       restoreStart.run(group, job, view, cancelled, result);
     } else {
       long saved = savedRevision(job, group.groupId()).orElse(0);
@@ -104,9 +103,5 @@ final class BackupCopier {
             Optional.ofNullable(backup.getCut().getGroupsMap().get(groupId)).stream()
                 .mapToLong(HistoryPoint::getRevision))
         .findFirst();
-  }
-
-  private static boolean isMeta(Group group) {
-    return group.groupId().equals(CatalogKeys.GROUP);
   }
 }

@@ -99,8 +99,7 @@ final class BackupStoreMonitor implements Executor {
         isChecking = false;
       }
     }
-    Optional<Group> meta =
-        groups.serving(CatalogKeys.GROUP).filter(group -> group.replica().isLeader());
+    Optional<Group> meta = groups.led(CatalogKeys.GROUP);
     if (meta.isEmpty() || !shouldAdopt(view)) {
       adoptionFailure = null;
     } else if (!isAdopting && nowNanos - adoptedNanos >= CHECK_EVERY_NANOS) {

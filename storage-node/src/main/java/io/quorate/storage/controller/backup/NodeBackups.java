@@ -118,7 +118,7 @@ public final class NodeBackups {
         .flatMap(lag -> BackupFindings.lag(lag, intervalMs))
         .ifPresent(findings::add);
     BackupFindings.sharedStore(archiver.rivalAtMs(), intervalMs, nowMs).ifPresent(findings::add);
-    if (groups.serving(CatalogKeys.GROUP).filter(meta -> meta.replica().isLeader()).isPresent()) {
+    if (groups.led(CatalogKeys.GROUP).isPresent()) {
       feed.current()
           .ifPresent(
               view -> findings.addAll(BackupFindings.ofCatalog(view, intervalMs > 0, nowMs)));

@@ -19,7 +19,6 @@ import org.mapdb.StoreDirect;
  * head, keys as {@link KeyBlock}, children as packed longs.
  */
 record LeafBounds(StoreDirect store, long rootRecidRecid) {
-
   static final int DIRECTORY = 8;
   static final int LEFT = 4;
   static final int RIGHT = 2;
@@ -40,16 +39,14 @@ record LeafBounds(StoreDirect store, long rootRecidRecid) {
       }
       int child = node.childBelow(end);
       byte @Nullable [] bound = node.lowOf(Math.max(0, child - leaves));
-      if (bound != null && Arrays.compareUnsigned(bound, best) > 0 && isBelow(bound, end)) {
+      if (bound != null
+          && Arrays.compareUnsigned(bound, best) > 0
+          && RevisionReader.isBefore(bound, end)) {
         best = bound;
       }
       recid = node.children[child];
     }
     return best;
-  }
-
-  private static boolean isBelow(byte[] key, byte[] end) {
-    return end.length == 0 || Arrays.compareUnsigned(key, end) < 0;
   }
 
   private <T> T read(long recid, Serializer<T> serializer) {
@@ -62,7 +59,6 @@ record LeafBounds(StoreDirect store, long rootRecidRecid) {
 
   /** A directory node; child i holds the keys above {@code lowOf(i)} up to {@code lowOf(i + 1)}. */
   private record Directory(boolean isDirectory, int left, KeyBlock keys, long[] children) {
-
     static final Directory LEAF = new Directory(false, 0, KeyBlock.EMPTY, new long[0]);
 
     int childBelow(byte[] end) {

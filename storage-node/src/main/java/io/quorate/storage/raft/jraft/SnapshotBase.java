@@ -10,7 +10,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -126,14 +125,12 @@ final class SnapshotBase {
   /** The file list decides what a follower is sent, so it must match the directory. */
   private static boolean hasFiles(LocalSnapshotMetaTable table, Path snapshot) throws IOException {
     List<String> listed = table.listFiles().stream().sorted().toList();
-    try (Stream<Path> files = Files.list(snapshot)) {
-      return files
-          .map(path -> path.getFileName().toString())
-          .filter(name -> !name.equals(META))
-          .sorted()
-          .toList()
-          .equals(listed);
-    }
+    return DurableFiles.list(snapshot).stream()
+        .map(path -> path.getFileName().toString())
+        .filter(name -> !name.equals(META))
+        .sorted()
+        .toList()
+        .equals(listed);
   }
 
   /** Called when a newer snapshot is complete, before JRaft deletes the one that it replaces. */
@@ -151,10 +148,8 @@ final class SnapshotBase {
     Path partial = to.resolveSibling("partial");
     DurableFiles.deleteTree(partial);
     Files.createDirectories(partial);
-    try (Stream<Path> files = Files.list(from)) {
-      for (Path file : files.toList()) {
-        Files.createLink(partial.resolve(file.getFileName().toString()), file);
-      }
+    for (Path file : DurableFiles.list(from)) {
+      Files.createLink(partial.resolve(file.getFileName().toString()), file);
     }
     Files.move(partial, to);
   }

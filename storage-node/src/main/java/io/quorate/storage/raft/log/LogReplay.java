@@ -1,5 +1,6 @@
 package io.quorate.storage.raft.log;
 
+import io.quorate.storage.file.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -10,7 +11,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,11 +33,7 @@ final class LogReplay {
   private long greatestNumber;
 
   LogReplay(Path directory) throws IOException {
-    List<Path> files;
-    try (Stream<Path> all = Files.list(directory)) {
-      files = all.filter(WalPool::owns).sorted().toList();
-    }
-    for (Path file : files) {
+    for (Path file : DurableFiles.list(directory).stream().filter(WalPool::owns).sorted().toList()) {
       greatestNumber = Math.max(greatestNumber, WalPool.number(file));
       ByteBuffer start = read(file, WalFormat.HEADER_BYTES, true);
       WalFormat.Header header = WalFormat.header(start);

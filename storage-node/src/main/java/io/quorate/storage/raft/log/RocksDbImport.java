@@ -14,7 +14,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -127,11 +126,7 @@ record RocksDbImport(RocksDB db, NodeLog log) {
     long incarnation = ByteBuffer.wrap(stored).getLong(0);
     long next = ByteBuffer.wrap(stored).getLong(8) + 1;
     TreeMap<Long, ByteBuffer> segments = new TreeMap<>();
-    List<Path> files;
-    try (Stream<Path> all = Files.list(wal)) {
-      files = all.filter(WalPool::owns).toList();
-    }
-    for (Path file : files) {
+    for (Path file : DurableFiles.list(wal).stream().filter(WalPool::owns).toList()) {
       ByteBuffer segment = LogReplay.read(file, Integer.MAX_VALUE, true);
       WalFormat.Header header = WalFormat.header(segment);
       if (header != null

@@ -105,7 +105,7 @@ final class WalFormat {
         segment.getLong(at + 16), at + RECORD_HEADER_BYTES, length, Math.toIntExact(end));
   }
 
-  private static int crc(ByteBuffer bytes, int from, int length) {
+  static int crc(ByteBuffer bytes, int from, int length) {
     CRC32C crc = new CRC32C();
     crc.update(bytes.slice(from, length));
     return (int) crc.getValue();

@@ -1,9 +1,7 @@
 package io.quorate.storage.raft.log;
 
-import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -219,10 +217,7 @@ final class WatermarkRecord {
   }
 
   private int crc(int from, int length) {
-    CRC32C crc = new CRC32C();
-    ByteBuffer bytes = map.slice(from, length);
-    crc.update(bytes);
-    return (int) crc.getValue();
+    return WalFormat.crc(map, from, length);
   }
 
   /** 64-bit FNV-1a; 0 stands for no vote. */
