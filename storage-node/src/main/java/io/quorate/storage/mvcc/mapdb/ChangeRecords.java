@@ -25,12 +25,12 @@ final class ChangeRecords implements AutoCloseable {
             .thenComparing(Found::key, Arrays::compareUnsigned);
 
     boolean isCreation() {
-      return generation.modRevision(offset) == revision;
+      return generation.log.modRevision(offset) == revision;
     }
 
     /** The superseded version; a creation has none. */
     Version previous(boolean withoutValue) {
-      return generation.version(offset, withoutValue);
+      return generation.log.version(offset, withoutValue);
     }
   }
 
@@ -78,9 +78,9 @@ final class ChangeRecords implements AutoCloseable {
 
   private void collect(Generation generation) {
     for (int offset : generation.supersededAfter(after)) {
-      long revision = generation.supersededBy(offset);
+      long revision = generation.log.supersededBy(offset);
       if (revision > after && revision <= published && isInRange(generation, offset)) {
-        found.add(new Found(generation, offset, revision, generation.key(offset)));
+        found.add(new Found(generation, offset, revision, generation.log.key(offset)));
       }
     }
   }
@@ -90,7 +90,7 @@ final class ChangeRecords implements AutoCloseable {
     int high = ranges.size();
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (generation.compareKey(ranges.get(middle).start(), offset) <= 0) {
+      if (generation.log.compareKey(ranges.get(middle).start(), offset) <= 0) {
         low = middle + 1;
       } else {
         high = middle;
@@ -100,7 +100,7 @@ final class ChangeRecords implements AutoCloseable {
       return false;
     }
     byte[] end = ranges.get(low - 1).end();
-    return end.length == 0 || generation.compareKey(end, offset) > 0;
+    return end.length == 0 || generation.log.compareKey(end, offset) > 0;
   }
 
   /** The records found up to a revision, ordered by revision and then by key. */

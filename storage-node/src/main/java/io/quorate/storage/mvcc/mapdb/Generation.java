@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class Generation {
   static final int MAX_RECORDS = 8_192;
 
-  private final HistoryLog log;
+  final HistoryLog log;
   private final RecordOrder order;
   private final ReferenceCount refs;
 
@@ -161,27 +161,6 @@ final class Generation {
     }
     int @Nullable [] offsets = sorted;
     return offsets == null ? supersededAfter(revision) : offsets;
-  }
-
-  /** Compares a key with the one at an offset. */
-  int compareKey(byte[] key, int offset) {
-    return log.compareKey(key, offset);
-  }
-
-  long supersededBy(int offset) {
-    return log.supersededBy(offset);
-  }
-
-  long modRevision(int offset) {
-    return log.modRevision(offset);
-  }
-
-  byte[] key(int offset) {
-    return log.key(offset);
-  }
-
-  Version version(int offset, boolean keysOnly) {
-    return log.version(offset, keysOnly);
   }
 
   /** The records of a range, as sorted slices that the cursor merges. */

@@ -155,19 +155,19 @@ final class History {
           continue;
         }
         int offset = generation.find(key, revision);
-        if (offset >= 0 && generation.supersededBy(offset) < bestSupersededBy) {
+        if (offset >= 0 && generation.log.supersededBy(offset) < bestSupersededBy) {
           if (best != null) {
             best.release();
           }
           best = generation;
           bestOffset = offset;
-          bestSupersededBy = generation.supersededBy(offset);
+          bestSupersededBy = generation.log.supersededBy(offset);
         } else {
           generation.release();
         }
       }
-      return best != null && best.modRevision(bestOffset) <= revision
-          ? best.version(bestOffset, false)
+      return best != null && best.log.modRevision(bestOffset) <= revision
+          ? best.log.version(bestOffset, false)
           : null;
     } finally {
       if (best != null) {

@@ -75,18 +75,18 @@ final class HistoryCursor implements AutoCloseable {
   }
 
   long modRevision() {
-    return at().generation.modRevision(at().offset);
+    return at().generation.log.modRevision(at().offset);
   }
 
   Version version(boolean keysOnly) {
-    return at().generation.version(at().offset, keysOnly);
+    return at().generation.log.version(at().offset, keysOnly);
   }
 
   /** Reads the current record's version lazily; valid while this cursor is open. */
   Supplier<Version> laterVersion() {
     Generation generation = at().generation;
     int offset = at().offset;
-    return () -> generation.version(offset, false);
+    return () -> generation.log.version(offset, false);
   }
 
   private Walk at() {
@@ -119,11 +119,11 @@ final class HistoryCursor implements AutoCloseable {
     boolean advance(long supersededAfter, long writtenUpTo) {
       while (at < slice.to()) {
         offset = slice.offsets()[at++];
-        supersededBy = generation.supersededBy(offset);
-        long modRevision = generation.modRevision(offset);
+        supersededBy = generation.log.supersededBy(offset);
+        long modRevision = generation.log.modRevision(offset);
         boolean isCreation = modRevision == supersededBy;
         if (supersededBy > supersededAfter && modRevision <= writtenUpTo && !isCreation) {
-          key = generation.key(offset);
+          key = generation.log.key(offset);
           return true;
         }
       }

@@ -20,15 +20,7 @@ final class ReferenceCount {
 
   /** False when the file is closed or closing; after true, the caller must release. */
   boolean tryRetain() {
-    while (true) {
-      int now = count.get();
-      if (now == 0) {
-        return false;
-      }
-      if (count.compareAndSet(now, now + 1)) {
-        return true;
-      }
-    }
+    return count.getAndUpdate(now -> now == 0 ? 0 : now + 1) != 0;
   }
 
   void release() {
