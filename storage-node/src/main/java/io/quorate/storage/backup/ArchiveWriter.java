@@ -1,7 +1,6 @@
 package io.quorate.storage.backup;
 
 import io.quorate.internal.v1.HistoryPoint;
-import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.TimeMark;
 import io.quorate.storage.group.Group;
@@ -123,13 +122,9 @@ final class ArchiveWriter {
     // The store may have been unmounted meanwhile: then the changes are written again.
     archive.store().requireIdentity();
     segmentStartMs = nowMs;
-    if (last != null && isMeta() && nowMs - lookedMs > LOOK_FOR_RIVALS_EVERY_MS) {
+    if (last != null && archive.isMeta() && nowMs - lookedMs > LOOK_FOR_RIVALS_EVERY_MS) {
       lookForRivals(view, nowMs);
     }
-  }
-
-  private boolean isMeta() {
-    return archive.groupId().equals(CatalogKeys.GROUP);
   }
 
   /** The end of the newest segment that the replica's history has passed through. */
@@ -156,7 +151,7 @@ final class ArchiveWriter {
         fromMs = segment.endMs() + 1 + ChangeArchive.CLOCK_SLACK_MS;
       }
     } while (listing.isTruncated() && !listing.segments().isEmpty());
-    if (isBranch && isMeta()) {
+    if (isBranch && archive.isMeta()) {
       LOG.warn("the archive has changes that this cluster lacks, starting another history");
       gapAtMs = nowMs;
     }

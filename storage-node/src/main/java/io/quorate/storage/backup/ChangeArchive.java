@@ -65,6 +65,10 @@ record ChangeArchive(BackupStore store, String clusterId, String groupId) {
     return "archive.v2." + BackupId.clusterDigits(clusterId) + "." + groupId;
   }
 
+  boolean isMeta() {
+    return groupId.equals(CatalogKeys.GROUP);
+  }
+
   /** The segments that end at that time or later. */
   Listing list(long fromMs) throws IOException {
     List<String> names = store.files().list(directory(), Segment.namesFrom(fromMs), MAX_LISTED);
@@ -85,15 +89,14 @@ record ChangeArchive(BackupStore store, String clusterId, String groupId) {
       BackgroundThrottle throttle,
       BooleanSupplier cancelled)
       throws IOException {
-    boolean isMeta = groupId.equals(CatalogKeys.GROUP);
-    List<KeyRange> ranges = isMeta ? rangesOfMeta() : rangesOfData();
+    List<KeyRange> ranges = isMeta() ? rangesOfMeta() : rangesOfData();
     SnapshotMetadata info =
         new SnapshotMetadata(clusterId, groupId, segment.endMs(), view.position());
     long last = segment.to().getRevision();
     try (BackupFile file = store.createFile(directory(), segment.name());
         SnapshotWriter out = SnapshotWriter.create(file, info, true, throttle, cancelled)) {
       for (long after = segment.from().getRevision(); after < last; ) {
-        ChangePage page = view.changes(ranges, after, isMeta ? PAGE_OF_CUTS : PAGE);
+        ChangePage page = view.changes(ranges, after, isMeta() ? PAGE_OF_CUTS : PAGE);
         for (Change change : page.changes()) {
           // The store may have published more since the view was made.
           if (change.revision() <= last) {

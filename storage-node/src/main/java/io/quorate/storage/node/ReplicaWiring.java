@@ -112,7 +112,7 @@ final class ReplicaWiring implements ReplicaFactory {
             process.registry.find("quorate_data_frames").counters().stream()
                 .mapToLong(counter -> (long) counter.count())
                 .sum();
-    return BackgroundThrottle.of(bytesPerSecond, new CpuLoad(requests), log::writtenBytes);
+    return new BackgroundThrottle(bytesPerSecond, new CpuLoad(requests), log::writtenBytes);
   }
 
   private static ReplicaOptions replicaOptions(NodeConfig config) {

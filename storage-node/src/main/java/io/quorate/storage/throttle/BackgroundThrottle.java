@@ -56,7 +56,16 @@ public final class BackgroundThrottle {
   private long lookedLogBytes;
   private double logBytesPerNano;
 
-  private BackgroundThrottle(long bytesPerSecond, DoubleSupplier cpuLoad, LongSupplier logBytes) {
+  /**
+   * Creates a throttle that yields to requests.
+   *
+   * @param cpuLoad the machine's CPU load, from 0 to 1; 0 when there are no requests
+   * @param logBytes the total bytes written to the node's log
+   */
+  public BackgroundThrottle(long bytesPerSecond, DoubleSupplier cpuLoad, LongSupplier logBytes) {
+    if (bytesPerSecond <= 0) {
+      throw new IllegalArgumentException("bytes per second: " + bytesPerSecond);
+    }
     this.logBytes = logBytes;
     this.bytesPerSecond = bytesPerSecond;
     this.cpuLoad = cpuLoad;
@@ -64,20 +73,6 @@ public final class BackgroundThrottle {
 
   public static BackgroundThrottle unlimited() {
     return new BackgroundThrottle(Long.MAX_VALUE, () -> 0, () -> 0);
-  }
-
-  /**
-   * Creates a throttle that yields to requests.
-   *
-   * @param cpuLoad the machine's CPU load, from 0 to 1; 0 when there are no requests
-   * @param logBytes the total bytes written to the node's log
-   */
-  public static BackgroundThrottle of(
-      long bytesPerSecond, DoubleSupplier cpuLoad, LongSupplier logBytes) {
-    if (bytesPerSecond <= 0) {
-      throw new IllegalArgumentException("bytes per second: " + bytesPerSecond);
-    }
-    return new BackgroundThrottle(bytesPerSecond, cpuLoad, logBytes);
   }
 
   /**

@@ -263,7 +263,7 @@ final class SnapshotFileTest {
                     "c",
                     "g",
                     5,
-                    BackgroundThrottle.of(1 << 30, () -> 0, () -> 0),
+                    new BackgroundThrottle(1 << 30, () -> 0, () -> 0),
                     () -> blocks.incrementAndGet() > 2))
         .isInstanceOf(CancellationException.class);
     assertThat(directory).isEmptyDirectory();
@@ -271,7 +271,7 @@ final class SnapshotFileTest {
 
   @Test
   void theThrottleKeepsItsRateForAllTogether() {
-    BackgroundThrottle throttle = BackgroundThrottle.of(1_000_000, () -> 0, () -> 0);
+    BackgroundThrottle throttle = new BackgroundThrottle(1_000_000, () -> 0, () -> 0);
     long began = System.nanoTime();
     for (int i = 0; i < 5; i++) {
       throttle.pass(20_000, () -> false);
@@ -283,7 +283,7 @@ final class SnapshotFileTest {
   @ParameterizedTest
   @CsvSource({"0, 50", "1000000, 24", "100000000, 10"})
   void blocksPauseLongerWhileTheLogGrowsSlowly(long logBytesPerSecond, long pauseMs) {
-    BackgroundThrottle throttle = BackgroundThrottle.of(1L << 40, () -> 1, () -> logBytesPerSecond);
+    BackgroundThrottle throttle = new BackgroundThrottle(1L << 40, () -> 1, () -> logBytesPerSecond);
     throttle.look(1_000_000_000L);
 
     assertThat(Math.round(throttle.blockPauseNanos(50_000, 1_000_000) / 1e6)).isEqualTo(pauseMs);
@@ -299,7 +299,7 @@ final class SnapshotFileTest {
 
   @Test
   void theThrottleSlowsDownWhileAllCoresAreBusy() {
-    BackgroundThrottle throttle = BackgroundThrottle.of(1L << 40, () -> 1, () -> 0);
+    BackgroundThrottle throttle = new BackgroundThrottle(1L << 40, () -> 1, () -> 0);
     long longest = 0;
     for (int i = 0; i < 100 && longest < 20_000_000L; i++) {
       long began = System.nanoTime();
