@@ -224,10 +224,7 @@ public final class LeaseOperations {
     TreeMap<Long, LeaseState> all = new TreeMap<>();
     boolean more = false;
     for (Future<ReadResult> reply : replies) {
-      ReadResult result = resultOf(reply);
-      if (!(result instanceof ReadResult.LeasePage page)) {
-        throw Refusals.of(result);
-      }
+      ReadResult.LeasePage page = Refusals.expect(ReadResult.LeasePage.class, resultOf(reply));
       more |= page.more();
       for (LeaseState lease : page.leases()) {
         all.merge(lease.leaseId(), lease, (a, b) -> a.remainingMs() <= b.remainingMs() ? a : b);

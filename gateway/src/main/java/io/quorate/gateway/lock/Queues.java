@@ -160,10 +160,7 @@ public final class Queues {
             plane.deadline())
         .map(
             outcome -> {
-              if (!(outcome instanceof Outcome.Deleted deleted)) {
-                throw Refusals.of(outcome);
-              }
-              if (deleted.count() == 0) {
+              if (Refusals.expect(Outcome.Deleted.class, outcome).count() == 0) {
                 throw HeldException.absent(name.kind(), leaseId);
               }
               return null;
@@ -253,13 +250,8 @@ public final class Queues {
   Future<Candidate> withValue(int tenantId, Candidate place, long revision) {
     return dispatcher()
         .get(tenantId, place.key(), revision, false, false, plane.deadline())
-        .map(
-            result -> {
-              if (result instanceof ReadResult.Found found) {
-                return new Candidate(place.leaseId(), found.entry());
-              }
-              throw Refusals.of(result);
-            });
+        .map(result -> Refusals.expect(ReadResult.Found.class, result))
+        .map(found -> new Candidate(place.leaseId(), found.entry()));
   }
 
   /** Long polls for a key's deletion after a revision; returns no changes on timeout. */

@@ -103,9 +103,7 @@ sealed interface ReadPoint {
     }
 
     private ReadResult.PastRevision checked(GroupRoute group, ReadResult result, long sentMs) {
-      if (!(result instanceof ReadResult.PastRevision past)) {
-        throw Refusals.of(result);
-      }
+      ReadResult.PastRevision past = Refusals.expect(ReadResult.PastRevision.class, result);
       long skewMs = Math.max(sentMs - past.clockMs(), past.clockMs() - wallClockMs.getAsLong());
       if (skewMs > MAX_CLOCK_SKEW_MS) {
         throw ErrorCode.UNAVAILABLE.error(

@@ -18,7 +18,8 @@ import java.util.stream.Stream;
 public record MergedLease(LeaseState state, List<byte[]> keys, boolean moreKeys) {
   /** Merges the results of one or more groups; throws the error of the first that has no lease. */
   public static MergedLease of(Stream<ReadResult> results, int maxKeys) {
-    List<ReadResult.LeaseFound> parts = results.map(MergedLease::found).toList();
+    List<ReadResult.LeaseFound> parts =
+        results.map(result -> Refusals.expect(ReadResult.LeaseFound.class, result)).toList();
     LeaseState least = parts.get(0).lease();
     List<byte[]> keys = new ArrayList<>();
     boolean more = false;
@@ -30,12 +31,5 @@ public record MergedLease(LeaseState state, List<byte[]> keys, boolean moreKeys)
     keys.sort(Arrays::compareUnsigned);
     int count = Math.min(maxKeys, keys.size());
     return new MergedLease(least, keys.subList(0, count), more || keys.size() > count);
-  }
-
-  private static ReadResult.LeaseFound found(ReadResult result) {
-    if (result instanceof ReadResult.LeaseFound found) {
-      return found;
-    }
-    throw Refusals.of(result);
   }
 }

@@ -44,6 +44,14 @@ public final class Refusals {
     return success.cast(outcome);
   }
 
+  /** Returns a read's result as the type of its success, or throws the error that it stands for. */
+  public static <T extends ReadResult> T expect(Class<T> success, ReadResult result) {
+    if (!success.isInstance(result)) {
+      throw of(result);
+    }
+    return success.cast(result);
+  }
+
   /** Returns a committed transaction's outcome; otherwise throws the matching error. */
   public static Outcome.Committed committed(Outcome outcome) {
     return expect(Outcome.Committed.class, outcome);

@@ -89,10 +89,8 @@ public final class KeyMessages {
 
   /** Builds the response to a get; throws if there is no value. */
   public static GetResponse get(ReadResult result) {
-    if (result instanceof ReadResult.Found found) {
-      return GetResponse.newBuilder().setKv(Records.message(found.entry())).build();
-    }
-    throw Refusals.of(result);
+    ReadResult.Found found = Refusals.expect(ReadResult.Found.class, result);
+    return GetResponse.newBuilder().setKv(Records.message(found.entry())).build();
   }
 
   /** Builds the response to a put; throws if it was not applied. */

@@ -94,9 +94,7 @@ public final class GroupCursor {
    * @throws QuorateException if the group rejected the read
    */
   public void fetched(ReadResult result) {
-    if (!(result instanceof ReadResult.Page page)) {
-      throw Refusals.of(result);
-    }
+    ReadResult.Page page = Refusals.expect(ReadResult.Page.class, result);
     if (pinned && page.revision() != revision) {
       throw new IllegalStateException(
           "requested revision " + revision + " of " + group() + ", got " + page.revision());
