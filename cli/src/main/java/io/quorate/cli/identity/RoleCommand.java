@@ -26,6 +26,12 @@ import picocli.CommandLine.Parameters;
       "  quorate role show billing"
     })
 public final class RoleCommand extends CommandGroup {
+  /** The role that a command acts on. */
+  static final class RoleArgument extends TenantOption {
+    @Parameters(paramLabel = "NAME", description = "The role.")
+    String name;
+  }
+
   @Command(
       name = "create",
       header = "Create a role.",
@@ -35,12 +41,8 @@ public final class RoleCommand extends CommandGroup {
         "  quorate role create deployer --read 'locks/{deploy}/' --write 'locks/{deploy}/'",
         "  quorate role create first-half --read-range a n"
       })
-  void create(
-      @Mixin ResultOptions options,
-      @Mixin TenantOption tenant,
-      @Mixin GrantOptions grants,
-      @Parameters(paramLabel = "NAME", description = "The role.") String name) {
-    show(options, tenant.admin(options).createRole(tenant.name, name, grants.grants()));
+  void create(@Mixin ResultOptions options, @Mixin RoleArgument role, @Mixin GrantOptions grants) {
+    show(options, role.admin(options).createRole(role.tenant, role.name, grants.grants()));
   }
 
   @Command(
@@ -48,44 +50,34 @@ public final class RoleCommand extends CommandGroup {
       header = "Replace the grants of a role.",
       description = "Takes effect within seconds, also in existing sessions.",
       footer = "  quorate role update billing --read billing/")
-  void update(
-      @Mixin ResultOptions options,
-      @Mixin TenantOption tenant,
-      @Mixin GrantOptions grants,
-      @Parameters(paramLabel = "NAME", description = "The role.") String name) {
-    show(options, tenant.admin(options).updateRole(tenant.name, name, grants.grants()));
+  void update(@Mixin ResultOptions options, @Mixin RoleArgument role, @Mixin GrantOptions grants) {
+    show(options, role.admin(options).updateRole(role.tenant, role.name, grants.grants()));
   }
 
   @Command(
       name = "list",
       header = "List the custom roles of a tenant.",
       footer = {"  quorate role list", "  quorate role list --tenant default"})
-  void list(@Mixin ResultOptions options, @Mixin TenantOption tenant) {
+  void list(@Mixin ResultOptions options, @Mixin TenantOption scope) {
     Table<RoleInfo> table =
         Table.<RoleInfo>of(RoleCommand::json)
             .text("ROLE", RoleInfo::name)
             .text("ALLOWS", role -> grants(role, "; "))
             .text("CREATED", RoleInfo::createdAt);
-    options.print(table, tenant.admin(options).roles(tenant.name));
+    options.print(table, scope.admin(options).roles(scope.tenant));
   }
 
   @Command(name = "show", header = "Show a role.", footer = "  quorate role show billing")
-  void show(
-      @Mixin ResultOptions options,
-      @Mixin TenantOption tenant,
-      @Parameters(paramLabel = "NAME", description = "The role.") String name) {
-    show(options, tenant.admin(options).role(tenant.name, name));
+  void show(@Mixin ResultOptions options, @Mixin RoleArgument role) {
+    show(options, role.admin(options).role(role.tenant, role.name));
   }
 
   @Command(
       name = "delete",
       header = "Delete a role that no user has.",
       footer = "  quorate role delete billing")
-  void delete(
-      @Mixin GatewayOptions options,
-      @Mixin TenantOption tenant,
-      @Parameters(paramLabel = "NAME", description = "The role.") String name) {
-    tenant.admin(options).deleteRole(tenant.name, name);
+  void delete(@Mixin GatewayOptions options, @Mixin RoleArgument role) {
+    role.admin(options).deleteRole(role.tenant, role.name);
   }
 
   private static void show(ResultOptions options, RoleInfo role) {

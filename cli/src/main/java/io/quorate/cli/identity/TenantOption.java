@@ -8,20 +8,20 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The tenant whose users or roles a command manages: the caller's own or, for staff, any. */
-final class TenantOption {
+class TenantOption {
   @Option(
       names = "--tenant",
       paramLabel = "NAME",
       description = "For staff: the tenant (default: the context's).")
-  @Nullable String name;
+  @Nullable String tenant;
 
   Identities identities(GatewayOptions options) {
-    return name == null
+    return tenant == null
         ? options.client(Audience.ANY).identities()
-        : options.client(Audience.STAFF).identities(name);
+        : options.client(Audience.STAFF).identities(tenant);
   }
 
   Admin admin(GatewayOptions options) {
-    return name == null ? options.client().admin() : options.admin();
+    return tenant == null ? options.client().admin() : options.admin();
   }
 }

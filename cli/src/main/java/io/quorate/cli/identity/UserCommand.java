@@ -27,6 +27,12 @@ import picocli.CommandLine.Parameters;
       "  quorate user disable ada"
     })
 public final class UserCommand extends CommandGroup {
+  /** The user that a command acts on. */
+  static final class UserArgument extends TenantOption {
+    @Parameters(paramLabel = "NAME", description = "The user.")
+    String name;
+  }
+
   @Command(
       name = "create",
       header = "Create a user; prints a one-time password.",
@@ -40,8 +46,7 @@ public final class UserCommand extends CommandGroup {
       })
   void create(
       @Mixin ResultOptions options,
-      @Mixin TenantOption tenant,
-      @Parameters(paramLabel = "NAME", description = "The user.") String name,
+      @Mixin UserArgument user,
       @Option(
               names = "--role",
               required = true,
@@ -60,12 +65,14 @@ public final class UserCommand extends CommandGroup {
       throws IOException {
     shell.warnIfIgnored(
         isService && passwordFile != null, "--password-file", "a service account has no password");
-    Identities users = tenant.identities(options);
+    Identities users = user.identities(options);
     UserInfo made =
         isService
-            ? users.createServiceAccount(name, roles)
+            ? users.createServiceAccount(user.name, roles)
             : users.createUser(
-                name, roles, passwordFile == null ? null : PrivateFiles.readSecret(passwordFile));
+                user.name,
+                roles,
+                passwordFile == null ? null : PrivateFiles.readSecret(passwordFile));
     show(options, made);
   }
 
@@ -84,11 +91,8 @@ public final class UserCommand extends CommandGroup {
   }
 
   @Command(name = "show", header = "Show a user.", footer = "  quorate user show ada")
-  void show(
-      @Mixin ResultOptions options,
-      @Mixin TenantOption tenant,
-      @Parameters(paramLabel = "NAME", description = "The user.") String name) {
-    show(options, tenant.identities(options).user(name));
+  void show(@Mixin ResultOptions options, @Mixin UserArgument user) {
+    show(options, user.identities(options).user(user.name));
   }
 
   @Command(
@@ -99,15 +103,14 @@ public final class UserCommand extends CommandGroup {
       footer = "  quorate user update ada --role reader")
   void update(
       @Mixin ResultOptions options,
-      @Mixin TenantOption tenant,
-      @Parameters(paramLabel = "NAME", description = "The user.") String name,
+      @Mixin UserArgument user,
       @Option(
               names = "--role",
               required = true,
               paramLabel = "ROLE",
               description = "A role that the user gets; can be repeated.")
           List<String> roles) {
-    show(options, tenant.identities(options).setRoles(name, roles));
+    show(options, user.identities(options).setRoles(user.name, roles));
   }
 
   @Command(
@@ -118,33 +121,24 @@ public final class UserCommand extends CommandGroup {
         "--new-password"
       },
       footer = "  quorate user password ada")
-  void password(
-      @Mixin ResultOptions options,
-      @Mixin TenantOption tenant,
-      @Parameters(paramLabel = "NAME", description = "The user.") String name) {
-    show(options, tenant.identities(options).resetPassword(name));
+  void password(@Mixin ResultOptions options, @Mixin UserArgument user) {
+    show(options, user.identities(options).resetPassword(user.name));
   }
 
   @Command(
       name = "disable",
       header = "Disable a user and end all sessions.",
       footer = "  quorate user disable ada")
-  void disable(
-      @Mixin ResultOptions options,
-      @Mixin TenantOption tenant,
-      @Parameters(paramLabel = "NAME", description = "The user.") String name) {
-    show(options, tenant.identities(options).setDisabled(name, true));
+  void disable(@Mixin ResultOptions options, @Mixin UserArgument user) {
+    show(options, user.identities(options).setDisabled(user.name, true));
   }
 
   @Command(
       name = "enable",
       header = "Enable a disabled user.",
       footer = "  quorate user enable ada")
-  void enable(
-      @Mixin ResultOptions options,
-      @Mixin TenantOption tenant,
-      @Parameters(paramLabel = "NAME", description = "The user.") String name) {
-    show(options, tenant.identities(options).setDisabled(name, false));
+  void enable(@Mixin ResultOptions options, @Mixin UserArgument user) {
+    show(options, user.identities(options).setDisabled(user.name, false));
   }
 
   @Command(
@@ -152,12 +146,10 @@ public final class UserCommand extends CommandGroup {
       header = "Delete a user with all sessions and API keys.",
       footer = {"  quorate user delete ada", "  quorate user delete ada --yes"})
   void delete(
-      @Mixin GatewayOptions options,
-      @Mixin TenantOption tenant,
-      @Mixin Confirmation confirmation,
-      @Parameters(paramLabel = "NAME", description = "The user.") String name) {
-    confirmation.ask(shell, "This deletes user " + name + " and all API keys of that user.", name);
-    tenant.identities(options).deleteUser(name);
+      @Mixin GatewayOptions options, @Mixin UserArgument user, @Mixin Confirmation confirmation) {
+    confirmation.ask(
+        shell, "This deletes user " + user.name + " and all API keys of that user.", user.name);
+    user.identities(options).deleteUser(user.name);
   }
 
   private void show(ResultOptions options, UserInfo user) {

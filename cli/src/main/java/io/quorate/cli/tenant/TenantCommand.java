@@ -27,6 +27,12 @@ public final class TenantCommand extends CommandGroup {
   /** The history window value that means the cluster's default. */
   private static final String CLUSTERS = "cluster";
 
+  /** The tenant that a command acts on. */
+  static final class TenantArgument {
+    @Parameters(paramLabel = "NAME", description = "The tenant.")
+    String name;
+  }
+
   @Command(name = "list", header = "List the tenants.", footer = "  quorate tenant list")
   void list(@Mixin ResultOptions options) {
     Table<TenantInfo> table =
@@ -42,10 +48,8 @@ public final class TenantCommand extends CommandGroup {
   }
 
   @Command(name = "show", header = "Show one tenant.", footer = "  quorate tenant show acme")
-  void show(
-      @Mixin ResultOptions options,
-      @Parameters(paramLabel = "NAME", description = "The tenant.") String name) {
-    options.print(options.admin().tenant(name), TenantCommand::describe);
+  void show(@Mixin ResultOptions options, @Mixin TenantArgument tenant) {
+    options.print(options.admin().tenant(tenant.name), TenantCommand::describe);
   }
 
   @Command(
@@ -62,7 +66,7 @@ public final class TenantCommand extends CommandGroup {
       })
   void update(
       @Mixin ResultOptions options,
-      @Parameters(paramLabel = "NAME", description = "The tenant.") String name,
+      @Mixin TenantArgument tenant,
       @Option(
               names = "--history-window",
               paramLabel = "TIME",
@@ -71,28 +75,24 @@ public final class TenantCommand extends CommandGroup {
           String historyWindow) {
     @Nullable String window = historyWindow.equals(CLUSTERS) ? null : historyWindow;
     options.print(
-        options.admin().setHistoryWindow(name, window),
-        tenant -> tenant.name() + " can read back: " + window(tenant));
+        options.admin().setHistoryWindow(tenant.name, window),
+        info -> info.name() + " can read back: " + window(info));
   }
 
   @Command(
       name = "suspend",
       header = "Stop serving a tenant; its data stays.",
       footer = "  quorate tenant suspend acme")
-  void suspend(
-      @Mixin ResultOptions options,
-      @Parameters(paramLabel = "NAME", description = "The tenant.") String name) {
-    options.print(options.admin().suspendTenant(name), TenantCommand::state);
+  void suspend(@Mixin ResultOptions options, @Mixin TenantArgument tenant) {
+    options.print(options.admin().suspendTenant(tenant.name), TenantCommand::state);
   }
 
   @Command(
       name = "resume",
       header = "Serve a suspended tenant again.",
       footer = "  quorate tenant resume acme")
-  void resume(
-      @Mixin ResultOptions options,
-      @Parameters(paramLabel = "NAME", description = "The tenant.") String name) {
-    options.print(options.admin().resumeTenant(name), TenantCommand::state);
+  void resume(@Mixin ResultOptions options, @Mixin TenantArgument tenant) {
+    options.print(options.admin().resumeTenant(tenant.name), TenantCommand::state);
   }
 
   @Command(
@@ -106,7 +106,7 @@ public final class TenantCommand extends CommandGroup {
   void delete(
       @Mixin ResultOptions options,
       @Mixin Confirmation confirmation,
-      @Parameters(paramLabel = "NAME", description = "The tenant.") String name,
+      @Mixin TenantArgument tenant,
       @Option(
               names = "--grace",
               paramLabel = "TIME",
@@ -116,29 +116,25 @@ public final class TenantCommand extends CommandGroup {
     Admin admin = options.admin();
     confirmation.ask(
         shell,
-        "This suspends tenant %s, and purges its data after %s.".formatted(name, grace),
-        name);
-    options.print(admin.deleteTenant(name, grace), TenantCommand::state);
+        "This suspends tenant %s, and purges its data after %s.".formatted(tenant.name, grace),
+        tenant.name);
+    options.print(admin.deleteTenant(tenant.name, grace), TenantCommand::state);
   }
 
   @Command(
       name = "undelete",
       header = "Restore a deleted tenant within its grace period.",
       footer = "  quorate tenant undelete acme")
-  void undelete(
-      @Mixin ResultOptions options,
-      @Parameters(paramLabel = "NAME", description = "The tenant.") String name) {
-    options.print(options.admin().undeleteTenant(name), TenantCommand::state);
+  void undelete(@Mixin ResultOptions options, @Mixin TenantArgument tenant) {
+    options.print(options.admin().undeleteTenant(tenant.name), TenantCommand::state);
   }
 
   @Command(
       name = "usage",
       header = "Show what a tenant stores.",
       footer = "  quorate tenant usage acme")
-  void usage(
-      @Mixin ResultOptions options,
-      @Parameters(paramLabel = "NAME", description = "The tenant.") String name) {
-    options.print(options.admin().tenantUsage(name), Quantities::text);
+  void usage(@Mixin ResultOptions options, @Mixin TenantArgument tenant) {
+    options.print(options.admin().tenantUsage(tenant.name), Quantities::text);
   }
 
   private static String state(TenantInfo tenant) {
