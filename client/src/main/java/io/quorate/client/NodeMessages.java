@@ -5,6 +5,8 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.Refusals;
 import io.quorate.v1.BatchResponse;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.PutRequest;
@@ -97,9 +99,7 @@ final class NodeMessages {
     }
     long revision = result.getGet().getKv().getModRevision();
     throw ErrorCode.PRECONDITION_FAILED.error(
-        revision == 0
-            ? "the condition does not hold: the key is absent"
-            : "the condition does not hold: the key is at revision " + revision,
+        Refusals.of(new Outcome.ConditionFailed(revision)).detail(),
         new ProblemDetails(ErrorCode.PRECONDITION_FAILED.httpStatus(), null, revision));
   }
 

@@ -87,9 +87,6 @@ final class Verification {
   }
 
   static AuditPosition position(long sequence, String digest) {
-    return AuditPosition.newBuilder()
-        .setSequence(sequence)
-        .setDigest(AuditLine.bytes(digest))
-        .build();
+    return AuditLine.position(sequence, AuditLine.bytes(digest));
   }
 }

@@ -8,7 +8,7 @@ import java.util.Locale;
  * The progress display of an import or an export: messages, and a status line with the progress and
  * the remaining time. The status line appears after a second, and only on a terminal. Thread-safe.
  */
-final class Progress implements BatchSender.Rejections {
+final class Progress {
   private static final long FIRST_MS = 1_000;
   private static final long EVERY_MS = 200;
   private static final int MAX_REJECTIONS = 20;
@@ -65,8 +65,7 @@ final class Progress implements BatchSender.Rejections {
   }
 
   /** Prints a rejected input line, up to a limit. */
-  @Override
-  public synchronized void reject(long lineNumber, String why) {
+  synchronized void reject(long lineNumber, String why) {
     rejections++;
     if (rejections <= MAX_REJECTIONS) {
       say("line " + lineNumber + ": " + why);

@@ -16,6 +16,7 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -78,10 +79,7 @@ record MetricsActions(CatalogSource catalogs, NodeClient nodes, MetricsHistory o
       return;
     }
     for (MetricsReply.Series one : reply.getSeriesList()) {
-      List<@Nullable Double> values = new ArrayList<>();
-      for (int i = 0; i < late; i++) {
-        values.add(null);
-      }
+      List<@Nullable Double> values = new ArrayList<>(Collections.nCopies((int) late, null));
       one.getValuesList().forEach(value -> values.add(rounded((double) value)));
       series.add(new MetricsInfo.Series(source, one.getName(), values));
     }

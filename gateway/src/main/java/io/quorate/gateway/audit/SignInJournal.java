@@ -9,7 +9,7 @@ import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.AuditEvent;
-import io.quorate.internal.v1.AuditRecord;
+import io.quorate.proto.audit.KeyEvents;
 import io.quorate.proto.error.ErrorCode;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -138,10 +138,7 @@ public final class SignInJournal {
     Attempt attempt = summary.attempt();
     Actor actor = Actor.newBuilder().setAddress(attempt.address()).build();
     return event(actor, known(attempt.tenant()), username, attempt.result()).toBuilder()
-        .addDetails(
-            AuditRecord.Detail.newBuilder()
-                .setName("attempts")
-                .setValue(Long.toString(summary.attempts())))
+        .addDetails(KeyEvents.detail("attempts", summary.attempts()))
         .build();
   }
 

@@ -31,6 +31,7 @@ import io.quorate.internal.v1.UsageTotals;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
@@ -374,11 +375,8 @@ public final class CatalogClient {
   }
 
   private List<String> metaReplicas() {
-    for (GroupRecord group : catalogs.current().getGroupsList()) {
-      if (group.getGroupId().equals(CatalogKeys.GROUP)) {
-        return group.getReplicasList();
-      }
-    }
-    return List.of();
+    return Memberships.group(catalogs.current(), CatalogKeys.GROUP)
+        .<List<String>>map(GroupRecord::getReplicasList)
+        .orElse(List.of());
   }
 }

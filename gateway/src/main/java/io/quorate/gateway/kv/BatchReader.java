@@ -48,20 +48,18 @@ final class BatchReader {
   }
 
   private static KeyOperation operation(String kind, StrictJson json) throws IOException {
-    switch (kind) {
+    return switch (kind) {
       case "put" -> {
         OperationMembers put =
             OperationMembers.read(json, "key, value, if_match, if_absent, ttl, lease");
-        return new KeyOperation.Put(put.key(), put.value(), put.condition(), put.lifetime());
+        yield new KeyOperation.Put(put.key(), put.value(), put.condition(), put.lifetime());
       }
-      case "get" -> {
-        return new KeyOperation.Get(OperationMembers.read(json, "key").key());
-      }
+      case "get" -> new KeyOperation.Get(OperationMembers.read(json, "key").key());
       case "delete" -> {
         OperationMembers delete = OperationMembers.read(json, "key, if_match");
-        return new KeyOperation.Delete(delete.key(), delete.condition());
+        yield new KeyOperation.Delete(delete.key(), delete.condition());
       }
       default -> throw StrictJson.unknown(kind, KINDS);
-    }
+    };
   }
 }

@@ -147,32 +147,28 @@ final class TxnReader {
   }
 
   private static TxnStep step(String kind, StrictJson json) throws IOException {
-    switch (kind) {
+    return switch (kind) {
       case "get" -> {
         OperationMembers get = OperationMembers.read(json, "key, keys_only");
-        return new TxnStep.Get(get.key(), get.keysOnly());
+        yield new TxnStep.Get(get.key(), get.keysOnly());
       }
       case "put" -> {
         OperationMembers put = OperationMembers.read(json, "key, value, ttl, lease");
-        return new TxnStep.Put(put.key(), put.value(), put.lifetime());
+        yield new TxnStep.Put(put.key(), put.value(), put.lifetime());
       }
       case "append" -> {
         OperationMembers append = OperationMembers.read(json, "key, value");
-        return new TxnStep.Append(append.key(), append.value());
+        yield new TxnStep.Append(append.key(), append.value());
       }
-      case "delete" -> {
-        return new TxnStep.Delete(OperationMembers.read(json, "key").key());
-      }
-      case "delete_range" -> {
-        return OperationMembers.read(json, "prefix, start, end").deletedRange();
-      }
+      case "delete" -> new TxnStep.Delete(OperationMembers.read(json, "key").key());
+      case "delete_range" -> OperationMembers.read(json, "prefix, start, end").deletedRange();
       case "increment" -> {
         OperationMembers increment = OperationMembers.read(json, "key, by");
-        return new TxnStep.Increment(increment.key(), increment.by());
+        yield new TxnStep.Increment(increment.key(), increment.by());
       }
       default ->
           throw ErrorCode.OPERATION_UNKNOWN.error(
               "unknown operation '" + kind + "'; known are " + OPERATIONS);
-    }
+    };
   }
 }

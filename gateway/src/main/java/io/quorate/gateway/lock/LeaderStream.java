@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
  * <p>On its event loop only.
  */
 final class LeaderStream implements WatchSink {
-  private static final ChangeFilter ALL = new ChangeFilter(true, true, false);
   private static final int WRITE_QUEUE_BYTES = 64 << 10;
 
   private final Queues queues;
@@ -98,7 +97,7 @@ final class LeaderStream implements WatchSink {
     queues
         .hub()
         .open(
-            WatchedKeys.ofPrefix(tenantId, name.prefix(), ALL),
+            WatchedKeys.ofPrefix(tenantId, name.prefix(), ChangeFilter.ALL),
             new WatchStart.FromRevision(revision + 1),
             () -> Authorizer.requireRead(call.requireStill(Permission.DATA_READ), name),
             this)

@@ -225,9 +225,7 @@ public final class WatchHub {
   public void close() {
     QuorateException why =
         ErrorCode.UNAVAILABLE.error("this gateway is shutting down; resume at another one");
-    for (Watcher watcher : watchers.toArray(new Watcher[0])) {
-      watcher.end(why);
-    }
+    List.copyOf(watchers).forEach(watcher -> watcher.end(why));
   }
 
   private void tick() {

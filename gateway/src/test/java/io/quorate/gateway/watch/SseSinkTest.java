@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class SseSinkTest {
-  private static final Positions BEGIN = Positions.of(List.of("g1"), new long[] {7});
+  private static final Positions BEGIN = new Positions(List.of("g1"), new long[] {7});
   private static final String STALLED = "/stalled";
   private static final String READING = "/reading";
 

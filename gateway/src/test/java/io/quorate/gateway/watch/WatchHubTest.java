@@ -480,7 +480,7 @@ final class WatchHubTest {
   void aFeedThatNobodyUsesKeepsNothing() {
     routing.table = Table.of("g1", "g2");
     List<GroupShards> shares = ALL.parts(routing.table);
-    Positions at = Positions.of(List.of("g1", "g2"), new long[] {5, 5});
+    Positions at = new Positions(List.of("g1", "g2"), new long[] {5, 5});
     WatchBroadcast broadcast = new WatchBroadcast(ALL, shares, at, dispatcher, () -> {});
     Sink sink = new Sink();
     Watcher watcher = new Watcher(hub, ALL, shares, at, () -> {}, sink, dispatcher);

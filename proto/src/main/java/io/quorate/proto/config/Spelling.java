@@ -1,6 +1,7 @@
 package io.quorate.proto.config;
 
 import java.util.Comparator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Suggests the key that a misspelled one stands for. */
@@ -16,10 +17,7 @@ final class Spelling {
 
   /** Levenshtein distance, computed one row at a time. */
   private static int editDistance(String a, String b) {
-    int[] row = new int[b.length() + 1];
-    for (int j = 0; j <= b.length(); j++) {
-      row[j] = j;
-    }
+    int[] row = IntStream.rangeClosed(0, b.length()).toArray();
     for (int i = 1; i <= a.length(); i++) {
       int diagonal = row[0];
       row[0] = i;

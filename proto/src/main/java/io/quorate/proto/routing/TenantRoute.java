@@ -3,10 +3,10 @@ package io.quorate.proto.routing;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.Shards;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The mapping of one tenant's shards to groups. Immutable. */
@@ -92,18 +92,15 @@ public final class TenantRoute {
   }
 
   private static List<GroupShards> byGroup(@Nullable GroupRoute[] groupOfShard) {
-    Map<GroupRoute, int[]> shardsOf = new LinkedHashMap<>();
+    Map<GroupRoute, IntStream.Builder> shardsOf = new LinkedHashMap<>();
     for (int shard = 0; shard < groupOfShard.length; shard++) {
       GroupRoute group = groupOfShard[shard];
       if (group != null) {
-        int[] before = shardsOf.getOrDefault(group, new int[0]);
-        int[] shards = Arrays.copyOf(before, before.length + 1);
-        shards[before.length] = shard;
-        shardsOf.put(group, shards);
+        shardsOf.computeIfAbsent(group, first -> IntStream.builder()).add(shard);
       }
     }
     return shardsOf.entrySet().stream()
-        .map(entry -> new GroupShards(entry.getKey(), entry.getValue()))
+        .map(entry -> new GroupShards(entry.getKey(), entry.getValue().build().toArray()))
         .sorted((a, b) -> a.groupId().compareTo(b.groupId()))
         .toList();
   }

@@ -18,11 +18,6 @@ public record Positions(List<String> groups, long[] revisions) {
   private static final int MAX_TEXT = 64 << 10;
   private static final Pattern PART = Pattern.compile("([^:]{1,64}):([0-9]{1,19})", Pattern.DOTALL);
 
-  /** Creates positions with one revision per group. The array is not copied. */
-  public static Positions of(List<String> groups, long[] revisions) {
-    return new Positions(groups, revisions);
-  }
-
   /**
    * The positions from which a watch of these groups resumes.
    *
@@ -39,7 +34,7 @@ public record Positions(List<String> groups, long[] revisions) {
       }
       revisions[part] = revision;
     }
-    return of(groups, revisions);
+    return new Positions(groups, revisions);
   }
 
   /**
@@ -54,7 +49,7 @@ public record Positions(List<String> groups, long[] revisions) {
                   + " after=group:revision,group:revision")
               .formatted(String.join(", ", groups)));
     }
-    return of(groups, new long[] {revision - 1});
+    return new Positions(groups, new long[] {revision - 1});
   }
 
   public int count() {

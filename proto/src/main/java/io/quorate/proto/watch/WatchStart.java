@@ -17,7 +17,7 @@ public sealed interface WatchStart {
     } else if (this instanceof FromRevision from) {
       return Positions.before(from.revision(), groupIds);
     }
-    return Positions.of(groupIds, new long[groupIds.size()]);
+    return new Positions(groupIds, new long[groupIds.size()]);
   }
 
   /**

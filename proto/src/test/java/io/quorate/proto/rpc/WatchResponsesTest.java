@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class WatchResponsesTest {
-  private static final Positions BEFORE = Positions.of(List.of("g1"), new long[] {6});
+  private static final Positions BEFORE = new Positions(List.of("g1"), new long[] {6});
 
   private final List<WatchResponse> responses = new ArrayList<>();
   private final List<Change> changes = new ArrayList<>();

@@ -38,7 +38,7 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
   /** For each group, whether a read of its changes is in flight. */
   private boolean[] polling = {};
 
-  private Positions at = Positions.of(List.of(), new long[0]);
+  private Positions at = new Positions(List.of(), new long[0]);
 
   /** The number of groups whose current revision is still unknown, in a watch that starts now. */
   private int opening;
