@@ -32,6 +32,24 @@ public final class SnapshotCommand extends CommandGroup {
   /** A snapshot covers all keys of a group, so it needs more than the default timeout. */
   private static final int TIMEOUT_SECONDS = 120;
 
+  /** The snapshot that a command reads. */
+  static final class SnapshotArguments {
+    @Parameters(index = "0", paramLabel = "GROUP", description = "The group, such as g1.")
+    String group;
+
+    @Parameters(
+        index = "1",
+        paramLabel = "SNAPSHOT",
+        description = "The snapshot, as `quorate snapshot list` shows it.")
+    String id;
+
+    @Option(
+        names = "--node",
+        paramLabel = "NODE",
+        description = "The node that has it (default: any).")
+    @Nullable String node;
+  }
+
   @Command(
       name = "create",
       header = "Create a snapshot of a group.",
@@ -81,21 +99,10 @@ public final class SnapshotCommand extends CommandGroup {
       name = "verify",
       header = "Read all of a snapshot and compare it with its checksums.",
       footer = "  quorate snapshot verify g1 g1-4711")
-  void verify(
-      @Mixin ResultOptions options,
-      @Parameters(paramLabel = "GROUP", description = "The group, such as g1.") String group,
-      @Parameters(
-              paramLabel = "SNAPSHOT",
-              description = "The snapshot, as `quorate snapshot list` shows it.")
-          String snapshot,
-      @Option(
-              names = "--node",
-              paramLabel = "NODE",
-              description = "The node that has it (default: any).")
-          @Nullable String node) {
+  void verify(@Mixin ResultOptions options, @Mixin SnapshotArguments snapshot) {
     options.timeoutAtLeast(TIMEOUT_SECONDS);
     options.print(
-        options.admin().call(new VerifySnapshot(group, snapshot, node)),
+        options.admin().call(new VerifySnapshot(snapshot.group, snapshot.id, snapshot.node)),
         s -> "%s on %s is intact: %s keys".formatted(s.snapshotId(), s.nodeId(), s.keys()));
   }
 
@@ -112,24 +119,17 @@ public final class SnapshotCommand extends CommandGroup {
       })
   void download(
       @Mixin GatewayOptions options,
-      @Parameters(paramLabel = "GROUP", description = "The group, such as g1.") String group,
+      @Mixin SnapshotArguments snapshot,
       @Parameters(
-              paramLabel = "SNAPSHOT",
-              description = "The snapshot, as `quorate snapshot list` shows it.")
-          String snapshot,
-      @Parameters(
+              index = "2",
               paramLabel = "FILE",
               arity = "0..1",
               description = "The file to write, or - (default: SNAPSHOT.qsnap).")
-          @Nullable Path file,
-      @Option(
-              names = "--node",
-              paramLabel = "NODE",
-              description = "The node that has it (default: any).")
-          @Nullable String node)
+          @Nullable Path file)
       throws IOException {
-    Path target = file == null ? Path.of(snapshot.replace('/', '_') + ".qsnap") : file;
-    try (InputStream content = options.admin().open(new DownloadSnapshot(group, snapshot, node))) {
+    Path target = file == null ? Path.of(snapshot.id.replace('/', '_') + ".qsnap") : file;
+    var download = new DownloadSnapshot(snapshot.group, snapshot.id, snapshot.node);
+    try (InputStream content = options.admin().open(download)) {
       WholeFile.write(shell, target, content::transferTo);
     }
   }
