@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * {@code /metrics} in Prometheus text, for the metrics port only: it has no authentication. Owns
  * the process's registry. Thread-safe; one per process.
  */
-public final class MetricsRoutes implements RouteModule, AutoCloseable {
+public final class MetricsRoutes implements RouteModule {
   private static final String TEXT = "text/plain; version=0.0.4; charset=utf-8";
 
   private static final Logger LOG = LoggerFactory.getLogger(MetricsRoutes.class);
@@ -85,11 +85,5 @@ public final class MetricsRoutes implements RouteModule, AutoCloseable {
                     .putHeader(HttpHeaders.CACHE_CONTROL, "no-store")
                     .end(text))
         .onFailure(context::fail);
-  }
-
-  @Override
-  public void close() {
-    gc.close();
-    registry.close();
   }
 }

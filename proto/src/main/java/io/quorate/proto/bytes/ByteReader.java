@@ -1,9 +1,6 @@
 package io.quorate.proto.bytes;
 
 import com.google.protobuf.UnsafeByteOperations;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,11 +14,6 @@ import java.util.function.Function;
  * decoded value yields the same bytes. Not thread-safe.
  */
 public final class ByteReader {
-  private static final VarHandle INT =
-      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
-  private static final VarHandle LONG =
-      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
-
   /** The decoder's substitute for invalid UTF-8. It can also occur in valid text. */
   private static final char REPLACEMENT = '\uFFFD';
 
@@ -62,14 +54,14 @@ public final class ByteReader {
 
   public int i32() {
     need(4);
-    int value = (int) INT.get(bytes, position);
+    int value = (int) ByteWriter.INT.get(bytes, position);
     position += 4;
     return value;
   }
 
   public long i64() {
     need(8);
-    long value = (long) LONG.get(bytes, position);
+    long value = (long) ByteWriter.LONG.get(bytes, position);
     position += 8;
     return value;
   }

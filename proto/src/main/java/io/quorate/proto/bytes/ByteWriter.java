@@ -14,9 +14,9 @@ import java.util.function.Consumer;
  * integers, unsigned LEB128 varints, and length-prefixed bytes. Not thread-safe.
  */
 public final class ByteWriter {
-  private static final VarHandle INT =
+  static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
-  private static final VarHandle LONG =
+  static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   private byte[] bytes;
