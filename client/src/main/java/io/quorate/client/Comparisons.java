@@ -139,23 +139,12 @@ public final class Comparisons {
     json.write((size == 0 ? "{\"key\":" : ",{\"key\":").getBytes(UTF_8));
     JsonBytes.write(json, key);
     if (relation != Relation.EQUAL) {
-      json.write((",\"op\":\"" + operator(relation) + '"').getBytes(UTF_8));
+      json.write((",\"op\":\"" + relation.symbol() + '"').getBytes(UTF_8));
     }
     json.write((",\"" + field + "\":").getBytes(UTF_8));
     return message
         .addComparesBuilder()
         .setKey(ByteString.copyFrom(key))
         .setRelation(Compare.Relation.valueOf(relation.name()));
-  }
-
-  private static String operator(Relation relation) {
-    return switch (relation) {
-      case EQUAL -> "=";
-      case NOT_EQUAL -> "!=";
-      case LESS -> "<";
-      case LESS_OR_EQUAL -> "<=";
-      case GREATER -> ">";
-      case GREATER_OR_EQUAL -> ">=";
-    };
   }
 }

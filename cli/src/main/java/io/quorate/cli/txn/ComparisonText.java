@@ -23,7 +23,10 @@ final class ComparisonText {
     byte[] key = line.key(")");
     line.expect(')');
     int operator = line.next();
-    Relation relation = relation(line);
+    Relation relation = Relation.ofSymbol(line.take(c -> "=!<>".indexOf(c) >= 0));
+    if (relation == null) {
+      throw line.error(operator, "expected =, !=, <, <=, > or >=");
+    }
     Word right = line.word("what to compare with");
     switch (field) {
       case "value" -> comparisons.value(key, relation, right.bytes());
@@ -42,19 +45,6 @@ final class ComparisonText {
         }
       }
     }
-  }
-
-  private static Relation relation(TxnLine line) throws TxnSyntaxException {
-    int start = line.next();
-    return switch (line.take(c -> "=!<>".indexOf(c) >= 0)) {
-      case "=" -> Relation.EQUAL;
-      case "!=" -> Relation.NOT_EQUAL;
-      case "<" -> Relation.LESS;
-      case "<=" -> Relation.LESS_OR_EQUAL;
-      case ">" -> Relation.GREATER;
-      case ">=" -> Relation.GREATER_OR_EQUAL;
-      default -> throw line.error(start, "expected =, !=, <, <=, > or >=");
-    };
   }
 
   private static long number(TxnLine line, Word word) throws TxnSyntaxException {

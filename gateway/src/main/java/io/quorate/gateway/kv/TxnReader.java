@@ -130,15 +130,11 @@ final class TxnReader {
     }
 
     private static Relation relation(String operator) {
-      return switch (operator) {
-        case "=" -> Relation.EQUAL;
-        case "!=" -> Relation.NOT_EQUAL;
-        case "<" -> Relation.LESS;
-        case "<=" -> Relation.LESS_OR_EQUAL;
-        case ">" -> Relation.GREATER;
-        case ">=" -> Relation.GREATER_OR_EQUAL;
-        default -> throw invalid("'op' must be one of =, !=, <, <=, > and >=");
-      };
+      Relation named = Relation.ofSymbol(operator);
+      if (named == null) {
+        throw invalid("'op' must be one of =, !=, <, <=, > and >=");
+      }
+      return named;
     }
 
     private static QuorateException invalid(String detail) {

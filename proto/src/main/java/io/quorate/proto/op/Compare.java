@@ -2,6 +2,7 @@ package io.quorate.proto.op;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction's comparison on a key's current record. Arrays are not copied.
@@ -86,19 +87,36 @@ public sealed interface Compare {
 
   /** The comparison operator. The record's value or field is the left operand. */
   enum Relation {
-    EQUAL(0),
-    NOT_EQUAL(1),
-    LESS(2),
-    LESS_OR_EQUAL(3),
-    GREATER(4),
-    GREATER_OR_EQUAL(5);
+    EQUAL(0, "="),
+    NOT_EQUAL(1, "!="),
+    LESS(2, "<"),
+    LESS_OR_EQUAL(3, "<="),
+    GREATER(4, ">"),
+    GREATER_OR_EQUAL(5, ">=");
 
     private static final Relation[] ALL = values();
 
     private final int code;
+    private final String symbol;
 
-    Relation(int code) {
+    Relation(int code, String symbol) {
       this.code = code;
+      this.symbol = symbol;
+    }
+
+    /** The operator as it is written in JSON and in the CLI. */
+    public String symbol() {
+      return symbol;
+    }
+
+    /** The relation of an operator, or null if there is none. */
+    public static @Nullable Relation ofSymbol(String symbol) {
+      for (Relation relation : ALL) {
+        if (relation.symbol.equals(symbol)) {
+          return relation;
+        }
+      }
+      return null;
     }
 
     /** The code in frames. */
