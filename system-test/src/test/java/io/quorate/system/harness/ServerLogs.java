@@ -21,13 +21,11 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public final class ServerLogs implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
   private static final int LINES = 20;
   private static final int MAX_BYTES = 16 << 10;
-  private static final Set<Path> LOGS = new ConcurrentSkipListSet<>();
+  
 
   private long classStartMs;
 
-  static void add(Path log) {
-    LOGS.add(log);
-  }
+  
 
   @Override
   public void beforeAll(ExtensionContext context) {
@@ -49,7 +47,7 @@ public final class ServerLogs implements BeforeAllCallback, AfterEachCallback, A
     if (context.getExecutionException().isEmpty()) {
       return;
     }
-    for (Path log : LOGS) {
+    for (Path log : ServerProcess.LOGS) {
       // The time of a deleted file is 0.
       if (log.toFile().lastModified() >= classStartMs) {
         System.out.println("The end of " + log + ":");

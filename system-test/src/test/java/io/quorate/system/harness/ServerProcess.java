@@ -1,5 +1,7 @@
 package io.quorate.system.harness;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +22,9 @@ import java.util.function.Predicate;
  * still names this cluster's directory. For one thread.
  */
 public final class ServerProcess {
+  /** The logs of all processes so far. They are kept here, since benchmarks run without JUnit. */
+  static final Set<Path> LOGS = new ConcurrentSkipListSet<>();
+
   private static final Duration SIGNAL_DEADLINE = Duration.ofSeconds(10);
 
   private final String id;
@@ -43,7 +48,7 @@ public final class ServerProcess {
     this.environment = Map.copyOf(environment);
     this.directory = directory;
     this.log = log;
-    ServerLogs.add(log);
+    LOGS.add(log);
   }
 
   /** One that runs already, taken from {@code /proc} as the launcher started it. */

@@ -1,5 +1,8 @@
 package io.quorate.storage.rpc.api;
 
+import com.google.protobuf.ByteString;
+import io.quorate.proto.auth.Authorizer;
+import io.quorate.proto.op.Keys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.ReadFrames;
@@ -92,6 +95,11 @@ final class KvBatch {
   }
 
   private void assign(int index, BatchOperation message) {
+    if (message.hasPut() || message.hasDelete()) {
+      // A forbidden write fails the whole batch, even if it is also invalid.
+      ByteString key = message.hasPut() ? message.getPut().getKey() : message.getDelete().getKey();
+      Authorizer.requireWrite(session.caller(), Keys.check(key.toByteArray()));
+    }
     KeyOperation operation = KeyMessages.operation(message);
     if (operation instanceof KeyOperation.Write write) {
       Operation routed = session.route(write);
