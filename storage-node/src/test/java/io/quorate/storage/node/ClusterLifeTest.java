@@ -48,7 +48,10 @@ import io.quorate.v1.BatchResponse;
 import io.quorate.v1.DeleteRequest;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.KeyValue;
+import io.quorate.v1.LeaseGrantRequest;
+import io.quorate.v1.LeaseRevokeRequest;
 import io.quorate.v1.PutRequest;
+import io.quorate.proto.op.RequestId;
 import io.quorate.v1.ScanRequest;
 import io.quorate.v1.ScanResponse;
 import io.vertx.core.buffer.Buffer;
@@ -305,6 +308,39 @@ class ClusterLifeTest {
         .isEqualTo(GrpcStatus.UNAUTHENTICATED);
     assertThat(refusal("n1", Methods.KV_PUT, put, Tokens.bearer(catalog, "reader")).status)
         .isEqualTo(GrpcStatus.PERMISSION_DENIED);
+  }
+
+  @Test
+  void aForbiddenWriteFailsItsBatchEvenIfItIsAlsoInvalid() {
+    PutRequest.Builder put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a"));
+    put.getConditionBuilder().setAbsent(false);
+    BatchRequest batch =
+        BatchRequest.newBuilder().addOperations(BatchOperation.newBuilder().setPut(put)).build();
+
+    assertThat(refusal("n1", Methods.KV_BATCH, batch, Tokens.bearer(catalog, "reader")).status)
+        .isEqualTo(GrpcStatus.PERMISSION_DENIED);
+  }
+
+  /** A gateway derives the id of a lease's write from the request id and the shard. */
+  @Test
+  void aRevocationAtANodeIsDeduplicatedWhenAGatewayRetriesIt() {
+    byte[] scope = bytes("{retried}");
+    int shard = tenant().shardOf(scope);
+    assertThat(shard).isPositive();
+    String leader = leaderFor(scope);
+    Map<String, String> owner = Tokens.bearer(catalog, "owner");
+    LeaseGrantRequest grant =
+        LeaseGrantRequest.newBuilder().setTtlMs(60_000).setScope(ByteString.copyFrom(scope)).build();
+    long id = cluster.call(leader, Methods.LEASE_GRANT, grant, owner).getId();
+    cluster.call(leader, Methods.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setId(id).setRequestId("r").build(), owner);
+
+    Operation retry =
+        Operation.Idempotent.of(
+            RequestId.of(2, "r", shard), new Operation.RevokeLease(2, shard, catalog.getEpoch(), id));
+
+    assertThat(results(at(leader).write(groupOf(scope), retry)))
+        .singleElement()
+        .isInstanceOf(Outcome.Deleted.class);
   }
 
   /** Many calls without a token must not use up the streams of the connection. */

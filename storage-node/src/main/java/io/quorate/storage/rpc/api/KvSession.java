@@ -104,7 +104,9 @@ record KvSession(
       InboundCall<?, R> call,
       Function<Outcome, R> response) {
     String groupId = groupOf(operation.shard());
-    byte[] bytes = encode(operation, requestId(requestId, 0));
+    // A retry may come through a gateway, which numbers the writes of a lease by their shards.
+    long part = operation instanceof Operation.OfLease ? operation.shard() : 0;
+    byte[] bytes = encode(operation, requestId(requestId, part));
     leaders.require(groupId, false).write(List.of(bytes), respond(groupId, call, response));
   }
 
