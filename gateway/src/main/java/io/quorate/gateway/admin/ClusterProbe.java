@@ -6,6 +6,7 @@ import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.StatusRequest;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
@@ -91,9 +92,7 @@ public final class ClusterProbe {
   /** Calls all nodes in parallel, and returns by node id the replies that meet the deadline. */
   static <Q, R> Future<SortedMap<String, R>> askAll(
       CatalogSource catalogs, NodeClient nodes, Method<Q, R> method, Q request) {
-    List<String> nodeIds =
-        catalogs.current().getNodesList().stream().map(NodeRecord::getNodeId).toList();
-    return askEach(nodeIds, nodes, method, nodeId -> request);
+    return askEach(Memberships.nodeIds(catalogs.current()), nodes, method, nodeId -> request);
   }
 
   /** Like {@code askAll} for the given nodes, each with its own request. */

@@ -7,8 +7,8 @@ import io.quorate.client.admin.Health;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.NodeInfo;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeStatus;
+import io.quorate.proto.catalog.Memberships;
 import java.lang.module.ModuleDescriptor.Version;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -81,8 +81,7 @@ record ClusterView(
     if (highest <= observation.catalog().getCluster().getFormatLevel()) {
       return List.of();
     }
-    return observation.catalog().getNodesList().stream()
-        .map(NodeRecord::getNodeId)
+    return Memberships.nodeIds(observation.catalog()).stream()
         .filter(id -> observation.statusOf(id).map(NodeStatus::getFormatLevel).orElse(0) < highest)
         .toList();
   }

@@ -137,10 +137,7 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
 
   private String progress(GroupRecord group) {
     var wanted = group.getChange().getWanted();
-    List<String> missing =
-        new ArrayList<>(
-            Stream.concat(wanted.getVotersList().stream(), wanted.getLearnersList().stream())
-                .toList());
+    List<String> missing = new ArrayList<>(Memberships.all(wanted));
     List<String> silent = missing.stream().filter(node -> !isUp(node)).toList();
     if (!silent.isEmpty()) {
       return "waiting for %s, which does not reply".formatted(String.join(", ", silent));

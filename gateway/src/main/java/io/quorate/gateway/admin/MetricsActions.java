@@ -7,7 +7,7 @@ import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.MetricsReply;
 import io.quorate.internal.v1.MetricsRequest;
-import io.quorate.internal.v1.NodeRecord;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.metrics.MetricsHistory;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.time.TimeSpan;
@@ -63,8 +63,7 @@ record MetricsActions(CatalogSource catalogs, NodeClient nodes, MetricsHistory o
                   Timestamps.of(fromMs),
                   stepMs,
                   series,
-                  catalogs.current().getNodesList().stream()
-                      .map(NodeRecord::getNodeId)
+                  Memberships.nodeIds(catalogs.current()).stream()
                       .filter(id -> !replies.containsKey(id))
                       .toList(),
                   Timestamps.orNull(own.scrapedAtMs()));

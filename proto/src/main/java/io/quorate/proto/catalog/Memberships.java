@@ -2,12 +2,14 @@ package io.quorate.proto.catalog;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The voters and learners of groups, and the rules that planners and health checks share. */
 public final class Memberships {
@@ -29,6 +31,17 @@ public final class Memberships {
                 .toList())
         .addAllLearners(group.getLearnersList())
         .build();
+  }
+
+  /** The voters, followed by the learners. */
+  public static List<String> all(WantedMembers members) {
+    return Stream.concat(members.getVotersList().stream(), members.getLearnersList().stream())
+        .toList();
+  }
+
+  /** The ids of all nodes, in the catalog's order. */
+  public static List<String> nodeIds(CatalogView catalog) {
+    return catalog.getNodesList().stream().map(NodeRecord::getNodeId).toList();
   }
 
   /** Whether both have the same voters and the same learners, in any order. */

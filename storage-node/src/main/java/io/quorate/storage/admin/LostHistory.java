@@ -11,9 +11,9 @@ import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.storage.catalog.CounterFloors;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * What the catalog does so that no counter goes back when history is lost: in the recovery of a
@@ -54,7 +54,7 @@ final class LostHistory {
    */
   private static void requireUpgradedMembers(WantedMembers step, CatalogTransaction catalog) {
     List<String> outdated =
-        Stream.concat(step.getVotersList().stream(), step.getLearnersList().stream())
+        Memberships.all(step).stream()
             .filter(
                 nodeId ->
                     NodeChanges.node(nodeId, catalog).getFormatLevel()

@@ -106,8 +106,7 @@ final class MemberChanges {
   }
 
   static void requireValid(WantedMembers step, CatalogTransaction catalog) {
-    List<String> all = new ArrayList<>(step.getVotersList());
-    all.addAll(step.getLearnersList());
+    List<String> all = Memberships.all(step);
     checkArgument(
         step.getVotersCount() > 0 && Set.copyOf(all).size() == all.size(),
         "a group needs a voter, and no node may be listed twice");
@@ -172,7 +171,7 @@ final class MemberChanges {
     // A node deletes a replica that is older than its joined epoch. It must keep one from the lost
     // epochs, which may have a vote, and a survivor must keep whichever it has.
     long joinedEpoch = group.getKnownEpoch() == 0 ? epoch : group.getKnownEpoch();
-    Stream.concat(wanted.getVotersList().stream(), wanted.getLearnersList().stream())
+    Memberships.all(wanted).stream()
         .filter(nodeId -> !group.getReplicasList().contains(nodeId))
         .forEach(nodeId -> next.addReplicas(nodeId).putJoined(nodeId, joinedEpoch));
     next.removeJoined(wanted.getSurvivor());
@@ -219,8 +218,7 @@ final class MemberChanges {
 
   private static GroupRecord changed(GroupRecord group) {
     WantedMembers members = group.getChange().getWanted();
-    Set<String> replicas = new LinkedHashSet<>(members.getVotersList());
-    replicas.addAll(members.getLearnersList());
+    Set<String> replicas = new LinkedHashSet<>(Memberships.all(members));
     Map<String, Long> joined = new HashMap<>(group.getJoinedMap());
     joined.keySet().retainAll(replicas);
     return GroupRecord.newBuilder()

@@ -14,6 +14,7 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.UpdateNodeRequest;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
@@ -205,10 +206,6 @@ final class NodeChanges {
   /** Whether the job has yet to restart the node, or to add a replica to it. */
   private static boolean needs(String nodeId, JobRecord job) {
     return job.getRestartsList().contains(nodeId)
-        || job.getStepsList().stream()
-            .anyMatch(
-                step ->
-                    step.getVotersList().contains(nodeId)
-                        || step.getLearnersList().contains(nodeId));
+        || job.getStepsList().stream().anyMatch(step -> Memberships.all(step).contains(nodeId));
   }
 }

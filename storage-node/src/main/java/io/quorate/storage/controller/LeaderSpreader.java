@@ -1,7 +1,7 @@
 package io.quorate.storage.controller;
 
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.internal.v1.NodeRecord;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.storage.controller.placement.LeaderBalance;
 import io.quorate.storage.controller.placement.Placement;
 import io.quorate.storage.group.Group;
@@ -78,7 +78,7 @@ public final class LeaderSpreader {
 
   private boolean isOwnNewSlot(CatalogView view) {
     long slot = System.currentTimeMillis() / SLOT_MS;
-    List<String> nodeIds = view.getNodesList().stream().map(NodeRecord::getNodeId).toList();
+    List<String> nodeIds = Memberships.nodeIds(view);
     if (slot == lastSlot || !LeaderBalance.ownsSlot(nodeId, nodeIds, slot)) {
       return false;
     }

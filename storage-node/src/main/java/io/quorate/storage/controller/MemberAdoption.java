@@ -4,12 +4,10 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ChangeMembersRequest;
 import io.quorate.internal.v1.GroupRecord;
-import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.storage.health.NodeStates;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -46,9 +44,7 @@ final class MemberAdoption {
   }
 
   private static boolean areListed(WantedMembers members, CatalogView view) {
-    List<String> nodeIds = view.getNodesList().stream().map(NodeRecord::getNodeId).toList();
-    return nodeIds.containsAll(members.getVotersList())
-        && nodeIds.containsAll(members.getLearnersList());
+    return Memberships.nodeIds(view).containsAll(Memberships.all(members));
   }
 
   private static CatalogChange.Builder job(GroupRecord group, WantedMembers actual) {

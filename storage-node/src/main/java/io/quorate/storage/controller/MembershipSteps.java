@@ -10,13 +10,13 @@ import io.quorate.storage.replica.LeadershipHandover;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -232,12 +232,9 @@ public final class MembershipSteps {
       return Set.of(); // A leader of meta of an older version sends no epochs.
     }
     Map<String, Long> known = epochs == null ? Map.of() : epochs;
-    WantedMembers before = change.getBefore();
-    return Stream.concat(
-            change.getWanted().getVotersList().stream(),
-            change.getWanted().getLearnersList().stream())
-        .filter(id -> !before.getVotersList().contains(id))
-        .filter(id -> !before.getLearnersList().contains(id))
+    List<String> before = Memberships.all(change.getBefore());
+    return Memberships.all(change.getWanted()).stream()
+        .filter(id -> !before.contains(id))
         .filter(id -> known.getOrDefault(id, 0L) < change.getEpoch())
         .collect(Collectors.toSet());
   }

@@ -1,9 +1,9 @@
 package io.quorate.storage.node;
 
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.RaftHello;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.rpc.ServiceRecords;
 import io.quorate.storage.identity.ClusterKey;
 import io.quorate.storage.identity.NodeIdentity;
@@ -15,7 +15,6 @@ import io.quorate.storage.rpc.client.PeerClient;
 import io.vertx.core.http.HttpClientOptions;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Wires the connections to other nodes: the Raft transport and the clients of their services. */
 final class NetworkWiring {
@@ -48,10 +47,7 @@ final class NetworkWiring {
     if (view == null) {
       return;
     }
-    Set<String> others =
-        view.getNodesList().stream()
-            .map(NodeRecord::getNodeId)
-            .collect(Collectors.toCollection(HashSet::new));
+    Set<String> others = new HashSet<>(Memberships.nodeIds(view));
     if (!others.remove(process.nodeId)) {
       others.clear();
     }

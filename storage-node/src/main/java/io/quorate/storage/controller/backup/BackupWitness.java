@@ -2,8 +2,8 @@ package io.quorate.storage.controller.backup;
 
 import io.quorate.internal.v1.BackupFilesRequest;
 import io.quorate.internal.v1.CatalogView;
-import io.quorate.internal.v1.NodeRecord;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.Methods;
@@ -36,8 +36,7 @@ final class BackupWitness implements BackupCompletion.Witness {
     if (!FormatLevel.RECOVERY.isActiveIn(catalog)) {
       return;
     }
-    List<String> others =
-        new ArrayList<>(catalog.getNodesList().stream().map(NodeRecord::getNodeId).toList());
+    List<String> others = new ArrayList<>(Memberships.nodeIds(catalog));
     others.remove(nodeId);
     Collections.shuffle(others);
     List<String> reasons = new ArrayList<>();

@@ -4,6 +4,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.util.ArrayList;
@@ -69,10 +70,8 @@ public final class Placement {
 
   /** The node that should lead a group; empty when the group is not known. */
   public static String preferredLeader(CatalogView view, String groupId) {
-    return view.getGroupsList().stream()
-        .filter(group -> group.getGroupId().equals(groupId) && group.getReplicasCount() > 0)
-        .map(group -> group.getReplicas(0))
-        .findFirst()
+    return Memberships.group(view, groupId)
+        .flatMap(group -> group.getReplicasList().stream().findFirst())
         .orElse("");
   }
 
