@@ -51,7 +51,6 @@ final class LeaderStream implements WatchSink {
 
   private long toldRevision;
   private boolean isReading;
-  private boolean isGone;
   private Runnable whenGone = () -> {};
   private @Nullable Runnable whenDrained;
 
@@ -66,13 +65,7 @@ final class LeaderStream implements WatchSink {
   }
 
   void open() {
-    reply.whenGone(this::gone);
     queues.read(tenantId, name).onComplete(this::begin, reply::fail);
-  }
-
-  private void gone() {
-    isGone = true;
-    whenGone.run();
   }
 
   private void begin(QueueReader.Snapshot snapshot) {
@@ -107,9 +100,8 @@ final class LeaderStream implements WatchSink {
   @Override
   public void begin(Positions at, Runnable gone) {
     whenGone = gone;
-    if (isGone || reply.over()) {
-      gone.run();
-    } else {
+    reply.whenGone(gone);
+    if (!reply.over()) {
       reply.bound(WRITE_QUEUE_BYTES);
     }
   }
