@@ -169,17 +169,15 @@ record MemberActions(
   }
 
   private Future<CatalogChanged> update(Call<UpdateNode> call) {
-    UpdateNodeRequest update =
+    var update =
         UpdateNodeRequest.newBuilder()
             .setNodeId(call.request().node())
-            .setMaintenance(call.request().maintenance())
-            .build();
+            .setMaintenance(call.request().maintenance());
     return changed(call, CatalogChange.newBuilder().setUpdateNode(update));
   }
 
   private Future<CatalogChanged> remove(Call<RemoveNode> call) {
-    RemoveNodeRequest remove =
-        RemoveNodeRequest.newBuilder().setNodeId(call.request().node()).build();
+    var remove = RemoveNodeRequest.newBuilder().setNodeId(call.request().node());
     return changed(call, CatalogChange.newBuilder().setRemoveNode(remove));
   }
 
@@ -217,8 +215,7 @@ record MemberActions(
   }
 
   private Future<JobInfo> restart(Call<RestartNodes> call) {
-    RestartNodesRequest restart =
-        RestartNodesRequest.newBuilder().addAllNodeIds(call.request().nodes()).build();
+    var restart = RestartNodesRequest.newBuilder().addAllNodeIds(call.request().nodes());
     return begin(call, CatalogChange.newBuilder().setRestartNodes(restart));
   }
 
@@ -277,8 +274,7 @@ record MemberActions(
   }
 
   private Future<JobInfo> cancel(Call<CancelJob> call) {
-    CancelJobRequest cancel =
-        CancelJobRequest.newBuilder().setJobId(number(call.request().job())).build();
+    var cancel = CancelJobRequest.newBuilder().setJobId(number(call.request().job()));
     return changed(call, CatalogChange.newBuilder().setCancelJob(cancel))
         .map(changed -> JobAssessment.info(changed.getJob()));
   }

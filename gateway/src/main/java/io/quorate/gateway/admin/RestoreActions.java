@@ -185,8 +185,7 @@ record RestoreActions(
                 throw ErrorCode.NOT_FOUND.error(
                     "there is no restore " + jobId + "; `quorate restore status` lists them");
               }
-              CancelJobRequest cancel =
-                  CancelJobRequest.newBuilder().setJobId(Long.parseUnsignedLong(jobId)).build();
+              var cancel = CancelJobRequest.newBuilder().setJobId(Long.parseUnsignedLong(jobId));
               return backups.begin(call, CatalogChange.newBuilder().setCancelJob(cancel));
             });
   }

@@ -39,7 +39,7 @@ public record IdentityRoutes(
     new UserActions(records, passwords).mount(routes);
     new ApiKeyActions(records).mount(routes);
     new SessionActions(records).mount(routes);
-    new RoleActions(records).mount(routes);
+    new RoleActions(catalogs, client).mount(routes);
     routes.serve(ReadTenant.class, this::readToken);
   }
 

@@ -11,7 +11,9 @@ import io.quorate.client.admin.RoleRequests.ReplaceRole;
 import io.quorate.client.admin.RoleRequests.RoleDefinition;
 import io.quorate.gateway.admin.ActionRoutes;
 import io.quorate.gateway.admin.ActionRoutes.Call;
+import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.json.Timestamps;
+import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.DeleteRoleRequest;
 import io.quorate.internal.v1.PutRoleRequest;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Actions on a tenant's custom roles. Reads go to the catalog leader, so they see a role that was
  * just created.
  */
-record RoleActions(TenantRecords records) {
+record RoleActions(CatalogSource catalogs, CatalogClient client) {
   void mount(ActionRoutes routes) {
     routes.serve(ListRoles.class, call -> list(call, call.request().tenant()));
     routes.serve(GetRole.class, this::get);
@@ -47,10 +49,9 @@ record RoleActions(TenantRecords records) {
   }
 
   private Future<List<RoleDefinition>> list(Call<?> call, @Nullable String tenant) {
-    String prefix = CatalogKeys.roles(records.tenantOf(call, tenant).getTenantId());
+    String prefix = CatalogKeys.roles(catalogs.tenantOf(call.caller(), tenant).getTenantId());
     // The catalog's limit on a tenant's roles keeps them within one listing.
-    return records
-        .client()
+    return client
         .all(prefix, RoleRecord.parser())
         .map(roles -> roles.stream().map(RoleActions::definition).toList());
   }
@@ -67,7 +68,7 @@ record RoleActions(TenantRecords records) {
 
   private Future<RoleDefinition> put(
       Call<?> call, @Nullable String tenant, String name, List<KeyGrant> grants, boolean isNew) {
-    TenantRecord owner = records.tenantOf(call, tenant);
+    TenantRecord owner = catalogs.tenantOf(call.caller(), tenant);
     PutRoleRequest.Builder role =
         PutRoleRequest.newBuilder()
             .setTenant(owner.getName())
@@ -82,23 +83,19 @@ record RoleActions(TenantRecords records) {
           .setStart(ByteString.copyFrom(info.start()))
           .setEnd(ByteString.copyFrom(info.end()));
     }
-    return records
-        .client()
+    return client
         .change(call.actor(), CatalogChange.newBuilder().setPutRole(role))
         .map(changed -> definition(changed.getRole()));
   }
 
   private Future<Void> delete(Call<DeleteRole> call) {
-    TenantRecord owner = records.tenantOf(call, call.request().tenant());
+    TenantRecord owner = catalogs.tenantOf(call.caller(), call.request().tenant());
     DeleteRoleRequest.Builder role =
         DeleteRoleRequest.newBuilder()
             .setTenant(owner.getName())
             .setTenantId(owner.getTenantId())
             .setName(call.request().role());
-    return records
-        .client()
-        .change(call.actor(), CatalogChange.newBuilder().setDeleteRole(role))
-        .mapEmpty();
+    return client.change(call.actor(), CatalogChange.newBuilder().setDeleteRole(role)).mapEmpty();
   }
 
   private static RoleDefinition definition(RoleRecord role) {
