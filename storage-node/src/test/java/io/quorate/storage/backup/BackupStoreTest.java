@@ -15,8 +15,8 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.proto.secret.MasterKeys;
 import io.quorate.storage.apply.StoreKeys;
-import io.quorate.storage.config.BackupConfig.Addressing;
 import io.quorate.storage.config.BackupConfig;
+import io.quorate.storage.config.BackupConfig.Addressing;
 import io.quorate.storage.config.BackupConfig.S3Bucket;
 import io.quorate.storage.file.DurableFiles;
 import io.quorate.storage.throttle.BackgroundThrottle;
@@ -248,7 +248,9 @@ abstract class BackupStoreTest {
     void whatCanNotBeReachedSaysWhy() {
       S3Bucket bucket = server.bucket("x");
       BackupStore absent =
-          store(new S3Bucket("absent", "", "us-east-1", bucket.endpoint(), Optional.empty(), Addressing.AUTO));
+          store(
+              new S3Bucket(
+                  "absent", "", "us-east-1", bucket.endpoint(), Optional.empty(), Addressing.AUTO));
       assertThat(failure(absent::list)).isEqualTo(ErrorCode.BACKUP_STORE_NOT_FOUND);
       BackupStore unreachable =
           store(

@@ -71,7 +71,8 @@ final class FakeS3 implements AutoCloseable {
 
   S3Bucket bucket() {
     URI endpoint = URI.create("http://127.0.0.1:" + port());
-    return new S3Bucket(BUCKET, "", "us-east-1", Optional.of(endpoint), Optional.empty(), Addressing.AUTO);
+    return new S3Bucket(
+        BUCKET, "", "us-east-1", Optional.of(endpoint), Optional.empty(), Addressing.AUTO);
   }
 
   /** Leaves an upload behind, as a killed node does. */

@@ -38,7 +38,9 @@ class S3FilesTest {
         sockets(scheme).createServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       CompletableFuture<Socket> stalled = CompletableFuture.supplyAsync(() -> stall(store));
       URI endpoint = URI.create(scheme + "://127.0.0.1:" + store.getLocalPort());
-      S3Bucket bucket = new S3Bucket("backups", "", "us-east-1", Optional.of(endpoint), STORE.ca(), Addressing.AUTO);
+      S3Bucket bucket =
+          new S3Bucket(
+              "backups", "", "us-east-1", Optional.of(endpoint), STORE.ca(), Addressing.AUTO);
       try (NewFile file =
           new S3Files(bucket, Duration.ofMinutes(1), Duration.ofSeconds(5))
               .create("backup", "part")) {

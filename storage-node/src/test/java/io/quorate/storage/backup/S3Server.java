@@ -90,7 +90,8 @@ public final class S3Server implements AutoCloseable {
   }
 
   public S3Bucket bucket(String prefix) {
-    return new S3Bucket("backups", prefix, "us-east-1", Optional.of(endpoint()), Optional.empty(), Addressing.AUTO);
+    return new S3Bucket(
+        "backups", prefix, "us-east-1", Optional.of(endpoint()), Optional.empty(), Addressing.AUTO);
   }
 
   public URI endpoint() {

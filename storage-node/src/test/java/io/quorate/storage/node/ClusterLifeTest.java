@@ -37,6 +37,7 @@ import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.op.RequestId;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.routing.TenantRoute;
 import io.quorate.proto.rpc.Method;
@@ -51,7 +52,6 @@ import io.quorate.v1.KeyValue;
 import io.quorate.v1.LeaseGrantRequest;
 import io.quorate.v1.LeaseRevokeRequest;
 import io.quorate.v1.PutRequest;
-import io.quorate.proto.op.RequestId;
 import io.quorate.v1.ScanRequest;
 import io.quorate.v1.ScanResponse;
 import io.vertx.core.buffer.Buffer;
@@ -330,13 +330,21 @@ class ClusterLifeTest {
     String leader = leaderFor(scope);
     Map<String, String> owner = Tokens.bearer(catalog, "owner");
     LeaseGrantRequest grant =
-        LeaseGrantRequest.newBuilder().setTtlMs(60_000).setScope(ByteString.copyFrom(scope)).build();
+        LeaseGrantRequest.newBuilder()
+            .setTtlMs(60_000)
+            .setScope(ByteString.copyFrom(scope))
+            .build();
     long id = cluster.call(leader, Methods.LEASE_GRANT, grant, owner).getId();
-    cluster.call(leader, Methods.LEASE_REVOKE, LeaseRevokeRequest.newBuilder().setId(id).setRequestId("r").build(), owner);
+    cluster.call(
+        leader,
+        Methods.LEASE_REVOKE,
+        LeaseRevokeRequest.newBuilder().setId(id).setRequestId("r").build(),
+        owner);
 
     Operation retry =
         Operation.Idempotent.of(
-            RequestId.of(2, "r", shard), new Operation.RevokeLease(2, shard, catalog.getEpoch(), id));
+            RequestId.of(2, "r", shard),
+            new Operation.RevokeLease(2, shard, catalog.getEpoch(), id));
 
     assertThat(results(at(leader).write(groupOf(scope), retry)))
         .singleElement()

@@ -283,7 +283,8 @@ final class SnapshotFileTest {
   @ParameterizedTest
   @CsvSource({"0, 50", "1000000, 24", "100000000, 10"})
   void blocksPauseLongerWhileTheLogGrowsSlowly(long logBytesPerSecond, long pauseMs) {
-    BackgroundThrottle throttle = new BackgroundThrottle(1L << 40, () -> 1, () -> logBytesPerSecond);
+    BackgroundThrottle throttle =
+        new BackgroundThrottle(1L << 40, () -> 1, () -> logBytesPerSecond);
     throttle.look(1_000_000_000L);
 
     assertThat(Math.round(throttle.blockPauseNanos(50_000, 1_000_000) / 1e6)).isEqualTo(pauseMs);

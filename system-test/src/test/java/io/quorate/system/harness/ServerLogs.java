@@ -6,8 +6,6 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListSet;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -21,11 +19,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public final class ServerLogs implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
   private static final int LINES = 20;
   private static final int MAX_BYTES = 16 << 10;
-  
 
   private long classStartMs;
-
-  
 
   @Override
   public void beforeAll(ExtensionContext context) {

@@ -33,7 +33,8 @@ final class LogReplay {
   private long greatestNumber;
 
   LogReplay(Path directory) throws IOException {
-    for (Path file : DurableFiles.list(directory).stream().filter(WalPool::owns).sorted().toList()) {
+    for (Path file :
+        DurableFiles.list(directory).stream().filter(WalPool::owns).sorted().toList()) {
       greatestNumber = Math.max(greatestNumber, WalPool.number(file));
       ByteBuffer start = read(file, WalFormat.HEADER_BYTES, true);
       WalFormat.Header header = WalFormat.header(start);

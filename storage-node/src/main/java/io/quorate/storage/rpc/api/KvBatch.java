@@ -2,12 +2,12 @@ package io.quorate.storage.rpc.api;
 
 import com.google.protobuf.ByteString;
 import io.quorate.proto.auth.Authorizer;
-import io.quorate.proto.op.Keys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
 import io.quorate.proto.kv.KeyOperation;
+import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.rpc.KeyMessages;

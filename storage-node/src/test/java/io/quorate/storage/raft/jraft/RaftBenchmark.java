@@ -25,8 +25,7 @@ public final class RaftBenchmark {
     List<String> names = IntStream.rangeClosed(1, groups).mapToObj(i -> "g" + i).toList();
     Path directory = Files.createTempDirectory("raft-benchmark");
     AtomicLong applied = new AtomicLong();
-    try (TestCluster cluster =
-        new TestCluster(directory, 3, names, TestOptions.DEFAULT, false)) {
+    try (TestCluster cluster = new TestCluster(directory, 3, names, TestOptions.DEFAULT, false)) {
       for (String name : names) {
         RaftReplica leader = cluster.leader(name).replicas.get(name);
         for (int i = 0; i < inFlight; i++) {
