@@ -60,14 +60,6 @@ public final class BackupStore implements StoredBackups {
   private static final int MAX_MANIFEST_BYTES = 64 << 20;
   private static final int KNOWN_BACKUPS = 1_000;
   private static final int ATTEMPTS = 10;
-  private static final Set<ErrorCode> STORE_ERRORS =
-      Set.of(
-          ErrorCode.BACKUP_STORE_MISSING,
-          ErrorCode.BACKUP_STORE_DENIED,
-          ErrorCode.BACKUP_STORE_FULL,
-          ErrorCode.BACKUP_STORE_FAILED,
-          ErrorCode.BACKUP_STORE_NOT_FOUND,
-          ErrorCode.BACKUP_STORE_MISMATCH);
 
   private final @Nullable BackupFiles files;
   private final Encryption encryption;
@@ -477,9 +469,12 @@ public final class BackupStore implements StoredBackups {
     return ErrorCode.BACKUP_DAMAGED.error("backup " + backupId + " can't be used: " + what);
   }
 
-  /** Whether an error is about a node's access to the store, not about one backup. */
+  /**
+   * Whether an error is about a node's access to the store, not about one backup. The names of
+   * error codes are part of the API, so the prefix is stable and covers later codes too.
+   */
   public static boolean isOfStore(QuorateException failure) {
-    return STORE_ERRORS.contains(failure.code());
+    return failure.code().name().startsWith("BACKUP_STORE_");
   }
 
   /** Runs a file operation, and maps its failures to error codes. */
