@@ -174,7 +174,9 @@ final class GroupPlanner {
     }
     List<String> lost = without(members, survivor).stream().filter(n -> !nodes.isUp(n)).toList();
     if (!lost.isEmpty()) {
-      losses.add("do not start %s before this job has ended".formatted(String.join(", ", lost)));
+      losses.add(
+          "do not start %s again with the old data, even after this job has ended"
+              .formatted(String.join(", ", lost)));
     }
     return losses;
   }

@@ -167,7 +167,7 @@ final class MembershipPlannerTest {
     assertThat(plan(recover()).warnings())
         .satisfiesExactly(
             first -> assertThat(first).contains("the replica on n1"),
-            second -> assertThat(second).contains("do not start n2, n3"));
+            second -> assertThat(second).contains("do not start n2, n3 again"));
     member("n1").setMissingEntries(1);
     member("n3").setUp(true);
     g1.addLearners("n3");
