@@ -65,8 +65,19 @@ public final class FaultContext {
   }
 
   String takeGateway() throws NoVictimException {
-    return take(
-        pick(cluster.gatewayIds().stream().filter(gateway -> !taken.contains(gateway)).toList()));
+    return take(freeGateway());
+  }
+
+  /**
+   * The admin API of a gateway that no fault has hit. Calls to a paused gateway would wait for
+   * their timeouts, and so delay the end of the pause.
+   */
+  AdminApi admin() throws NoVictimException {
+    return cluster.admin(freeGateway());
+  }
+
+  private String freeGateway() throws NoVictimException {
+    return pick(cluster.gatewayIds().stream().filter(gateway -> !taken.contains(gateway)).toList());
   }
 
   /** So many nodes, none of which another fault has hit. */

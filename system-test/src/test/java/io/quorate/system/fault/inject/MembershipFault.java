@@ -114,7 +114,7 @@ final class MembershipFault implements Fault {
           if (by.killsRunner) {
             return "not again";
           }
-          Response begun = by.admin().send("POST", "/admin/v1/rolling-restarts", "{}");
+          Response begun = by.context.admin().send("POST", "/admin/v1/rolling-restarts", "{}");
           by.awaitEnd(begun.json().required("job_id").asText());
           return "all nodes";
         });
@@ -151,10 +151,6 @@ final class MembershipFault implements Fault {
     return "";
   }
 
-  private AdminApi admin() throws NoVictimException {
-    return context.cluster().admin(context.pick(context.cluster().gatewayIds()));
-  }
-
   private AdminApi.Group group(String groupId) throws InterruptedException {
     return context.cluster().groupsNow().stream()
         .filter(group -> group.groupId().equals(groupId))
@@ -177,7 +173,7 @@ final class MembershipFault implements Fault {
             target,
             Await.PATIENCE,
             () -> {
-              Response response = admin().send(method, target, body);
+              Response response = context.admin().send(method, target, body);
               if (response.status() != 200) {
                 throw new IOException(response.toString());
               }
@@ -204,7 +200,7 @@ final class MembershipFault implements Fault {
         "end of job " + job,
         Await.PATIENCE,
         () -> {
-          JsonNode now = admin().get("/admin/v1/jobs/" + job);
+          JsonNode now = context.admin().get("/admin/v1/jobs/" + job);
           if (now.hasNonNull("restart")) {
             ServerProcess process = context.cluster().process(now.required("restart").asText());
             process.terminate();

@@ -20,7 +20,7 @@ final class Snapshots implements Fault {
 
   /** Makes a snapshot of each group of data on these nodes; returns how many were refused. */
   static int make(FaultContext context, List<String> nodes) throws Exception {
-    AdminApi admin = context.cluster().admin(context.pick(context.cluster().gatewayIds()));
+    AdminApi admin = context.admin();
     int refused = 0;
     for (AdminApi.Group group : context.dataGroups()) {
       for (String node : nodes) {

@@ -15,7 +15,7 @@ final class Transfers implements Fault {
 
   @Override
   public String inject() throws Exception {
-    AdminApi admin = context.cluster().admin(context.pick(context.cluster().gatewayIds()));
+    AdminApi admin = context.admin();
     List<String> done = new ArrayList<>();
     for (AdminApi.Group group : context.dataGroups()) {
       List<String> others =
