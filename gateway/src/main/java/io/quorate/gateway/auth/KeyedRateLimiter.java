@@ -13,17 +13,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class KeyedRateLimiter {
   private static final int MAX_KEYS = 100_000;
 
-  private final long tries;
+  private final long burstMs;
   private final long pauseMs;
   private final Cache<String, Long> fullAtMs;
 
   public KeyedRateLimiter(long tries, long pauseMs) {
-    this.tries = tries;
+    this.burstMs = tries * pauseMs;
     this.pauseMs = pauseMs;
     this.fullAtMs =
         Caffeine.newBuilder()
             .maximumSize(MAX_KEYS)
-            .expireAfterWrite(Duration.ofMillis(tries * pauseMs))
+            .expireAfterWrite(Duration.ofMillis(burstMs))
             .executor(Runnable::run)
             .build();
   }
@@ -36,9 +36,10 @@ public final class KeyedRateLimiter {
         .compute(
             key,
             (same, known) -> {
-              long from = known == null ? nowMs : Math.max(known, nowMs);
-              taken.set(from + pauseMs <= nowMs + tries * pauseMs);
-              return taken.get() ? Long.valueOf(from + pauseMs) : known;
+              // After the clock has gone back, a key waits for one interval at most.
+              long from = known == null ? nowMs : Math.max(Math.min(known, nowMs + burstMs), nowMs);
+              taken.set(from + pauseMs <= nowMs + burstMs);
+              return taken.get() ? from + pauseMs : from;
             });
     return taken.get();
   }

@@ -35,6 +35,19 @@ class SignInThrottleTest {
   }
 
   @Test
+  void aClockThatGoesBackDelaysSignInsOnlyBriefly() {
+    clock.advance(Duration.ofHours(1));
+    throttle.begin("ada", "192.0.2.1").forgiven();
+    clock.advance(Duration.ofHours(-1));
+    for (int i = 0; i < 11; i++) {
+      guess("ada", "192.0.2.1", HOME);
+      clock.advance(Duration.ofSeconds(3));
+    }
+    clock.advance(Duration.ofSeconds(30));
+    assertThat(guess("ada", "192.0.2.1", HOME)).isTrue();
+  }
+
+  @Test
   void afterThreeWrongPasswordsThereIsOneEachHalfMinute() {
     assertThat(guesses(10, "ada", "192.0.2.1", HOME)).isEqualTo(3);
     clock.advance(Duration.ofSeconds(30));
