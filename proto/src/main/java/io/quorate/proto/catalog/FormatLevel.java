@@ -9,10 +9,13 @@ import io.quorate.internal.v1.CatalogView;
  */
 public enum FormatLevel {
   /** Raised revisions, time marks, and consistent cuts. */
-  RECOVERY(3);
+  RECOVERY(3),
+
+  /** Incremental snapshots, bulk ingestion, and compaction of one tenant's history. */
+  LARGE_DATA(4);
 
   /** The highest level that this version understands. */
-  public static final FormatLevel SUPPORTED = RECOVERY;
+  public static final FormatLevel SUPPORTED = LARGE_DATA;
 
   private final int number;
 
