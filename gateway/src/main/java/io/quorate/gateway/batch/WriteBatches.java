@@ -39,6 +39,7 @@ final class WriteBatches implements BatchType<Operation, Outcome> {
       case DELETE -> OVERHEAD_BYTES + ((Operation.Delete) operation).key().length;
       case DELETE_RANGE -> OVERHEAD_BYTES + Limits.MAX_KEY_BYTES;
       case TRANSACT -> OVERHEAD_BYTES + ((Operation.Transact) operation).txn().bytes();
+      case INGEST -> OVERHEAD_BYTES + ((Operation.Ingest) operation).block().encodedBytes();
       case GRANT_LEASE, KEEP_LEASE, REVOKE_LEASE -> OVERHEAD_BYTES;
       case IDEMPOTENT -> bytesOf(((Operation.Idempotent) operation).operation());
     };

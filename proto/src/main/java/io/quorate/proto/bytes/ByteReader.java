@@ -136,6 +136,13 @@ public final class ByteReader {
     return slice;
   }
 
+  /** Skips bytes, and returns the offset of the first of them in the underlying array. */
+  public int skip(int length) {
+    need(length);
+    position += length;
+    return position - length;
+  }
+
   /** The remaining bytes, copied. */
   public byte[] rest() {
     byte[] copy = Arrays.copyOfRange(bytes, position, end);

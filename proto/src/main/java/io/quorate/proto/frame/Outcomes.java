@@ -15,6 +15,7 @@ import io.quorate.proto.op.Outcome;
  *          | 2 mod:varint | 3 error:u8
  *          | 4 succeeded:u8 revision:varint count:varint step{count}
  *          | 5 succeeded:u8 step:varint error:u8 | 6 revision:varint ttlMs:varint
+ *          | 7 revision:varint written:varint skipped:varint
  * step     = 0 (got nothing) | 1 entry (got) | 2 create:varint version:varint (written)
  *          | 3 count:varint (deleted) | 4 value:i64 create:varint version:varint (counted)
  * </pre>
@@ -27,6 +28,7 @@ public final class Outcomes {
   private static final int COMMITTED = 4;
   private static final int STEP_REFUSED = 5;
   private static final int LEASED = 6;
+  private static final int INGESTED = 7;
 
   private Outcomes() {}
 
@@ -42,6 +44,11 @@ public final class Outcomes {
         Outcome.Deleted deleted = (Outcome.Deleted) outcome;
         out.u8(DELETED).varint(deleted.revision()).varint(deleted.count());
         yield out.u8(deleted.more() ? 1 : 0);
+      }
+      case INGESTED -> {
+        Outcome.Ingested ingested = (Outcome.Ingested) outcome;
+        out.u8(INGESTED).varint(ingested.revision()).varint(ingested.written());
+        yield out.varint(ingested.skipped());
       }
       case LEASED -> {
         Outcome.Leased leased = (Outcome.Leased) outcome;
@@ -78,6 +85,11 @@ public final class Outcomes {
               in.boundedVarint("step", Limits.MAX_TXN_OPERATIONS - 1),
               ErrorCode.ofId(in.u8()));
       case LEASED -> new Outcome.Leased(in.varint(), in.varint());
+      case INGESTED ->
+          new Outcome.Ingested(
+              in.varint(),
+              in.boundedVarint("written keys", Limits.MAX_BLOCK_KEYS),
+              in.boundedVarint("skipped keys", Limits.MAX_BLOCK_KEYS));
       default -> throw new MalformedException("unknown outcome kind " + kind);
     };
   }

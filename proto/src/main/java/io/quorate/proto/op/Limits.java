@@ -69,6 +69,12 @@ public final class Limits {
   /** Keys that one step of a range deletion removes. */
   public static final int MAX_DELETE_STEP = 1_000;
 
+  /** Keys of one {@link SortedBlock}. */
+  public static final int MAX_BLOCK_KEYS = 1_000;
+
+  /** Encoded bytes of one {@link SortedBlock}: enough for the largest key with the largest value. */
+  public static final int MAX_BLOCK_BYTES = MAX_VALUE_BYTES + 2 * MAX_KEY_BYTES;
+
   /** The shortest and the longest TTL of a key or a lease: 1 second, 10 years. */
   public static final long MIN_TTL_MS = 1_000;
 

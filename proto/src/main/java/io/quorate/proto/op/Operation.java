@@ -17,6 +17,7 @@ public sealed interface Operation {
     DELETE,
     DELETE_RANGE,
     TRANSACT,
+    INGEST,
     GRANT_LEASE,
     KEEP_LEASE,
     REVOKE_LEASE,
@@ -38,11 +39,19 @@ public sealed interface Operation {
   /** Whether it can grow the stored data. Such operations are rejected while a disk is full. */
   default boolean adds() {
     return switch (kind()) {
-      case PUT, GRANT_LEASE -> true;
+      case PUT, INGEST, GRANT_LEASE -> true;
       case DELETE, DELETE_RANGE, KEEP_LEASE, REVOKE_LEASE -> false;
       case TRANSACT -> ((Transact) this).txn().steps().anyMatch(TxnStep::adds);
       case IDEMPOTENT -> ((Idempotent) this).operation().adds();
     };
+  }
+
+  /** The number of operations that it counts as in queues and metrics: a block counts its keys. */
+  default int weight() {
+    if (this instanceof Idempotent idempotent) {
+      return idempotent.operation().weight();
+    }
+    return this instanceof Ingest ingest ? ingest.block().keys() : 1;
   }
 
   /** Writes a key, which is permanent unless the lifetime has a TTL or a lease. */
@@ -110,6 +119,54 @@ public sealed interface Operation {
     @Override
     public Kind kind() {
       return Kind.TRANSACT;
+    }
+  }
+
+  /**
+   * Bulk ingestion: writes the rows of a sorted block atomically, at one revision. Each written row
+   * has the effect of a put without a lease. The caller ensures that all keys are in the shard, and
+   * that the cluster has the format level {@code LARGE_DATA}.
+   *
+   * @param unchangedSince the revision for {@link Mode#IF_UNCHANGED}; 0 in the other modes
+   */
+  record Ingest(
+      int tenantId, int shard, long epoch, Mode mode, long unchangedSince, SortedBlock block)
+      implements Operation {
+    /** Which rows are written. The others are skipped. */
+    public enum Mode {
+      OVERWRITE,
+      IF_ABSENT,
+      /** The rows whose keys exist, with a mod revision of at most {@code unchangedSince}. */
+      IF_UNCHANGED
+    }
+
+    public Ingest {
+      if (unchangedSince < 0 || (unchangedSince != 0 && mode != Mode.IF_UNCHANGED)) {
+        throw new IllegalArgumentException("mode " + mode + " with revision " + unchangedSince);
+      }
+    }
+
+    public Ingest(int tenantId, int shard, long epoch, Mode mode, SortedBlock block) {
+      this(tenantId, shard, epoch, mode, 0, block);
+    }
+
+    /** Whether a row is written, given its key's current mod revision, or 0 for an absent key. */
+    public boolean writes(long modRevision) {
+      return switch (mode) {
+        case OVERWRITE -> true;
+        case IF_ABSENT -> modRevision == 0;
+        case IF_UNCHANGED -> modRevision != 0 && modRevision <= unchangedSince;
+      };
+    }
+
+    @Override
+    public Ingest withEpoch(long other) {
+      return new Ingest(tenantId, shard, other, mode, unchangedSince, block);
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.INGEST;
     }
   }
 

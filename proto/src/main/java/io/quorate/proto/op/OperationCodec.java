@@ -4,6 +4,7 @@ import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.key.Shards;
+import io.quorate.proto.op.Operation.Ingest.Mode;
 
 /**
  * Binary encoding of an {@link Operation}; golden vectors in this module's tests keep it stable.
@@ -19,6 +20,8 @@ import io.quorate.proto.key.Shards;
  * grant (7)   = leaseId:varint ttlMs:varint
  * keep  (8)   = leaseId:varint
  * revoke(9)   = leaseId:varint
+ * ingest(10)  = mode block                                           (see {@link SortedBlock})
+ * mode        = 0 (overwrite) | 1 (if absent) | 2 revision:varint (if unchanged)
  * condition   = 0 (always) | 1 (absent) | 2 (exists) | 3 count:varint revision:varint{count}
  * bytes       = length:varint byte{length}
  * </pre>
@@ -37,6 +40,7 @@ public final class OperationCodec {
   private static final int GRANT_LEASE = 7;
   private static final int KEEP_LEASE = 8;
   private static final int REVOKE_LEASE = 9;
+  private static final int INGEST = 10;
 
   private OperationCodec() {}
 
@@ -63,6 +67,10 @@ public final class OperationCodec {
       }
       case TRANSACT ->
           TxnCodec.write(((Operation.Transact) operation).txn(), header(TRANSACT, operation, out));
+      case INGEST -> {
+        Operation.Ingest ingest = (Operation.Ingest) operation;
+        yield ingest.block().write(mode(ingest, header(INGEST, ingest, out)));
+      }
       case GRANT_LEASE -> {
         Operation.GrantLease grant = (Operation.GrantLease) operation;
         yield header(GRANT_LEASE, grant, out).varint(grant.leaseId()).varint(grant.ttlMs());
@@ -112,6 +120,7 @@ public final class OperationCodec {
               in.bytes("end", Limits.MAX_KEY_BYTES + 1),
               in.boundedVarint("limit", Limits.MAX_DELETE_STEP));
       case TRANSACT -> new Operation.Transact(tenantId, shard, epoch, TxnCodec.read(in));
+      case INGEST -> ingest(tenantId, shard, epoch, in);
       case GRANT_LEASE ->
           new Operation.GrantLease(
               tenantId, shard, epoch, number("lease", in), number("time to live", in));
@@ -131,6 +140,27 @@ public final class OperationCodec {
         in.bytes("key", Limits.MAX_KEY_BYTES),
         in.bytes("value", Limits.MAX_VALUE_BYTES),
         lifetime);
+  }
+
+  private static ByteWriter mode(Operation.Ingest ingest, ByteWriter out) {
+    return switch (ingest.mode()) {
+      case OVERWRITE -> out.u8(0);
+      case IF_ABSENT -> out.u8(1);
+      case IF_UNCHANGED -> out.u8(2).varint(ingest.unchangedSince());
+    };
+  }
+
+  private static Operation ingest(int tenantId, int shard, long epoch, ByteReader in) {
+    int code = in.u8();
+    Mode mode =
+        switch (code) {
+          case 0 -> Mode.OVERWRITE;
+          case 1 -> Mode.IF_ABSENT;
+          case 2 -> Mode.IF_UNCHANGED;
+          default -> throw new MalformedException("unknown ingestion mode " + code);
+        };
+    long unchangedSince = mode == Mode.IF_UNCHANGED ? number("revision", in) : 0;
+    return new Operation.Ingest(tenantId, shard, epoch, mode, unchangedSince, SortedBlock.read(in));
   }
 
   static void lifetime(Lifetime lifetime, ByteWriter out) {

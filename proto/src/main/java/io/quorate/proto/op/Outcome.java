@@ -10,6 +10,7 @@ public sealed interface Outcome {
   enum Kind {
     WRITTEN,
     DELETED,
+    INGESTED,
     LEASED,
     CONDITION_FAILED,
     COMMITTED,
@@ -50,6 +51,19 @@ public sealed interface Outcome {
     @Override
     public Kind kind() {
       return Kind.DELETED;
+    }
+  }
+
+  /**
+   * A sorted block was applied.
+   *
+   * @param revision the revision of the written keys, or the group's revision when all were skipped
+   * @param skipped the number of rows that the operation's mode left out
+   */
+  record Ingested(long revision, int written, int skipped) implements Outcome {
+    @Override
+    public Kind kind() {
+      return Kind.INGESTED;
     }
   }
 

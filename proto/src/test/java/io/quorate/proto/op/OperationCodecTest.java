@@ -10,6 +10,7 @@ import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.op.Compare.Field;
 import io.quorate.proto.op.Compare.Relation;
+import io.quorate.proto.op.Operation.Ingest.Mode;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -111,6 +112,11 @@ class OperationCodecTest {
     samples.put("grant", new Operation.GrantLease(7, 3, 2, 300, 30_000));
     samples.put("keep", new Operation.KeepLease(7, 3, 2, Long.MAX_VALUE));
     samples.put("revoke", new Operation.RevokeLease(7, 3, 2, 300));
+    SortedBlock block =
+        new SortedBlock.Builder(16).add(key, value, 0).add(value, new byte[0], 30_000).build();
+    samples.put("ingest", new Operation.Ingest(7, 3, 2, Mode.OVERWRITE, block));
+    samples.put("ingest-absent", new Operation.Ingest(7, 3, 2, Mode.IF_ABSENT, block));
+    samples.put("ingest-unchanged", new Operation.Ingest(7, 3, 2, Mode.IF_UNCHANGED, 300, block));
     return samples;
   }
 

@@ -192,6 +192,7 @@ final class Applier {
       case DELETE -> delete((Operation.Delete) operation);
       case DELETE_RANGE -> deleteRange((Operation.DeleteRange) operation);
       case TRANSACT -> transact((Operation.Transact) operation, isIdempotent);
+      case INGEST -> ingest((Operation.Ingest) operation);
       case GRANT_LEASE, KEEP_LEASE, REVOKE_LEASE -> lease((Operation.OfLease) operation);
       case IDEMPOTENT -> idempotent((Operation.Idempotent) operation);
     };
@@ -222,6 +223,8 @@ final class Applier {
         yield limit >= 1 && limit <= Limits.MAX_DELETE_STEP ? null : ErrorCode.INVALID_ARGUMENT;
       }
       case TRANSACT -> invalid(((Operation.Transact) operation).txn());
+      case INGEST ->
+          ((Operation.Ingest) operation).block().hasValidTtls() ? null : ErrorCode.TTL_INVALID;
       case GRANT_LEASE, KEEP_LEASE, REVOKE_LEASE -> invalid((Operation.OfLease) operation);
       case IDEMPOTENT -> invalid(((Operation.Idempotent) operation).operation());
     };
@@ -318,6 +321,12 @@ final class Applier {
       revision = committed.revision();
       readBudgetBytes -= run.readBytes();
     }
+    return outcome;
+  }
+
+  private Outcome ingest(Operation.Ingest operation) {
+    Outcome.Ingested outcome = new IngestRun(writer, operation, revision + 1, stampMs).write();
+    revision = outcome.revision();
     return outcome;
   }
 

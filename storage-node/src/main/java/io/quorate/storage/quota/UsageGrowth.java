@@ -1,6 +1,7 @@
 package io.quorate.storage.quota;
 
 import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.SortedBlock;
 import io.quorate.proto.op.TxnStep;
 import io.quorate.storage.mvcc.Version;
 import java.util.Comparator;
@@ -26,7 +27,7 @@ enum UsageGrowth {
     return switch (operation.kind()) {
       case PUT -> {
         Operation.Put put = (Operation.Put) operation;
-        yield ofPut(present.apply(put.key()), put.value());
+        yield ofPut(present.apply(put.key()), put.value().length);
       }
       // The worst case over both branches.
       case TRANSACT ->
@@ -35,6 +36,7 @@ enum UsageGrowth {
               .steps()
               .map(step -> of(step, present))
               .reduce(NONE, BinaryOperator.maxBy(Comparator.naturalOrder()));
+      case INGEST -> of((Operation.Ingest) operation, present);
       case IDEMPOTENT -> of(((Operation.Idempotent) operation).operation(), present);
       case DELETE, DELETE_RANGE, GRANT_LEASE, KEEP_LEASE, REVOKE_LEASE -> NONE;
     };
@@ -44,7 +46,7 @@ enum UsageGrowth {
     return switch (step.kind()) {
       case PUT -> {
         TxnStep.Put put = (TxnStep.Put) step;
-        yield ofPut(present.apply(put.key()), put.value());
+        yield ofPut(present.apply(put.key()), put.value().length);
       }
       case APPEND -> present.apply(((TxnStep.Append) step).key()) == null ? KEYS : BYTES;
       // An occasional extra digit is no reason to reject an increment.
@@ -53,7 +55,20 @@ enum UsageGrowth {
     };
   }
 
-  private static UsageGrowth ofPut(@Nullable Version before, byte[] value) {
-    return before == null ? KEYS : value.length > before.value().length ? BYTES : NONE;
+  private static UsageGrowth of(
+      Operation.Ingest ingest, Function<byte[], @Nullable Version> present) {
+    UsageGrowth most = NONE;
+    for (SortedBlock.Cursor row = ingest.block().cursor(); most != KEYS && row.next(); ) {
+      Version before = present.apply(row.key());
+      if (ingest.writes(before == null ? 0 : before.modRevision())) {
+        UsageGrowth growth = ofPut(before, row.valueLength());
+        most = growth == NONE ? most : growth;
+      }
+    }
+    return most;
+  }
+
+  private static UsageGrowth ofPut(@Nullable Version before, int valueBytes) {
+    return before == null ? KEYS : valueBytes > before.value().length ? BYTES : NONE;
   }
 }
