@@ -33,7 +33,7 @@ abstract class BlockSerializer implements GroupSerializer<byte[]> {
 
   abstract Block block(byte[] raw, int count);
 
-  /** The mapped file, or the array that MapDB assembled for a multi-part record. */
+  /** The bytes behind an input: a buffer, or the array of a record that MapDB assembled. */
   static ByteBuffer buffer(DataInput2 input) {
     ByteBuffer mapped = input.internalByteBuffer();
     return mapped != null ? mapped : ByteBuffer.wrap(input.internalByteArray());

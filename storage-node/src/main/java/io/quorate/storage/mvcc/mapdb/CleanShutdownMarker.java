@@ -31,10 +31,7 @@ record CleanShutdownMarker(Position position, List<Entry> files) {
   static final String NAME = "trusted";
 
   /** "QTRUST" and the version of the format of all files. */
-  private static final long MAGIC = 0x5154_5255_5354_0003L;
-
-  /** The previous format, which differs only in storing each large value as one record. */
-  private static final long FORMAT_2 = 0x5154_5255_5354_0002L;
+  private static final long MAGIC = 0x5154_5255_5354_0004L;
 
   private static final int MAX_BYTES = 16 << 20;
   private static final int MAX_FILES = 1 << 17;
@@ -94,7 +91,7 @@ record CleanShutdownMarker(Position position, List<Entry> files) {
     }
     ByteReader in = new ByteReader(bytes, 0, hashed);
     long magic = in.i64();
-    if (magic != MAGIC && magic != FORMAT_2) {
+    if (magic != MAGIC) {
       throw new MalformedException("marker of another format");
     }
     Position position = readPosition(in);

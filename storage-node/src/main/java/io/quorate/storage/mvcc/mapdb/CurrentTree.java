@@ -2,6 +2,7 @@ package io.quorate.storage.mvcc.mapdb;
 
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.mvcc.MvccStores.Row;
+import io.quorate.storage.mvcc.StoreDamagedException;
 import io.quorate.storage.mvcc.StoreFailedException;
 import io.quorate.storage.mvcc.Version;
 import java.io.IOException;
@@ -17,9 +18,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.BTreeMap;
 import org.mapdb.DB;
-import org.mapdb.DBMaker;
 import org.mapdb.Serializer;
 import org.mapdb.StoreDirect;
+import org.mapdb.volume.MappedFileVol;
 
 /**
  * The newest version of each live key, in a MapDB B-tree in one mapped file. One thread writes, any
@@ -58,7 +59,7 @@ final class CurrentTree {
 
   final Path file;
   private final DB db;
-  private final StoreDirect store;
+  private final CheckedStore store;
   private final BTreeMap<byte[], byte[]> tree;
   private final LargeValues large;
   private final LeafBounds bounds;
@@ -74,7 +75,7 @@ final class CurrentTree {
   private CurrentTree(Path file, DB db, BTreeMap<byte[], byte[]> tree) {
     this.file = file;
     this.db = db;
-    this.store = (StoreDirect) db.getStore();
+    this.store = (CheckedStore) db.getStore();
     this.tree = tree;
     this.large = new LargeValues(store);
     this.bounds = new LeafBounds(store, tree.getRootRecidRecid());
@@ -104,7 +105,7 @@ final class CurrentTree {
   static CurrentTree load(Path file, Iterator<Row> rows, Consumer<Row> older) {
     DB db = open(file, 0);
     try {
-      LargeValues large = new LargeValues(db.getStore());
+      LargeValues large = new LargeValues((CheckedStore) db.getStore());
       DB.TreeMapSink<byte[], byte[]> sink = maker(db).createFromSink();
       byte @Nullable [] last = null;
       while (rows.hasNext()) {
@@ -146,13 +147,27 @@ final class CurrentTree {
       // A mapping beyond the end of the file would extend it with unallocated blocks.
       step /= 2;
     }
-    return DBMaker.fileDB(file.toFile())
-        .fileMmapEnable()
-        .cleanerHackEnable()
-        .allocateStartSize(SMALLEST_STEP_BYTES)
-        .allocateIncrement(step)
-        .concurrencyScale(LOCK_STRIPES)
-        .make();
+    StoreDirect store =
+        StoreDirect.Companion.make(
+            file.toString(),
+            new MappedFileVol.MappedFileFactory(/* cleanerHackEnabled= */ true, false),
+            /* fileLockWait= */ 0,
+            /* isReadOnly= */ false,
+            /* isThreadSafe= */ true,
+            Integer.numberOfTrailingZeros(LOCK_STRIPES),
+            step,
+            SMALLEST_STEP_BYTES,
+            /* fileDeleteAfterClose= */ false,
+            /* fileDeleteAfterOpen= */ false,
+            /* checksum= */ false,
+            /* checksumHeader= */ true,
+            /* checksumHeaderBypass= */ false);
+    try {
+      return new DB(new CheckedStore(store), fileBytes > 0, true, DB.class.getClassLoader(), 0);
+    } catch (Throwable e) {
+      store.close();
+      throw e;
+    }
   }
 
   private static DB.TreeMapMaker<byte[], byte[]> maker(DB db) {
@@ -180,10 +195,18 @@ final class CurrentTree {
     found = leaf;
     isUnwritten = true;
     byte @Nullable [] record = leaf.record();
-    return record == null ? null : resolve(key, record, Values.ALL);
+    if (record == null) {
+      return null;
+    }
+    @Nullable Version version = resolve(key, record, Values.ALL);
+    if (version == null) {
+      throw lostValue();
+    }
+    return version;
   }
 
   @Nullable Version get(byte[] key) {
+    byte @Nullable [] unresolved = null;
     while (true) {
       byte @Nullable [] record = new Lookup(store, key, false).from(root()).record();
       if (record == null) {
@@ -193,7 +216,16 @@ final class CurrentTree {
       if (version != null) {
         return version;
       }
+      // The writer changes the leaf before it frees the value.
+      if (Arrays.equals(record, unresolved)) {
+        throw lostValue();
+      }
+      unresolved = record;
     }
+  }
+
+  private static StoreDamagedException lostValue() {
+    return new StoreDamagedException("a leaf of the tree refers to a value that is not there");
   }
 
   private long root() {
@@ -291,7 +323,7 @@ final class CurrentTree {
   }
 
   long fileBytes() {
-    return store.getTotalSize();
+    return store.unchecked().getTotalSize();
   }
 
   boolean awaitClosed(long timeoutMs) {
@@ -300,13 +332,13 @@ final class CurrentTree {
 
   /** The bytes of the file that are in use. */
   long usedBytes() {
-    return store.getTotalSize() - store.getFreeSize();
+    return store.unchecked().getTotalSize() - store.unchecked().getFreeSize();
   }
 
   /** Whether more than half of the file is free, and it is large enough to be worth a rebuild. */
   boolean isWasteful() {
-    long total = store.getTotalSize();
-    return total > WASTE_FLOOR_BYTES && store.getFreeSize() > total / 2;
+    long total = store.unchecked().getTotalSize();
+    return total > WASTE_FLOOR_BYTES && store.unchecked().getFreeSize() > total / 2;
   }
 
   /** Iterates over the newest version of every key, each as of some moment during the iteration. */

@@ -9,8 +9,8 @@ import org.mapdb.DataOutput2;
 
 /**
  * Keys of MapDB's nodes as {@link KeyBlock}s. MapDB's own serializers decode every key on the path
- * of a read; this one searches the mapped file itself. Order is unsigned bytes whatever comparator
- * is passed.
+ * of a read; this one searches the serialized node. Order is unsigned bytes whatever comparator is
+ * passed.
  */
 final class KeySerializer extends BlockSerializer {
 

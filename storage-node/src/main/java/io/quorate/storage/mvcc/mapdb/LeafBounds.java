@@ -7,7 +7,6 @@ import org.mapdb.DataIO;
 import org.mapdb.DataInput2;
 import org.mapdb.DataOutput2;
 import org.mapdb.Serializer;
-import org.mapdb.StoreDirect;
 
 /**
  * Finds where a chunk of a reverse scan begins. MapDB's descending iterators are not safe under
@@ -18,7 +17,7 @@ import org.mapdb.StoreDirect;
  * concurrent changes of the tree do no harm. The layout of a node is that of MapDB 3.1: its packed
  * head, keys as {@link KeyBlock}, children as packed longs.
  */
-record LeafBounds(StoreDirect store, long rootRecidRecid) {
+record LeafBounds(CheckedStore store, long rootRecidRecid) {
   static final int DIRECTORY = 8;
   static final int LEFT = 4;
   static final int RIGHT = 2;

@@ -9,7 +9,6 @@ import org.mapdb.DataInput2;
 import org.mapdb.DataOutput2;
 import org.mapdb.Serializer;
 import org.mapdb.StoreBinaryGetLong;
-import org.mapdb.StoreDirect;
 
 /**
  * Finds a key's record. The thread that writes can then replace or insert it without a second
@@ -28,13 +27,13 @@ final class Lookup implements StoreBinaryGetLong {
   private static final KeySerializer KEYS = new KeySerializer();
   private static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0);
 
-  /** Passes MapDB a serialized node directly, which avoids a copy into a growing buffer. */
+  /** Passes MapDB a serialized node that has room for its checksum, which avoids a copy. */
   private static final Serializer<byte[]> WHOLE =
       new Serializer<>() {
         @Override
         public void serialize(DataOutput2 out, byte[] node) {
           out.buf = node;
-          out.pos = node.length;
+          out.pos = node.length - CheckedStore.CHECKSUM_BYTES;
         }
 
         @Override
@@ -43,7 +42,7 @@ final class Lookup implements StoreBinaryGetLong {
         }
       };
 
-  private final StoreDirect store;
+  private final CheckedStore store;
   private final byte[] key;
   private final boolean toWrite;
   private byte @Nullable [] record;
@@ -54,7 +53,7 @@ final class Lookup implements StoreBinaryGetLong {
   private long neighbour;
   private KeyBlock keys = KeyBlock.EMPTY;
 
-  // The leaf's records in the mapped file; valid until the next write.
+  // The leaf's records in the store's buffer; valid until the writer's next lookup.
   private ByteBuffer records = NO_BYTES;
   private int recordsAt;
   private int present;
@@ -65,7 +64,7 @@ final class Lookup implements StoreBinaryGetLong {
   /**
    * @param toWrite whether {@link #put} may be called
    */
-  Lookup(StoreDirect store, byte[] key, boolean toWrite) {
+  Lookup(CheckedStore store, byte[] key, boolean toWrite) {
     this.store = store;
     this.key = key;
     this.toWrite = toWrite;
@@ -73,8 +72,9 @@ final class Lookup implements StoreBinaryGetLong {
 
   /** Searches from a node above the key's leaf, or from that leaf. */
   Lookup from(long node) {
-    for (long next = node; next != NO_NODE; next = store.getBinaryLong(recid, this)) {
+    for (long next = node; next != NO_NODE; ) {
       recid = next;
+      next = toWrite ? store.getForUpdate(recid, this) : store.getBinaryLong(recid, this);
     }
     return this;
   }
@@ -121,8 +121,10 @@ final class Lookup implements StoreBinaryGetLong {
     DataOutput2 head = head();
     int at = recordIndex(index);
     int front = head.pos + keys.raw.length;
+    int to = isNew ? at : at + 1;
     byte[] node =
-        RecordBlock.splice(front, records, recordsAt, present, at, isNew ? at : at + 1, next);
+        RecordBlock.splice(
+            front, CheckedStore.CHECKSUM_BYTES, records, recordsAt, present, at, to, next);
     System.arraycopy(head.buf, 0, node, 0, head.pos);
     System.arraycopy(keys.raw, 0, node, head.pos, keys.raw.length);
     store.update(recid, node, WHOLE);

@@ -4,6 +4,7 @@ import io.quorate.storage.file.DurableFiles;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.RevisionException;
+import io.quorate.storage.mvcc.StoreDamagedException;
 import io.quorate.storage.mvcc.StoreFailedException;
 import io.quorate.storage.mvcc.Version;
 import java.io.IOException;
@@ -355,6 +356,8 @@ final class MapDbStore implements MvccStore {
       CurrentTree tree = retained();
       try {
         return rows.chunk(tree, start, sink);
+      } catch (StoreDamagedException e) {
+        throw poison(e);
       } finally {
         tree.release();
       }

@@ -76,7 +76,7 @@ final class RecordBlock extends BlockSerializer.Block {
 
   /** The block with the records {@code from..to-1} replaced by one, or by none. */
   private RecordBlock splice(int from, int to, byte @Nullable [] one) {
-    byte[] spliced = splice(0, view, 0, count, from, to, one);
+    byte[] spliced = splice(0, 0, view, 0, count, from, to, one);
     return new RecordBlock(spliced, count - (to - from) + (one == null ? 0 : 1));
   }
 
@@ -84,16 +84,24 @@ final class RecordBlock extends BlockSerializer.Block {
    * Splices the block of {@code count} records that begins at {@code base}, in one copy.
    *
    * @param offset the number of bytes left free at the start of the result
+   * @param spare the number of bytes left free at its end
    */
   static byte[] splice(
-      int offset, ByteBuffer in, int base, int count, int from, int to, byte @Nullable [] one) {
+      int offset,
+      int spare,
+      ByteBuffer in,
+      int base,
+      int count,
+      int from,
+      int to,
+      byte @Nullable [] one) {
     int added = one == null ? 0 : one.length;
     int newCount = count - (to - from) + (one == null ? 0 : 1);
     int before = start(in, base, from);
     int after = start(in, base, to);
     int end = start(in, base, count);
     int shift = before + added - after;
-    byte[] spliced = new byte[offset + 4 * newCount + end + shift];
+    byte[] spliced = new byte[offset + 4 * newCount + end + shift + spare];
     ByteBuffer out = ByteBuffer.wrap(spliced).position(offset);
     for (int i = 0; i < from; i++) {
       out.putInt(start(in, base, i + 1));

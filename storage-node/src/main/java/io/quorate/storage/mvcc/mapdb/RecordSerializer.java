@@ -7,8 +7,8 @@ import org.mapdb.DataInput2;
 import org.mapdb.DataOutput2;
 
 /**
- * Records of MapDB's leaves as {@link RecordBlock}s: a get copies one record out of the mapped file
- * and nothing else. Records have no order.
+ * Records of MapDB's leaves as {@link RecordBlock}s: a get decodes one record and nothing else.
+ * Records have no order.
  */
 final class RecordSerializer extends BlockSerializer {
 

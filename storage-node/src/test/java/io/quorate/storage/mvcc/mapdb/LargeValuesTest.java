@@ -2,7 +2,6 @@ package io.quorate.storage.mvcc.mapdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.op.Limits;
 import java.util.Arrays;
 import java.util.Random;
@@ -12,16 +11,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.mapdb.DB;
 import org.mapdb.DBMaker;
-import org.mapdb.Serializer;
+import org.mapdb.StoreDirect;
 
 class LargeValuesTest {
   private static final byte[] KEY = {'k'};
 
-  /** Of a record of 65,520 bytes, the revision and this key take ten. */
-  private static final int PART = 65_510;
+  /** Of a record of 65,520 bytes, the revision, this key and the checksum take 14. */
+  private static final int PART = 65_506;
 
   private final DB db = DBMaker.tempFileDB().fileMmapEnable().make();
-  private final LargeValues large = new LargeValues(db.getStore());
+  private final LargeValues large = new LargeValues(new CheckedStore((StoreDirect) db.getStore()));
 
   @AfterEach
   void close() {
@@ -35,14 +34,6 @@ class LargeValuesTest {
     for (byte[] key : new byte[][] {KEY, random(Limits.MAX_KEY_BYTES)}) {
       assertThat(large.get(large.put(key, 7, value), key, 7)).isEqualTo(value);
     }
-  }
-
-  @Test
-  void aValueOfFormat2HasOneRecord() {
-    byte[] value = random(3 * PART);
-    byte[] record = new ByteWriter(16).i64(7).bytes(KEY).raw(value).finish();
-    long id = db.getStore().put(record, Serializer.BYTE_ARRAY_NOSIZE);
-    assertThat(large.get(new ByteWriter(8).i64(id).finish(), KEY, 7)).isEqualTo(value);
   }
 
   @Test
