@@ -30,12 +30,6 @@ final class WriteBatch {
 
   private static final int FIRST_KEYS = 10;
 
-  /**
-   * Three replicas apply a batch at the same time, while they apply those of other leaders, and
-   * write its keys into their snapshots later.
-   */
-  private static final int WEIGHT = 6;
-
   /** Keys read (to be compared or skipped) between two throttle pauses. */
   private static final int READ_KEYS = 500;
 
@@ -116,7 +110,7 @@ final class WriteBatch {
         LockSupport.parkNanos(RETRY_PAUSE_NANOS);
       }
     }
-    throttle.pass(bytes, WEIGHT, cancelled);
+    throttle.pass(bytes, cancelled);
     fullKeys =
         Math.min(
             fullKeys + FIRST_KEYS, throttle.isGivingWay() ? MAX_KEYS_BESIDE_REQUESTS : MAX_KEYS);

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param keys without any, backups are not encrypted
  * @param archiveMs how often changes since the last backup are archived, for point-in-time
  *     restores; 0: never
- * @param bytesPerSecond a node's rate limit for backups; 0: shares the limit of snapshots
+ * @param bytesPerSecond a node's rate limit for backups; 0: no limit
  */
 public record BackupConfig(
     Optional<Path> directory,

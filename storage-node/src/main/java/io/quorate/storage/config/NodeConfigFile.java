@@ -99,7 +99,7 @@ public final class NodeConfigFile {
               "backup.key_command",
               "Shell command that prints that key, run at start; instead of `backup.key_file`"),
           Setting.number("backup.bytes_per_second", 0, 0, 1L << 40)
-              .means("Rate limit of a node's backups; 0: 64 MiB, shared with its snapshots"),
+              .means("Rate limit of a node's backups; 0: no limit"),
           Setting.number("backup.archive_interval_ms", 0, 0, LONGEST_ARCHIVE_INTERVAL_MS)
               .means("How often changes are archived for point-in-time restores; 0: never"),
           Setting.number("backup.owner_restores", 3, 0, 1_000)

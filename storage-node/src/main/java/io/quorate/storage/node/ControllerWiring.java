@@ -144,9 +144,7 @@ final class ControllerWiring {
             coordinator,
             recorder::recordSoon,
             peerCalls,
-            config.bytesPerSecond() == 0
-                ? local.throttle
-                : local.newThrottle(config.bytesPerSecond()),
+            local.throttle.limitedTo(config.bytesPerSecond()),
             local.throttle,
             local.disk,
             process.stopping::get);

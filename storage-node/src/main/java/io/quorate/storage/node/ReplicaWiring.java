@@ -33,6 +33,8 @@ import io.quorate.storage.replica.Replicas;
 import io.quorate.storage.replica.SnapshotArchives;
 import io.quorate.storage.throttle.BackgroundThrottle;
 import io.quorate.storage.throttle.CpuLoad;
+import io.quorate.storage.throttle.NodeLoad;
+import io.quorate.storage.throttle.WorkClock;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -50,7 +52,6 @@ import java.util.function.LongSupplier;
 final class ReplicaWiring implements ReplicaFactory {
   private static final int READ_THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
   private static final int MAX_QUEUED_READS = 1_024;
-  private static final long SNAPSHOT_BYTES_PER_SECOND = 64L << 20;
 
   final UsageLedger usage = new UsageLedger();
   final SharedLog log;
@@ -88,7 +89,7 @@ final class ReplicaWiring implements ReplicaFactory {
     this.directory = process.directory;
     this.log = log;
     this.onOpened = onOpened;
-    this.throttle = newThrottle(SNAPSHOT_BYTES_PER_SECOND);
+    this.throttle = newThrottle();
     this.stores = new MapDbStores(throttle::pass);
     this.raft =
         new JRaftEngine(
@@ -105,14 +106,15 @@ final class ReplicaWiring implements ReplicaFactory {
     process.everySecond("connecting to nodes", 1, () -> network.followCatalog(raft.transport()));
   }
 
-  /** Creates a throttle that slows its work down while this node is busy with requests. */
-  BackgroundThrottle newThrottle(long bytesPerSecond) {
-    LongSupplier requests =
+  private BackgroundThrottle newThrottle() {
+    LongSupplier frames =
         () ->
             process.registry.find("quorate_data_frames").counters().stream()
                 .mapToLong(counter -> (long) counter.count())
                 .sum();
-    return new BackgroundThrottle(bytesPerSecond, new CpuLoad(requests), log::writtenBytes);
+    int cores = Runtime.getRuntime().availableProcessors();
+    return new BackgroundThrottle(
+        new NodeLoad(frames, new CpuLoad(), log::writtenBytes, cores), WorkClock.SYSTEM);
   }
 
   private static ReplicaOptions replicaOptions(NodeConfig config) {

@@ -1,168 +1,195 @@
 package io.quorate.storage.throttle;
 
+import io.quorate.internal.v1.JobPriority;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.DoubleSupplier;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
- * Rate limiter shared by a node's background I/O (snapshots and file rebuilds), so that requests
- * keep the disk and the CPU.
+ * Paces background work, such as snapshots, backups and restores, while the node serves requests.
+ * The work calls the throttle after each piece, and the throttle pauses the calling thread.
  *
- * <p>Each caller reserves its bytes on one schedule and waits until they are due: no caller
- * starves, and idle time is not saved up for a burst. Under high CPU load, callers also pause
- * between units of work, the longer the higher the load. Thread-safe.
+ * <p>At normal priority, a piece and its pause together take {@link #STRETCH} times the piece's CPU
+ * time. The work needs at least that CPU time on an idle machine, so pauses never slow it down by
+ * more than this factor. Time that the thread has spent waiting for a core, the disk or replicas
+ * counts towards the pause. For example, a piece that needs 4 ms of CPU time is followed by a pause
+ * of 6 ms if it took 4 ms, and by no pause if a busy machine made it take 10 ms.
+ *
+ * <p>Thread-safe. Each thread is paced by itself.
  */
 public final class BackgroundThrottle {
-  private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  /** Below the promised factor of 3, because work needs more CPU time on cores that it shares. */
+  private static final double STRETCH = 2.5;
 
-  /** CPU load over all cores above which requests increasingly wait for a core. */
-  private static final double BUSY = 0.5;
+  /** At low priority, a piece and its pause take this many times the piece's elapsed time. */
+  private static final int LOW_STRETCH = 5;
 
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-
-  /** The weight of a lower sample in the smoothed load. */
-  private static final double DECAY = 0.1;
-
-  /** The pause at full load, as a multiple of the preceding work time. */
-  private static final double LONGEST_PAUSE = 10;
-
-  /**
-   * Cap on the work time counted per call, since a thread may have done other things meanwhile. It
-   * also bounds the pauses, so that a restore makes progress while the cluster is overloaded.
-   */
-  private static final long LONGEST_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
-
-  /** The weight of a file's blocks: all replicas, or all leaders, write theirs at the same time. */
-  private static final int BLOCK_WEIGHT = 5;
+  /** While cores are free, work is slowed down only to this rate, which protects the disk. */
+  private static final double GENTLE_BYTES_PER_NANO = (64 << 20) / 1e9;
 
   /** Files are written at least this many times as fast as the log grows, or it would pile up. */
   private static final int AHEAD_OF_LOG = 2;
 
-  private final long bytesPerSecond;
-  private final DoubleSupplier cpuLoad;
-  private final LongSupplier logBytes;
-
-  /** When each thread last resumed. */
-  private final ThreadLocal<Long> wentOn = ThreadLocal.withInitial(System::nanoTime);
-
-  // Guarded by this.
-  private long dueNanos = System.nanoTime();
-  private long lookedNanos = dueNanos;
-
-  private double load;
-  private long lookedLogBytes;
-  private double logBytesPerNano;
-
   /**
-   * Creates a throttle that yields to requests.
-   *
-   * @param cpuLoad the machine's CPU load, from 0 to 1; 0 when there are no requests
-   * @param logBytes the total bytes written to the node's log
+   * Bounds a pause, and the waiting time that is credited to later pieces. The thread may have been
+   * idle, or busy with other work, since its last call.
    */
-  public BackgroundThrottle(long bytesPerSecond, DoubleSupplier cpuLoad, LongSupplier logBytes) {
-    if (bytesPerSecond <= 0) {
-      throw new IllegalArgumentException("bytes per second: " + bytesPerSecond);
+  private static final long MAX_BALANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private final NodeLoad load;
+  private final WorkClock clock;
+  private final ThreadLocal<Account> accounts;
+  private final ByteLimit limit;
+  private final Supplier<JobPriority> priority;
+
+  /** A thread's clocks at the end of its last piece, and the pause that it owes or has in hand. */
+  private static final class Account {
+    long nanos;
+    long cpuNanos;
+    long owedNanos;
+
+    Account(WorkClock clock) {
+      nanos = clock.nanoTime();
+      cpuNanos = clock.threadCpuNanos();
     }
-    this.logBytes = logBytes;
-    this.bytesPerSecond = bytesPerSecond;
-    this.cpuLoad = cpuLoad;
   }
 
+  /** A rate limit that all threads share. Idle time is not saved up for a burst. */
+  private record ByteLimit(long bytesPerSecond, AtomicLong freeNanos) {
+    /** Reserves the bytes, and returns how long the caller must wait for its turn. */
+    long reserve(int bytes, long nowNanos) {
+      if (bytesPerSecond == 0 || bytes == 0) {
+        return 0;
+      }
+      long nanos = (long) (bytes * 1e9 / bytesPerSecond);
+      long free = freeNanos.getAndUpdate(at -> (at - nowNanos > 0 ? at : nowNanos) + nanos);
+      return Math.max(0, free - nowNanos);
+    }
+  }
+
+  /** Creates a node's throttle, which has normal priority and no limit in bytes. */
+  public BackgroundThrottle(NodeLoad load, WorkClock clock) {
+    this(
+        load,
+        clock,
+        ThreadLocal.withInitial(() -> new Account(clock)),
+        new ByteLimit(0, new AtomicLong()),
+        () -> JobPriority.JOB_PRIORITY_NORMAL);
+  }
+
+  private BackgroundThrottle(
+      NodeLoad load,
+      WorkClock clock,
+      ThreadLocal<Account> accounts,
+      ByteLimit limit,
+      Supplier<JobPriority> priority) {
+    this.load = load;
+    this.clock = clock;
+    this.accounts = accounts;
+    this.limit = limit;
+    this.priority = priority;
+  }
+
+  /** Returns a throttle that never pauses. */
   public static BackgroundThrottle unlimited() {
-    return new BackgroundThrottle(Long.MAX_VALUE, () -> 0, () -> 0);
+    return new BackgroundThrottle(new NodeLoad(() -> 0, () -> 0, () -> 0, 1), WorkClock.SYSTEM);
   }
 
   /**
-   * Blocks until the rate limit admits the bytes.
+   * Returns a throttle that also keeps to a rate, at any load and any priority.
+   *
+   * @param bytesPerSecond 0: no limit
+   */
+  public BackgroundThrottle limitedTo(long bytesPerSecond) {
+    ByteLimit rate = new ByteLimit(bytesPerSecond, new AtomicLong(clock.nanoTime()));
+    return new BackgroundThrottle(load, clock, accounts, rate, priority);
+  }
+
+  /** Returns a throttle that reads its priority after each piece. It shares this one's limit. */
+  public BackgroundThrottle withPriority(Supplier<JobPriority> current) {
+    return new BackgroundThrottle(load, clock, accounts, limit, current);
+  }
+
+  /**
+   * Ends a piece of work that has moved the given bytes, and pauses if requests need that.
    *
    * @throws CancellationException as soon as {@code cancelled} returns true
    */
   public void pass(int bytes, BooleanSupplier cancelled) {
-    pass(bytes, 1, cancelled);
+    pace(bytes, false, cancelled);
   }
 
   /**
-   * Throttles work that causes more work on other threads or nodes.
-   *
-   * @param weight multiplies the caller's work time since its last call
+   * Ends a block of a snapshot or a backup. Unlike {@link #pass}, it shortens the pause at normal
+   * priority as far as is needed to write the file faster than the node's log grows.
    */
-  public void pass(int bytes, int weight, BooleanSupplier cancelled) {
-    await(book(bytes, pauseNanos(weight * workedNanos())), cancelled);
-  }
-
-  /** Throttles a block of a snapshot or a backup. */
   public void passBlock(int bytes, BooleanSupplier cancelled) {
-    await(book(bytes, blockPauseNanos(bytes, workedNanos())), cancelled);
+    pace(bytes, true, cancelled);
   }
 
-  /** Returns the time since this thread's last pause, and samples the load if that is due. */
-  private synchronized long workedNanos() {
-    long now = System.nanoTime();
-    if (now - lookedNanos >= LOOK_NANOS) {
-      look(now - lookedNanos);
-      lookedNanos = now;
+  /** Whether the work should use small batches, which delay requests less but take longer. */
+  public boolean isGivingWay() {
+    return priority.get() == JobPriority.JOB_PRIORITY_LOW
+        && load.at(clock.nanoTime()).servesRequests();
+  }
+
+  private void pace(int bytes, boolean staysAheadOfLog, BooleanSupplier cancelled) {
+    Account account = accounts.get();
+    long nowNanos = clock.nanoTime();
+    long elapsedNanos = nowNanos - account.nanos;
+    long cpuNanos = clock.threadCpuNanos() - account.cpuNanos;
+    account.cpuNanos += cpuNanos;
+    load.addBackgroundCpu(cpuNanos);
+    NodeLoad.Sample now = load.at(nowNanos);
+    JobPriority current = priority.get();
+    if (!now.servesRequests() || current == JobPriority.JOB_PRIORITY_HIGH) {
+      account.owedNanos = 0;
+    } else if (current == JobPriority.JOB_PRIORITY_LOW) {
+      account.owedNanos = bounded((LOW_STRETCH - 1) * elapsedNanos);
+    } else {
+      long allowed = allowedNanos(now, bytes, cpuNanos, staysAheadOfLog);
+      account.owedNanos = bounded(account.owedNanos + allowed - elapsedNanos);
     }
-    return Math.max(0, now - wentOn.get());
+    try {
+      await(nowNanos + Math.max(account.owedNanos, limit.reserve(bytes, nowNanos)), cancelled);
+    } finally {
+      // A pause that took longer than was asked for shortens the next one.
+      account.nanos = clock.nanoTime();
+      account.owedNanos = bounded(account.owedNanos - (account.nanos - nowNanos));
+    }
   }
 
-  private void await(long due, BooleanSupplier cancelled) {
+  /** How long a piece and its pause take together at normal priority. */
+  private static long allowedNanos(
+      NodeLoad.Sample now, int bytes, long cpuNanos, boolean staysAheadOfLog) {
+    double nanos = STRETCH * cpuNanos;
+    if (!now.coresBusy()) {
+      nanos = Math.min(nanos, bytes / GENTLE_BYTES_PER_NANO);
+    }
+    if (staysAheadOfLog && now.logBytesPerNano() > 0) {
+      nanos = Math.min(nanos, bytes / (AHEAD_OF_LOG * now.logBytesPerNano()));
+    }
+    return (long) nanos;
+  }
+
+  private static long bounded(long nanos) {
+    return Math.max(-MAX_BALANCE_NANOS, Math.min(nanos, MAX_BALANCE_NANOS));
+  }
+
+  private void await(long dueNanos, BooleanSupplier cancelled) {
     while (true) {
       if (cancelled.getAsBoolean()) {
         throw new CancellationException("cancelled");
       }
-      long wait = due - System.nanoTime();
-      if (wait <= 0) {
-        wentOn.set(System.nanoTime());
+      long waitNanos = dueNanos - clock.nanoTime();
+      if (waitNanos <= 0) {
         return;
       }
-      LockSupport.parkNanos(Math.min(wait, SLICE_NANOS));
+      clock.sleep(Math.min(waitNanos, SLICE_NANOS));
     }
-  }
-
-  /** Whether requests need the CPU, so that background work should use small batches. */
-  public synchronized boolean isGivingWay() {
-    return load > BUSY;
-  }
-
-  /**
-   * Follows a rising load at once and a falling one over seconds: a pause lowers the next sample,
-   * which alone would allow a burst at full speed. Without requests there is nothing to protect.
-   */
-  public static double smoothed(double load, double sample) {
-    return sample <= 0 || sample > load ? sample : load + DECAY * (sample - load);
-  }
-
-  private synchronized long pauseNanos(long workedNanos) {
-    double times = LONGEST_PAUSE * Math.max(0, load - BUSY) / (1 - BUSY);
-    return (long) (times * Math.min(workedNanos, LONGEST_WORK_NANOS));
-  }
-
-  /** Samples the load and the growth of the log. */
-  public synchronized void look(long elapsedNanos) {
-    load = smoothed(load, cpuLoad.getAsDouble());
-    long written = logBytes.getAsLong();
-    logBytesPerNano = (written - lookedLogBytes) / (double) elapsedNanos;
-    lookedLogBytes = written;
-  }
-
-  /** The pause after a block: longer than other pauses, as far as the log's growth allows. */
-  public synchronized long blockPauseNanos(int bytes, long workedNanos) {
-    long usual = pauseNanos(workedNanos);
-    long affordable = (long) (bytes / (AHEAD_OF_LOG * logBytesPerNano)) - workedNanos;
-    return Math.max(usual, Math.min(affordable, pauseNanos(BLOCK_WEIGHT * workedNanos)));
-  }
-
-  private synchronized long book(int bytes, long pauseNanos) {
-    long now = System.nanoTime();
-    long rested = now + pauseNanos;
-    if (bytesPerSecond == Long.MAX_VALUE) {
-      return rested;
-    }
-    long due = dueNanos - now > 0 ? dueNanos : now;
-    dueNanos = due + (long) (bytes * 1e9 / bytesPerSecond);
-    return Math.max(due, rested);
   }
 }

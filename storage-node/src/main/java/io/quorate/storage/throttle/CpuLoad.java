@@ -7,13 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.DoubleSupplier;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * The machine's CPU load since the last call, from 0 to 1; 0 if this node received no requests,
- * which leaves the cores to background work. Steal time of a virtual machine counts as load,
- * although the JVM reports it as idle. Thread-safe.
+ * The machine's CPU load since the last call, from 0 to 1. Steal time of a virtual machine counts
+ * as load, although the JVM reports it as idle. Thread-safe.
  */
 public final class CpuLoad implements DoubleSupplier {
   /** Linux only; elsewhere steal time counts as 0. */
@@ -24,27 +22,15 @@ public final class CpuLoad implements DoubleSupplier {
   private final OperatingSystemMXBean system =
       ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
 
-  private final LongSupplier requests;
-
   // Guarded by this.
   private List<Long> last = times();
-  private long lastRequests;
-
-  /**
-   * @param requests the total number of requests that this node has received
-   */
-  public CpuLoad(LongSupplier requests) {
-    this.requests = requests;
-  }
 
   @Override
   public synchronized double getAsDouble() {
     List<Long> now = times();
     double stolen = stolen(last, now);
     last = now;
-    long before = lastRequests;
-    lastRequests = requests.getAsLong();
-    return lastRequests == before ? 0 : system.getCpuLoad() + stolen;
+    return system.getCpuLoad() + stolen;
   }
 
   private static List<Long> times() {

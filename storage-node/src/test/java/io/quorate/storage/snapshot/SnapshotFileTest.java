@@ -31,8 +31,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 final class SnapshotFileTest {
   private static final Position POSITION = new Position(70, 3, 900, 800, 1_700_000_000_123L, 3, -5);
@@ -263,54 +261,9 @@ final class SnapshotFileTest {
                     "c",
                     "g",
                     5,
-                    new BackgroundThrottle(1 << 30, () -> 0, () -> 0),
+                    BackgroundThrottle.unlimited(),
                     () -> blocks.incrementAndGet() > 2))
         .isInstanceOf(CancellationException.class);
     assertThat(directory).isEmptyDirectory();
-  }
-
-  @Test
-  void theThrottleKeepsItsRateForAllTogether() {
-    BackgroundThrottle throttle = new BackgroundThrottle(1_000_000, () -> 0, () -> 0);
-    long began = System.nanoTime();
-    for (int i = 0; i < 5; i++) {
-      throttle.pass(20_000, () -> false);
-    }
-    assertThat(System.nanoTime() - began).isGreaterThan(79_000_000L);
-  }
-
-  /** All cores are busy, and a block of 50 KB has taken a millisecond. */
-  @ParameterizedTest
-  @CsvSource({"0, 50", "1000000, 24", "100000000, 10"})
-  void blocksPauseLongerWhileTheLogGrowsSlowly(long logBytesPerSecond, long pauseMs) {
-    BackgroundThrottle throttle =
-        new BackgroundThrottle(1L << 40, () -> 1, () -> logBytesPerSecond);
-    throttle.look(1_000_000_000L);
-
-    assertThat(Math.round(throttle.blockPauseNanos(50_000, 1_000_000) / 1e6)).isEqualTo(pauseMs);
-  }
-
-  @Test
-  void oneQuietMomentAllowsNoBurst() {
-    assertThat(BackgroundThrottle.smoothed(0.8, 0.3)).isBetween(0.7, 0.79);
-    assertThat(BackgroundThrottle.smoothed(0.3, 0.8)).isEqualTo(0.8);
-    // No requests.
-    assertThat(BackgroundThrottle.smoothed(0.8, 0)).isZero();
-  }
-
-  @Test
-  void theThrottleSlowsDownWhileAllCoresAreBusy() {
-    BackgroundThrottle throttle = new BackgroundThrottle(1L << 40, () -> 1, () -> 0);
-    long longest = 0;
-    for (int i = 0; i < 100 && longest < 20_000_000L; i++) {
-      long began = System.nanoTime();
-      while (System.nanoTime() - began < 10_000_000L) {
-        Thread.onSpinWait(); // works
-      }
-      began = System.nanoTime();
-      throttle.pass(1, () -> false);
-      longest = Math.max(longest, System.nanoTime() - began);
-    }
-    assertThat(longest).isGreaterThanOrEqualTo(20_000_000L);
   }
 }

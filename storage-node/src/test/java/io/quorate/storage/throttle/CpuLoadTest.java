@@ -2,9 +2,7 @@ package io.quorate.storage.throttle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 final class CpuLoadTest {
@@ -19,24 +17,6 @@ final class CpuLoadTest {
   @Test
   void systemsWithoutSuchTimesHaveTheJvmsLoad() {
     assertThat(CpuLoad.stolen(CpuLoad.parse(""), CpuLoad.parse(""))).isZero();
-    AtomicLong requests = new AtomicLong();
-    assertThat(new CpuLoad(requests::incrementAndGet).getAsDouble()).isBetween(-1.0, 2.0);
-  }
-
-  @Test
-  void withoutRequestsNobodyNeedsTheCores() {
-    AtomicLong requests = new AtomicLong(5);
-    List<String> states = new ArrayList<>();
-    CpuLoad load = new CpuLoad(requests::get);
-    var unusedFirst = load.getAsDouble(); // Of a time that is too short.
-    for (int more : new int[] {3, 0, 3, 0}) {
-      requests.addAndGet(more);
-      long end = System.nanoTime() + 50_000_000;
-      while (System.nanoTime() - end < 0) {
-        Thread.onSpinWait();
-      }
-      states.add(load.getAsDouble() > 0 ? "busy" : "idle");
-    }
-    assertThat(states).containsExactly("busy", "idle", "busy", "idle");
+    assertThat(new CpuLoad().getAsDouble()).isBetween(-1.0, 2.0);
   }
 }
