@@ -229,7 +229,11 @@ final class CurrentTree {
   }
 
   private long root() {
-    return store.get(tree.getRootRecidRecid(), Serializer.RECID);
+    @Nullable Long root = store.get(tree.getRootRecidRecid(), Serializer.RECID);
+    if (root == null) {
+      throw new StoreDamagedException("the tree has no root");
+    }
+    return root;
   }
 
   /** Null when the version's large value was freed, because the key changed concurrently. */
