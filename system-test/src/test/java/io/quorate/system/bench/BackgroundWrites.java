@@ -5,8 +5,6 @@ import io.quorate.cli.bench.load.LoadPlan;
 import io.quorate.cli.bench.load.LoadResult;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.ResultTable;
-import io.quorate.system.harness.http.Json;
-import io.quorate.system.harness.http.Response;
 import io.quorate.system.workload.LoadPlans;
 import io.quorate.system.workload.TenantLoad;
 import java.io.IOException;
@@ -25,9 +23,8 @@ final class BackgroundWrites {
 
   private static final Duration WARM_UP = Duration.ofSeconds(60);
 
-  private static final long CHECK_INTERVAL_MS = 100;
-
   private final DevCluster cluster;
+  private final Jobs jobs;
   private final int perSecond;
   private final Map<String, Long> errors = new TreeMap<>();
 
@@ -40,6 +37,7 @@ final class BackgroundWrites {
 
   BackgroundWrites(DevCluster cluster, int perSecond) {
     this.cluster = cluster;
+    this.jobs = new Jobs(cluster.admin());
     this.perSecond = perSecond;
   }
 
@@ -74,13 +72,9 @@ final class BackgroundWrites {
     Histogram nanos = new Histogram(3);
     for (long left = length.dividedBy(SLICE); left > 0; left--) {
       nanos.add(run(SLICE));
-      var unused = job(ended.job().required("job_id").asText());
+      var unused = jobs.get(ended.job().required("job_id").asText());
     }
     return nanos;
-  }
-
-  private JsonNode job(String id) throws IOException {
-    return cluster.admin().get("/admin/v1/jobs/" + id);
   }
 
   /** The same as {@link #during} without writes. */
@@ -89,7 +83,7 @@ final class BackgroundWrites {
         path,
         body,
         () -> {
-          Thread.sleep(CHECK_INTERVAL_MS);
+          Thread.sleep(Jobs.CHECK_INTERVAL_MS);
           return new Histogram(3);
         });
   }
@@ -101,27 +95,14 @@ final class BackgroundWrites {
   private Run during(String path, String body, Slice slice)
       throws IOException, InterruptedException {
     long start = System.nanoTime();
-    JsonNode begun = Json.parse(sent(path, body).text());
-    String job = begun.path("job").isObject() ? begun.path("job").path("job_id").asText() : "";
-    String id = job.isEmpty() ? begun.required("job_id").asText() : job;
+    String id = jobs.start(path, body);
     Histogram nanos = new Histogram(3);
     JsonNode state;
     do {
       nanos.add(slice.run());
-      state = job(id);
-    } while (state.required("ended_at").isNull());
-    if (!state.required("error").isNull()) {
-      throw new IOException("job " + id + " failed: " + state.required("error").asText());
-    }
+      state = jobs.get(id);
+    } while (!Jobs.hasEnded(state));
     return new Run((System.nanoTime() - start) / 1e9, nanos, state);
-  }
-
-  private Response sent(String path, String body) throws IOException {
-    Response response = cluster.admin().send("POST", path, body);
-    if (response.status() >= 400) {
-      throw new IOException(path + ": " + response.text());
-    }
-    return response;
   }
 
   /** An empty table for the phases of a run, with a note on the writes that have failed so far. */

@@ -1,5 +1,7 @@
 package io.quorate.system.bench;
 
+import static io.quorate.system.bench.Jobs.BACKUPS;
+import static io.quorate.system.bench.Jobs.RESTORES;
 import static io.quorate.system.harness.ResultTable.cell;
 
 import io.quorate.client.QuorateClient;
@@ -29,8 +31,6 @@ final class BackupBench extends Benchmark {
   private static final int WRITES_PER_SECOND = 1_000;
   private static final Duration BASELINE = Duration.ofSeconds(30);
   private static final String PASSWORD = "a long enough password";
-  private static final String BACKUPS = "/admin/v1/backups?tenant=default";
-  private static final String RESTORES = "/admin/v1/restores";
 
   @Option(names = "--keys", paramLabel = "N", description = "Keys to store (${DEFAULT-VALUE}).")
   int keys = 1_000_000;
@@ -42,7 +42,7 @@ final class BackupBench extends Benchmark {
       TenantContents.fill(owner, 0, keys, LoadSpec.VALUE_BYTES);
       String expected = TenantContents.of(owner);
       // What the filling has left to write would delay the writes that are measured.
-      var unusedCode = new ProcessBuilder("sync").start().waitFor();
+      WriteBack.await();
       runJobs(cluster);
       var unused =
           client(cluster, "system", "admin", cluster.password())
@@ -60,7 +60,7 @@ final class BackupBench extends Benchmark {
     LayerProfile profile = new LayerProfile();
     Map<String, Long> pids = QuorateSide.pids(cluster);
     // The first one waits for the snapshots that the filling has begun, and compiles its code.
-    String first = restoreOf(writes.without(BACKUPS, "{}"), "alone");
+    String first = Jobs.restoreOf(writes.without(BACKUPS, "{}").job(), "alone");
     BackgroundWrites.Run idleBackup =
         profile.add("Backup of one key", pids, () -> writes.without(BACKUPS, "{}"), run -> keys);
     BackgroundWrites.Run idleRestore =
@@ -68,7 +68,7 @@ final class BackupBench extends Benchmark {
     writes.warmUp();
     Histogram alone = writes.alone(BASELINE, idleRestore);
     BackgroundWrites.Run backup = writes.during(BACKUPS, "{}");
-    BackgroundWrites.Run restore = writes.during(RESTORES, restoreOf(backup, "restored"));
+    BackgroundWrites.Run restore = writes.during(RESTORES, Jobs.restoreOf(backup.job(), "restored"));
     // The machine's speed changes from minute to minute.
     alone.add(writes.alone(BASELINE, idleRestore));
 
@@ -80,11 +80,6 @@ final class BackupBench extends Benchmark {
     table.add("Restore beside the writes", duration(restore), Figures.latency(restore.nanos()));
     page.publish("backup", table);
     profile.publish(page, "backup-layers");
-  }
-
-  private static String restoreOf(BackgroundWrites.Run backup, String tenant) {
-    String id = backup.job().required("target").asText().substring("backup/".length());
-    return "{\"backup\":\"%s\",\"into\":\"%s\"}".formatted(id, tenant);
   }
 
   private String duration(BackgroundWrites.Run run) {

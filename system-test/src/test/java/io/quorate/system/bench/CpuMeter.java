@@ -16,6 +16,11 @@ public final class CpuMeter {
     }
   }
 
+  /** The CPU time that processes have used since they started. */
+  public static Map<String, Long> sinceStart(Map<String, Long> pids) throws IOException {
+    return new CpuMeter(pids).startMicros;
+  }
+
   public Map<String, Long> usedMicros() throws IOException {
     Map<String, Long> used = new LinkedHashMap<>();
     for (Map.Entry<String, Long> process : pids.entrySet()) {

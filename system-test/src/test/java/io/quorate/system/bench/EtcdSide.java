@@ -32,8 +32,9 @@ public final class EtcdSide implements Side {
 
   public EtcdSide(String name) throws IOException, InterruptedException {
     directory = Distribution.find().workDirectory(name);
+    Distribution.deleteTree(directory);
     peer = new EtcdPeer(directory);
-    leader = peer.leader().orElseThrow();
+    leader = peer.awaitLeader();
   }
 
   /** The name and version of the first etcd on the path, such as {@code etcd 3.7.4}. */

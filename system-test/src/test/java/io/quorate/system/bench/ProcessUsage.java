@@ -14,10 +14,41 @@ public final class ProcessUsage {
 
   /** CPU time so far, user and system, of all its threads, ended ones too. */
   static long cpuMicros(long pid) throws IOException {
+    // utime and stime
+    return sumOfTwo(pid, 14);
+  }
+
+  /** The CPU time of the processes that this one has started, and that have ended. */
+  public static long endedChildrenCpuMicros() throws IOException {
+    // cutime and cstime
+    return sumOfTwo(ProcessHandle.current().pid(), 16);
+  }
+
+  private static long sumOfTwo(long pid, int firstField) throws IOException {
+    String[] stat = stat(pid);
+    return (Long.parseLong(stat[firstField]) + Long.parseLong(stat[firstField + 1]))
+        * MICROS_PER_TICK;
+  }
+
+  /** Whether all threads of a process have ended, so that its locks and ports are free. */
+  public static boolean hasEnded(long pid) throws IOException {
+    try {
+      String[] stat = stat(pid);
+      // state and num_threads
+      return stat[3].equals("Z") && stat[20].equals("1");
+    } catch (IOException e) {
+      if (Files.exists(Path.of("/proc", Long.toString(pid)))) {
+        throw e;
+      }
+      return true;
+    }
+  }
+
+  /** The fields from the third on, at the indexes by which proc(5) numbers them. */
+  private static String[] stat(long pid) throws IOException {
     String stat = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
-    // The name in parentheses may hold spaces; utime and stime are the 14th and 15th field.
-    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-    return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * MICROS_PER_TICK;
+    // The second field is a name in parentheses, which may hold spaces.
+    return ("- - -" + stat.substring(stat.lastIndexOf(')') + 1)).split(" ", -1);
   }
 
   static long residentBytes(long pid) throws IOException {

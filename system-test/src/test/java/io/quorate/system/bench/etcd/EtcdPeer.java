@@ -6,40 +6,58 @@ import io.quorate.system.harness.http.HttpConnection;
 import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.IntStream;
 
 /** Three members of etcd on loopback, to compare with on the same machine in the same run. */
 public final class EtcdPeer implements AutoCloseable {
   private static final int MEMBERS = 3;
   private static final int FIRST_PORT = 23790;
 
-  private final Map<String, Process> members = new LinkedHashMap<>();
+  private final Path directory;
+  private final Map<String, Process> members = new ConcurrentSkipListMap<>();
+  private final Thread reaper =
+      new Thread(() -> members.values().forEach(Process::destroyForcibly), "etcd-reaper");
 
+  /** Returns when the members have a leader. They end at the latest with this JVM. */
   public EtcdPeer(Path directory) throws IOException, InterruptedException {
-    Files.createDirectories(directory);
+    this.directory = Files.createDirectories(directory);
+    Runtime.getRuntime().addShutdownHook(reaper);
+    try {
+      start();
+      var unused = awaitLeader();
+    } catch (IOException | InterruptedException | RuntimeException | Error e) {
+      close();
+      throw e;
+    }
+  }
+
+  /** Starts all members on the data that they have, and does not wait for them. */
+  public void start() throws IOException {
     StringBuilder cluster = new StringBuilder();
     for (int i = 0; i < MEMBERS; i++) {
       cluster.append(i == 0 ? "" : ",").append("e").append(i).append('=').append(peerUrl(i));
     }
-    try {
-      for (int i = 0; i < MEMBERS; i++) {
-        members.put("e" + i, member(i, directory, cluster.toString()));
-      }
-      Await.until(
-          "etcd has a leader",
-          Duration.ofSeconds(30),
-          () -> leader().isPresent() ? Optional.empty() : Optional.of("no leader"));
-    } catch (IOException | InterruptedException | RuntimeException | Error e) {
-      close();
-      throw e;
+    for (int i = 0; i < MEMBERS; i++) {
+      members.put("e" + i, member(i, directory, cluster.toString()));
+    }
+  }
+
+  /** SIGKILL for all members at once; returns when they are gone. */
+  public void kill() throws InterruptedException {
+    members.values().forEach(Process::destroyForcibly);
+    for (Process process : members.values()) {
+      process.waitFor();
     }
   }
 
@@ -64,12 +82,12 @@ public final class EtcdPeer implements AutoCloseable {
             "--initial-cluster-state",
             "new",
             "--quota-backend-bytes",
-            "8000000000",
+            "16000000000",
             "--log-level",
             "error");
     return builder
         .redirectErrorStream(true)
-        .redirectOutput(directory.resolve("e" + i + ".log").toFile())
+        .redirectOutput(Redirect.appendTo(directory.resolve("e" + i + ".log").toFile()))
         .start();
   }
 
@@ -81,10 +99,17 @@ public final class EtcdPeer implements AutoCloseable {
     return "http://127.0.0.1:" + (FIRST_PORT + 2 * i + 1);
   }
 
+  public List<URI> clientUrls() {
+    return IntStream.range(0, MEMBERS).mapToObj(i -> URI.create(clientUrl(i))).toList();
+  }
+
   /** The leader's client address: the shortest way, as one would configure it for speed. */
-  public Optional<URI> leader() throws IOException {
-    for (int i = 0; i < MEMBERS; i++) {
-      URI url = URI.create(clientUrl(i));
+  public URI awaitLeader() throws InterruptedException {
+    return Await.value("etcd has a leader", Duration.ofSeconds(60), () -> leader().orElseThrow());
+  }
+
+  private Optional<URI> leader() throws IOException {
+    for (URI url : clientUrls()) {
       try (HttpConnection connection = new HttpConnection(url, 2_000)) {
         Response answer =
             connection.send(
@@ -111,16 +136,11 @@ public final class EtcdPeer implements AutoCloseable {
 
   @Override
   public void close() {
-    members.values().forEach(Process::destroy);
-    for (Process process : members.values()) {
-      try {
-        if (!process.waitFor(10, TimeUnit.SECONDS)) {
-          process.destroyForcibly();
-        }
-      } catch (InterruptedException e) {
-        process.destroyForcibly();
-        Thread.currentThread().interrupt();
-      }
+    try {
+      kill();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
+    Runtime.getRuntime().removeShutdownHook(reaper);
   }
 }

@@ -1,0 +1,88 @@
+package io.quorate.system.bench;
+
+import io.quorate.system.bench.large.Dataset;
+import io.quorate.system.bench.large.EtcdRound;
+import io.quorate.system.bench.large.LargeResults;
+import io.quorate.system.bench.large.Phase;
+import io.quorate.system.bench.large.QuorateRound;
+import io.quorate.system.harness.ResultTable;
+import java.io.IOException;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+
+/**
+ * Loads millions of keys into new clusters of both systems, and restarts and restores them. Each
+ * round covers all sizes, so that a change of the machine's speed does not look like growth.
+ */
+@CommandLine.Command(
+    name = "large",
+    description = {
+      "Measure import, restart and restore of millions of keys, beside the first etcd on the PATH"
+          + " (2 hours).",
+      "QUORATE_NODE_OPTS, QUORATE_GATEWAY_OPTS and QUORATE_CLI_OPTS reach the processes."
+    })
+final class LargeBench extends Benchmark {
+  @Option(
+      names = "--keys",
+      split = ",",
+      paramLabel = "N",
+      defaultValue = "1000000,3000000,10000000",
+      description = "The sizes to measure (${DEFAULT-VALUE}).")
+  List<Integer> sizes;
+
+  @Option(names = "--rounds", paramLabel = "N", description = "Rounds (${DEFAULT-VALUE}).")
+  int rounds = 3;
+
+  @Option(
+      names = "--phases",
+      split = ",",
+      paramLabel = "PHASE",
+      description = "Measure only these of ${COMPLETION-CANDIDATES}. The keys are always loaded.")
+  Set<Phase> phases = EnumSet.allOf(Phase.class);
+
+  @Option(names = "--no-etcd", description = "Measure only Quorate.")
+  boolean isWithoutEtcd;
+
+  @Option(
+      names = "--etcd-keys",
+      split = ",",
+      paramLabel = "N",
+      description = "Measure etcd only at these of the sizes.")
+  @Nullable List<Integer> etcdSizes;
+
+  @Option(names = "--text", description = "Use values of random letters, not of random bytes.")
+  boolean isText;
+
+  @Override
+  void measure() throws IOException, InterruptedException {
+    if (etcdSizes != null && !sizes.containsAll(etcdSizes)) {
+      throw new IllegalArgumentException("--etcd-keys has a size that --keys lacks");
+    }
+    String other = isWithoutEtcd ? "" : " The other system is " + EtcdSide.version() + ".";
+    LargeResults results = new LargeResults();
+    for (int round = 1; round <= rounds; round++) {
+      for (int keys : new TreeSet<>(sizes)) {
+        System.out.println(ResultTable.cell("round %d of %d, %,d keys", round, rounds, keys));
+        Dataset dataset = new Dataset(keys, isText);
+        QuorateRound.run(dataset, phases, results.recorder(keys));
+        if (!isWithoutEtcd && (etcdSizes == null || etcdSizes.contains(keys))) {
+          EtcdRound.run(dataset, phases, results.recorder(keys));
+        }
+      }
+      // After each round, so that a run that is interrupted leaves its results.
+      ResultTable comparison = results.comparison();
+      comparison.note(
+          (round == 1 ? "Each figure was measured once." : "Medians of " + round + " rounds.")
+              + other);
+      page.publish("large", comparison);
+      if (sizes.size() > 1) {
+        page.publish("large-growth", results.growth().text());
+      }
+    }
+  }
+}

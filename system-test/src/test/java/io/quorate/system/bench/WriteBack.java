@@ -1,0 +1,17 @@
+package io.quorate.system.bench;
+
+import io.quorate.system.harness.Await;
+import io.quorate.system.harness.Command;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/** The kernel's writing of dirty pages, which would delay the syncs of the next measurement. */
+public final class WriteBack {
+  private WriteBack() {}
+
+  /** Returns when all that was written so far is on the disk. */
+  public static void await() throws IOException, InterruptedException {
+    Command.run(List.of("sync"), Map.of(), Await.PATIENCE).orFail();
+  }
+}

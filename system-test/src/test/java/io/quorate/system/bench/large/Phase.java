@@ -1,0 +1,19 @@
+package io.quorate.system.bench.large;
+
+import java.util.Locale;
+
+/** The parts of a round that can be chosen, in their order. */
+public enum Phase {
+  LOAD,
+  CRASH,
+  START,
+  BACKUP,
+  RESTORE,
+  HEAP;
+
+  /** Its name on the command line. */
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

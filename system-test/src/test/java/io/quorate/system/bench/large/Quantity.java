@@ -1,0 +1,29 @@
+package io.quorate.system.bench.large;
+
+import static io.quorate.system.harness.ResultTable.cell;
+
+/** What a round measures. */
+enum Quantity {
+  LOAD("Load", "s"),
+  ETCD_LOAD("etcd: load", "s"),
+  CRASH("Restart after a crash", "s"),
+  ETCD_CRASH("etcd: restart after a crash", "s"),
+  STOP("Clean stop", "s"),
+  START("Start after a clean stop", "s"),
+  EMPTY_START("Start of an empty cluster", "s"),
+  BACKUP("Backup", "s"),
+  RESTORE("Restore into a new tenant", "s"),
+  HEAP("Largest heap of a node", "MB");
+
+  final String title;
+  private final String unit;
+
+  Quantity(String title, String unit) {
+    this.title = title;
+    this.unit = unit;
+  }
+
+  String format(double value) {
+    return cell("%,.1f %s", value, unit);
+  }
+}

@@ -1,0 +1,187 @@
+package io.quorate.system.bench.large;
+
+import static io.quorate.system.harness.ResultTable.cell;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.dev.DevCommand;
+import io.quorate.system.bench.CpuMeter;
+import io.quorate.system.bench.Jobs;
+import io.quorate.system.bench.JvmMemory;
+import io.quorate.system.bench.ProcessUsage;
+import io.quorate.system.bench.QuorateSide;
+import io.quorate.system.bench.WriteBack;
+import io.quorate.system.harness.Await;
+import io.quorate.system.harness.Cli;
+import io.quorate.system.harness.Command;
+import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The phases of one round on a new Quorate cluster with default settings. */
+public final class QuorateRound {
+  /** Bounds what hangs. */
+  static final Duration DEADLINE = Duration.ofHours(1);
+
+  private final DevCluster cluster;
+  private final Dataset dataset;
+  private final Recorder recorder;
+  private final QuorateChecks checks;
+  private long largestHeapBytes;
+
+  private QuorateRound(DevCluster cluster, Dataset dataset, Recorder recorder) throws IOException {
+    this.cluster = cluster;
+    this.dataset = dataset;
+    this.recorder = recorder;
+    this.checks = new QuorateChecks(cluster, dataset);
+  }
+
+  /** Runs a round, and removes all of its files except the processes' logs. */
+  public static void run(Dataset dataset, Set<Phase> phases, Recorder recorder)
+      throws IOException, InterruptedException {
+    int groups = DevCommand.defaultGroups(Runtime.getRuntime().availableProcessors());
+    try (DevCluster cluster = DevCluster.start("large", new DevCluster.Options(groups, Map.of()))) {
+      try {
+        new QuorateRound(cluster, dataset, recorder).run(phases);
+      } finally {
+        cluster.discard();
+      }
+    }
+  }
+
+  private void run(Set<Phase> phases) throws IOException, InterruptedException {
+    checks.awaitServing(false);
+    if (phases.contains(Phase.START)) {
+      stop();
+      WriteBack.await();
+      start(Quantity.EMPTY_START, System.nanoTime());
+    }
+    Path file = cluster.data().resolve("records.ndjson");
+    load(file);
+    if (phases.contains(Phase.CRASH)) {
+      crash();
+    }
+    Files.delete(file);
+    checks.verify("default");
+    if (phases.contains(Phase.HEAP)) {
+      measureHeaps();
+    }
+    if (phases.contains(Phase.START)) {
+      long begun = System.nanoTime();
+      stop();
+      recorder.elapsed(Quantity.STOP, begun, Map.of());
+      WriteBack.await();
+      start(Quantity.START, System.nanoTime());
+      checks.verify("default");
+    }
+    if (phases.contains(Phase.BACKUP) || phases.contains(Phase.RESTORE)) {
+      JsonNode backup = job(Quantity.BACKUP, Jobs.BACKUPS, "{}");
+      if (phases.contains(Phase.RESTORE)) {
+        var unused = job(Quantity.RESTORE, Jobs.RESTORES, Jobs.restoreOf(backup, "restored"));
+        checks.verify("restored");
+        if (phases.contains(Phase.HEAP)) {
+          measureHeaps();
+        }
+      }
+    }
+    if (phases.contains(Phase.HEAP)) {
+      recorder.add(Quantity.HEAP, largestHeapBytes / 1e6, "");
+    }
+  }
+
+  private void load(Path file) throws IOException, InterruptedException {
+    dataset.write(file);
+    Map<String, String> environment = signIn();
+    WriteBack.await();
+    CpuMeter meter = new CpuMeter(QuorateSide.pids(cluster));
+    long childrenBefore = ProcessUsage.endedChildrenCpuMicros();
+    long begun = System.nanoTime();
+    List<String> command = cluster.distribution().command("kv", "import", file.toString());
+    Command.run(command, environment, DEADLINE).orFail();
+    Map<String, Long> cpu = new LinkedHashMap<>(meter.usedMicros());
+    cpu.put("CLI", ProcessUsage.endedChildrenCpuMicros() - childrenBefore);
+    recorder.elapsed(Quantity.LOAD, begun, cpu);
+  }
+
+  /** Returns the environment of a signed-in CLI. A plain token could expire during the import. */
+  private Map<String, String> signIn() {
+    Map<String, String> environment = new HashMap<>(cluster.distribution().environment());
+    environment.put("XDG_CONFIG_HOME", cluster.data().resolve("cli").toString());
+    List<String> login =
+        List.of("login", cluster.url().toString(), "--user", "admin", "--password-stdin");
+    Cli.runInProcess(environment, cluster.password().getBytes(UTF_8), login).orFail();
+    return environment;
+  }
+
+  private void crash() throws IOException, InterruptedException {
+    long begun = System.nanoTime();
+    cluster.killAll();
+    awaitEnd(cluster.processes());
+    start(Quantity.CRASH, begun);
+  }
+
+  /** Stops as {@code quorate dev stop} does, but never resorts to SIGKILL. */
+  private void stop() throws InterruptedException {
+    List<ServerProcess> nodes = cluster.nodeIds().stream().map(cluster::node).toList();
+    for (List<ServerProcess> together : List.of(List.of(cluster.gateway()), nodes)) {
+      together.forEach(
+          process -> ProcessHandle.of(process.pid()).ifPresent(ProcessHandle::destroy));
+      awaitEnd(together);
+    }
+  }
+
+  private static void awaitEnd(List<ServerProcess> processes) throws InterruptedException {
+    Await.until(
+        "the processes end",
+        DEADLINE,
+        () -> {
+          for (ServerProcess process : processes) {
+            if (!ProcessUsage.hasEnded(process.pid())) {
+              return Optional.of(process + " runs");
+            }
+          }
+          return Optional.empty();
+        });
+  }
+
+  /** Starts all processes, and records the time until all shards serve. */
+  private void start(Quantity quantity, long begun) throws IOException, InterruptedException {
+    for (ServerProcess process : cluster.processes()) {
+      process.restart();
+    }
+    checks.awaitServing(quantity != Quantity.EMPTY_START);
+    recorder.elapsed(quantity, begun, CpuMeter.sinceStart(QuorateSide.pids(cluster)));
+    // A majority serves, but the next phase must not pay for the start of the third replica.
+    cluster.awaitServing();
+    System.out.println(cell("    all replicas up after %.1f s", (System.nanoTime() - begun) / 1e9));
+  }
+
+  private JsonNode job(Quantity quantity, String path, String body)
+      throws IOException, InterruptedException {
+    WriteBack.await();
+    CpuMeter meter = new CpuMeter(QuorateSide.pids(cluster));
+    long begun = System.nanoTime();
+    JsonNode job = new Jobs(cluster.admin()).run(path, body);
+    recorder.elapsed(quantity, begun, meter.usedMicros());
+    return job;
+  }
+
+  private void measureHeaps() throws IOException, InterruptedException {
+    StringBuilder line = new StringBuilder("    heaps in MB:");
+    for (String node : cluster.nodeIds()) {
+      long bytes = JvmMemory.of(cluster.node(node).pid()).heapBytes();
+      largestHeapBytes = Math.max(largestHeapBytes, bytes);
+      line.append(cell(" %.1f", bytes / 1e6));
+    }
+    System.out.println(line);
+  }
+}
