@@ -68,7 +68,8 @@ final class BackupBench extends Benchmark {
     writes.warmUp();
     Histogram alone = writes.alone(BASELINE, idleRestore);
     BackgroundWrites.Run backup = writes.during(BACKUPS, "{}");
-    BackgroundWrites.Run restore = writes.during(RESTORES, Jobs.restoreOf(backup.job(), "restored"));
+    BackgroundWrites.Run restore =
+        writes.during(RESTORES, Jobs.restoreOf(backup.job(), "restored"));
     // The machine's speed changes from minute to minute.
     alone.add(writes.alone(BASELINE, idleRestore));
 

@@ -34,15 +34,15 @@ final class CommitBench implements Callable<Integer> {
   /** In a few seconds a server only gets warm without the optimizing compiler. */
   private static final String QUICK_JVM = "-XX:TieredStopAtLevel=1";
 
-  /** Of the older build's rate. */
-  private static final double LEAST = 0.95;
-
   /** Short windows of one round scatter. */
   private static final double LEAST_QUICK = 0.8;
 
   @Mixin final Timing timing = new Timing();
 
-  @Parameters(index = "0", paramLabel = "COMMIT", description = "The commit to compare with.")
+  @Parameters(
+      index = "0",
+      paramLabel = "COMMIT",
+      description = "The commit to compare with, or a directory of its jars.")
   String commit;
 
   @Parameters(index = "1..*", paramLabel = "LOAD", description = ComparedLoad.HELP)
@@ -97,7 +97,7 @@ final class CommitBench implements Callable<Integer> {
     List<Figures> ofNow = new ArrayList<>();
     List<Figures> ofThen = new ArrayList<>();
     // A put of a large value can take a second by itself.
-    boolean isLarge = load.workload().valueBytes() > LoadSpec.VALUE_BYTES;
+    boolean isLarge = load.hasLargeValues();
     Duration window = isLarge ? timing.measured() : Duration.ofSeconds(1);
     int turns = isLarge ? 4 : timing.isQuick ? 8 : 24;
     for (int turn = 0; turn < turns; turn++) {
@@ -114,7 +114,7 @@ final class CommitBench implements Callable<Integer> {
 
   /** Prints the medians, and returns whether this build is fast enough. */
   private boolean report(Map<ComparedLoad, List<Round>> rounds) {
-    double least = timing.isQuick ? LEAST_QUICK : LEAST;
+    double least = timing.isQuick ? LEAST_QUICK : Comparison.LEAST_OF_BASELINE;
     ResultTable table = new ResultTable("Load", "This build", commit, "Rate", "CPU");
     List<ComparedLoad> slower = new ArrayList<>();
     rounds.forEach(

@@ -12,7 +12,8 @@ import java.util.Optional;
 
 /** A load and what the servers spent on it. */
 public record Measured(LoadResult load, Map<String, Long> cpuMicros) {
-  private static final Duration SLICE = Duration.ofSeconds(3);
+  /** A warm-up runs in slices of this length. */
+  static final Duration SLICE = Duration.ofSeconds(3);
 
   /** Warm is a server when so many slices in a row were not cheaper than the cheapest before. */
   private static final int STEADY_SLICES = 4;

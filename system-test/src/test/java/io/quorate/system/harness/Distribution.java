@@ -34,16 +34,17 @@ public record Distribution(Path root, Path build) {
     return new Distribution(module.getParent(), build);
   }
 
-  /** Another one, built with {@code -Dquick}, by the directory of its jars. */
+  /**
+   * Another one, built with {@code -Dquick}, by the directory of its jars. Jars outside a checkout
+   * get the launcher of this build.
+   */
   static Distribution of(Path lib) {
-    Path root = lib;
-    while (!Files.exists(root.resolve("quorate"))) {
-      root = root.getParent();
-      if (root == null) {
-        throw new IllegalArgumentException("no checkout has " + lib);
+    for (Path root = lib; root != null; root = root.getParent()) {
+      if (Files.isRegularFile(root.resolve("quorate"))) {
+        return new Distribution(root, Path.of("quick"));
       }
     }
-    return new Distribution(root, Path.of("quick"));
+    return find();
   }
 
   /** {@code quorate} with arguments. */

@@ -1,6 +1,7 @@
 package io.quorate.system.harness;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -12,8 +13,15 @@ public final class OlderBuild {
 
   private OlderBuild() {}
 
-  /** Builds a commit unless that was done before, and returns the directory of its jars. */
+  /**
+   * Builds a commit unless that was done before, and returns the directory of its jars.
+   *
+   * @param commit may also be a directory of jars that were built elsewhere
+   */
   public static String jars(String commit) throws IOException, InterruptedException {
+    if (Files.isDirectory(Path.of(commit))) {
+      return Path.of(commit).toAbsolutePath().toString();
+    }
     System.out.println("building " + commit);
     Path script = Distribution.find().root().resolve("system-test/scripts/older-build");
     return Command.run(List.of(script.toString(), commit), Map.of(), DEADLINE)

@@ -40,7 +40,8 @@ public final class ResultPage {
     return "Measured on %s with `%s`, on %s cores%s with JDK %s."
         .formatted(
             LocalDate.now(ZoneOffset.UTC),
-            (script.name() + " " + arguments).replaceAll(" --(write|built|seed[ =]\\S+)", ""),
+            (script.name() + " " + arguments)
+                .replaceAll(" --(write|built|(seed|baseline)[ =]\\S+)", ""),
             Runtime.getRuntime().availableProcessors(),
             model.find() ? " (" + model.group(1) + ")" : "",
             Runtime.version().feature());

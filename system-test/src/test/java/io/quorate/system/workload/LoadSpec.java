@@ -52,6 +52,10 @@ public record LoadSpec(
     return new LoadSpec(newWorkload, wire, connections, streams, perSecond);
   }
 
+  public boolean hasLargeValues() {
+    return workload.valueBytes() > VALUE_BYTES;
+  }
+
   public LoadPlan plan(Duration duration) {
     return LoadPlans.atRate(perSecond, workload, connections, duration);
   }

@@ -102,7 +102,8 @@ public final class EtcdRound {
             .put("range_end", "kez".getBytes(UTF_8))
             .put("count_only", true);
     try (HttpConnection connection = new HttpConnection(member, CHECK_TIMEOUT_MS)) {
-      JsonNode counted = Await.value("a count", Await.PATIENCE, () -> call(connection, "range", all));
+      JsonNode counted =
+          Await.value("a count", Await.PATIENCE, () -> call(connection, "range", all));
       if (counted.path("count").asLong() != dataset.keys()) {
         throw new AssertionError("etcd does not have " + dataset.keys() + " keys: " + counted);
       }
