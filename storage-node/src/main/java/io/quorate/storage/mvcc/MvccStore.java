@@ -84,6 +84,21 @@ public interface MvccStore extends AutoCloseable {
    */
   PinnedView pin();
 
+  /**
+   * Keeps what {@link #forEachChanged} needs for the changes after a revision, even if that is
+   * compacted. It replaces the earlier setting; {@link Long#MAX_VALUE}, the initial one, keeps
+   * nothing. Whatever was dropped before is compacted in the position that {@link #position}
+   * returns after this call. For any thread.
+   */
+  void keepChangesAfter(long revision);
+
+  /**
+   * Calls the sink, in ascending order, for each key that was written or deleted after one revision
+   * and up to another, which is published. The result is complete only if the changes were kept
+   * ({@link #keepChangesAfter}) or are not compacted. For any thread.
+   */
+  void forEachChanged(long after, long upTo, ChangedKeySink sink);
+
   /** The store's size on disk and in memory, in bytes. */
   long sizeBytes();
 
@@ -150,6 +165,18 @@ public interface MvccStore extends AutoCloseable {
 
   /** A page of changes, complete up to revision {@code upTo}. */
   record ChangePage(long upTo, List<Change> changes) {}
+
+  /** Receives the changes of one key in a range of revisions. */
+  interface ChangedKeySink {
+    /**
+     * Accepts a key.
+     *
+     * @param before the version at the start of the range; null when the key was absent
+     * @param versions those in the range, newest first, with tombstones for deletions; they are
+     *     read lazily, and only during the call
+     */
+    void accept(byte[] key, @Nullable Version before, List<Version> versions);
+  }
 
   /** The state as of one position, with all versions back to its compactRevision. */
   interface PinnedView extends AutoCloseable {

@@ -1,5 +1,13 @@
 package io.quorate.storage.mvcc;
 
+import io.quorate.storage.mvcc.MvccStore.Change;
+import io.quorate.storage.mvcc.MvccStore.ChangeBudget;
+import io.quorate.storage.mvcc.MvccStore.ChangePage;
+import io.quorate.storage.mvcc.MvccStore.KeyRange;
+import io.quorate.storage.mvcc.MvccStore.KeySink;
+import io.quorate.storage.mvcc.MvccStore.KeyVersion;
+import io.quorate.storage.mvcc.MvccStore.PinnedView;
+import io.quorate.storage.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.mvcc.MvccStores.Row;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,6 +27,7 @@ final class InMemoryStore implements MvccStore {
   private final Consumer<InMemoryStore> onClose;
   private Position position = Position.EMPTY;
   private boolean closed;
+  private long keptAfter = Long.MAX_VALUE;
 
   InMemoryStore(Consumer<InMemoryStore> onClose) {
     this.onClose = onClose;
@@ -202,6 +211,26 @@ final class InMemoryStore implements MvccStore {
     return new CopiedView(pinned, copy);
   }
 
+  @Override
+  public synchronized void keepChangesAfter(long revision) {
+    keptAfter = revision;
+  }
+
+  @Override
+  public synchronized void forEachChanged(long after, long upTo, ChangedKeySink sink) {
+    open();
+    rows.forEach(
+        (key, versions) -> {
+          List<Version> changed =
+              versions.stream()
+                  .filter(v -> v.modRevision() > after && v.modRevision() <= upTo)
+                  .toList();
+          if (!changed.isEmpty()) {
+            sink.accept(key, visible(versions, after), changed);
+          }
+        });
+  }
+
   /** Drops what no revision from compactRevision on can show. */
   private void compact() {
     rows.values()
@@ -209,7 +238,8 @@ final class InMemoryStore implements MvccStore {
             versions -> {
               int keep = 0;
               while (keep < versions.size()
-                  && versions.get(keep).modRevision() > position.compactRevision()) {
+                  && versions.get(keep).modRevision()
+                      > Math.min(position.compactRevision(), keptAfter)) {
                 keep++;
               }
               if (keep < versions.size()) {

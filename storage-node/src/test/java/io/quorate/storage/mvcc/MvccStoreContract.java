@@ -90,6 +90,56 @@ public abstract class MvccStoreContract {
   }
 
   @Test
+  void changedKeysComeWithTheirVersionsInTheRangeAndTheOneBefore() {
+    write.next();
+    write.put("kept", "1").put("gone", "1").put("twice", "1").put("later", "1").publish();
+    write.next();
+    write.delete("gone").put("twice", "2").put("back", "2").put("brief", "2").publish();
+    write.next();
+    write.put("twice", "3").delete("back").delete("brief").publish();
+    write.next();
+    write.put("back", "4").publish();
+    write.next();
+    write.delete("twice").put("later", "5").put("gone", "5").publish();
+
+    assertThat(changed(1, 4))
+        .containsExactly(
+            "back: absent, then [4@4/4/1, deleted@3, 2@2/2/1]",
+            "brief: absent, then [deleted@3, 2@2/2/1]",
+            "gone: 1@1/1/1, then [deleted@2]",
+            "twice: 1@1/1/1, then [3@3/1/3, 2@2/1/2]");
+    assertThat(changed(5, 5)).isEmpty();
+  }
+
+  @Test
+  void keptChangesOutlastACompaction() {
+    write.next();
+    write.put("a", "1").publish();
+    store.keepChangesAfter(1);
+    write.next();
+    write.put("a", "2").publish();
+
+    store.publish(new Position(3, 1, 2, 2, 0, 1, 0));
+
+    assertThat(changed(1, 2)).containsExactly("a: 1@1/1/1, then [2@2/1/2]");
+  }
+
+  private List<String> changed(long after, long upTo) {
+    List<String> keys = new ArrayList<>();
+    store.forEachChanged(
+        after,
+        upTo,
+        (key, before, versions) ->
+            keys.add(
+                text(key)
+                    + ": "
+                    + show(before)
+                    + ", then "
+                    + versions.stream().map(v -> show(v)).toList()));
+    return keys;
+  }
+
+  @Test
   void readersSeeNothingOfARunBeforeItIsPublished() {
     write.next();
     write.put("a", "1").put("b", "1").publish();

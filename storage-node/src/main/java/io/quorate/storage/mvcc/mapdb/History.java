@@ -183,7 +183,13 @@ final class History {
    * @param end empty for no end, else above start
    */
   HistoryCursor cursor(byte[] start, byte[] end, long supersededAfter, long writtenUpTo) {
-    return HistoryCursor.open(generations, start, end, supersededAfter, writtenUpTo);
+    return HistoryCursor.open(generations, start, end, supersededAfter, writtenUpTo, false);
+  }
+
+  /** As {@link #cursor} for all keys, and with the records of creations. */
+  HistoryCursor cursorWithCreations(long supersededAfter, long writtenUpTo) {
+    byte[] open = new byte[0];
+    return HistoryCursor.open(generations, open, open, supersededAfter, writtenUpTo, true);
   }
 
   /** The current generations, ordered by superseding revision except for loaded ones. */

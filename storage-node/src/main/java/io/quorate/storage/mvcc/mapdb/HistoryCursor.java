@@ -19,11 +19,13 @@ final class HistoryCursor implements AutoCloseable {
   private final ArrayList<Generation> retained = new ArrayList<>();
   private final long supersededAfter;
   private final long writtenUpTo;
+  private final boolean withCreations;
 
   /** The walk at the current record; not in the queue. */
   private @Nullable Walk present;
 
-  private HistoryCursor(long supersededAfter, long writtenUpTo) {
+  private HistoryCursor(long supersededAfter, long writtenUpTo, boolean withCreations) {
+    this.withCreations = withCreations;
     this.supersededAfter = supersededAfter;
     this.writtenUpTo = writtenUpTo;
   }
@@ -33,8 +35,9 @@ final class HistoryCursor implements AutoCloseable {
       byte[] start,
       byte[] end,
       long supersededAfter,
-      long writtenUpTo) {
-    HistoryCursor cursor = new HistoryCursor(supersededAfter, writtenUpTo);
+      long writtenUpTo,
+      boolean withCreations) {
+    HistoryCursor cursor = new HistoryCursor(supersededAfter, writtenUpTo, withCreations);
     try {
       for (Generation generation : generations) {
         if (generation.maxSupersededBy() > supersededAfter && generation.tryRetain()) {
@@ -52,7 +55,7 @@ final class HistoryCursor implements AutoCloseable {
   }
 
   private void enqueue(Walk walk) {
-    if (walk.advance(supersededAfter, writtenUpTo)) {
+    if (walk.advance(supersededAfter, writtenUpTo, withCreations)) {
       walks.add(walk);
     }
   }
@@ -116,13 +119,13 @@ final class HistoryCursor implements AutoCloseable {
       this.at = slice.from();
     }
 
-    boolean advance(long supersededAfter, long writtenUpTo) {
+    boolean advance(long supersededAfter, long writtenUpTo, boolean withCreations) {
       while (at < slice.to()) {
         offset = slice.offsets()[at++];
         supersededBy = generation.log.supersededBy(offset);
         long modRevision = generation.log.modRevision(offset);
-        boolean isCreation = modRevision == supersededBy;
-        if (supersededBy > supersededAfter && modRevision <= writtenUpTo && !isCreation) {
+        boolean isWanted = withCreations || modRevision != supersededBy;
+        if (supersededBy > supersededAfter && modRevision <= writtenUpTo && isWanted) {
           key = generation.log.key(offset);
           return true;
         }

@@ -2,6 +2,13 @@ package io.quorate.storage.mvcc.mapdb;
 
 import io.quorate.storage.file.DurableFiles;
 import io.quorate.storage.mvcc.MvccStore;
+import io.quorate.storage.mvcc.MvccStore.ChangeBudget;
+import io.quorate.storage.mvcc.MvccStore.ChangePage;
+import io.quorate.storage.mvcc.MvccStore.KeyRange;
+import io.quorate.storage.mvcc.MvccStore.KeySink;
+import io.quorate.storage.mvcc.MvccStore.KeyVersion;
+import io.quorate.storage.mvcc.MvccStore.PinnedView;
+import io.quorate.storage.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.RevisionException;
 import io.quorate.storage.mvcc.StoreDamagedException;
@@ -42,8 +49,10 @@ final class MapDbStore implements MvccStore {
 
   private volatile Position position;
 
-  /** A pin was closed since history was last dropped. */
+  /** A pin was closed, or fewer changes are kept, since history was last dropped. */
   private volatile boolean unpinned;
+
+  private volatile long keptAfter = Long.MAX_VALUE;
 
   private volatile @Nullable Throwable failure;
 
@@ -123,7 +132,7 @@ final class MapDbStore implements MvccStore {
           position = next;
           if (compacts || unpinned) {
             unpinned = false;
-            long floor = next.compactRevision();
+            long floor = Math.min(next.compactRevision(), keptAfter);
             for (Pin pin : pins) {
               floor = Math.min(floor, pin.position.compactRevision());
             }
@@ -155,6 +164,26 @@ final class MapDbStore implements MvccStore {
     Pin pin = new Pin(position);
     pins.add(pin);
     return pin;
+  }
+
+  @Override
+  public void keepChangesAfter(long revision) {
+    keptAfter = revision;
+    unpinned = true;
+  }
+
+  @Override
+  public void forEachChanged(long after, long upTo, ChangedKeySink sink) {
+    CurrentTree tree = retained();
+    try {
+      new ChangedRows(tree, reader, after, upTo).forEach(history, sink);
+      // A concurrent close may have hidden history that the rows needed.
+      requireUsable();
+    } catch (StoreDamagedException e) {
+      throw poison(e);
+    } finally {
+      tree.release();
+    }
   }
 
   @Override
