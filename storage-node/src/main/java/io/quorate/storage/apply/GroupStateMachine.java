@@ -17,8 +17,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,7 +113,13 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     StoreOpener opener =
         new StoreOpener(stores, new StoreDirectories(directory), new UsageFile(directory));
     SnapshotTransfer snapshots = new SnapshotTransfer(files, background);
-    return new GroupStateMachine(groupId, opener, snapshots, background, opener.open());
+    StoreHandle handle = opener.open();
+    try {
+      return new GroupStateMachine(groupId, opener, snapshots, background, handle);
+    } catch (StoreFailedException e) {
+      handle.store().abandon();
+      throw e;
+    }
   }
 
   /** Sets the only listener; notifies it at once if the replica has already failed. */
@@ -172,7 +181,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     return published.handle().usage().byTenant();
   }
 
-  /** The store's size in bytes, 0 when it is not open. */
+  /** The store's size in bytes; 0 when it is not open. A failed store stops the replica. */
   public long sizeBytes() {
     StoreHandle handle = published.handle();
     if (failure != null || !handle.acquire()) {
@@ -180,6 +189,46 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     }
     try {
       return handle.store().sizeBytes();
+    } catch (StoreFailedException e) {
+      fail(e);
+      return 0;
+    } finally {
+      handle.release();
+    }
+  }
+
+  /** Stops the replica if a reader in the background, such as a backup, has failed its store. */
+  public void checkStore() {
+    useStore(handle -> handle.store().position());
+  }
+
+  /**
+   * Runs a {@link StoreScrub} on the caller's thread. Damage stops the replica.
+   *
+   * @throws CancellationException if the store is closed or replaced meanwhile
+   */
+  public void scrubStore(IntConsumer pace) {
+    useStore(
+        handle ->
+            StoreScrub.run(
+                handle.store(),
+                bytes -> {
+                  if (closed || published.handle() != handle) {
+                    throw new CancellationException("the store was closed");
+                  }
+                  pace.accept(bytes);
+                }));
+  }
+
+  private void useStore(Consumer<StoreHandle> use) {
+    StoreHandle handle = published.handle();
+    if (failure != null || !handle.acquire()) {
+      return;
+    }
+    try {
+      use.accept(handle);
+    } catch (StoreFailedException e) {
+      fail(e);
     } finally {
       handle.release();
     }
@@ -190,18 +239,10 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
    * For any thread.
    */
   public void reclaimSpace() {
-    StoreHandle handle = published.handle();
-    if (failure != null || !handle.acquire()) {
-      return;
-    }
     try {
-      handle.store().reclaim().ifPresent(background::execute);
-    } catch (StoreFailedException e) {
-      fail(e);
+      useStore(handle -> handle.store().reclaim().ifPresent(background::execute));
     } catch (RejectedExecutionException e) {
       LOG.debug("group {}: the node stops, so no space is reclaimed", groupId, e);
-    } finally {
-      handle.release();
     }
   }
 

@@ -2,6 +2,7 @@ package io.quorate.storage.apply;
 
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStores;
+import io.quorate.storage.mvcc.StoreFailedException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -32,12 +33,17 @@ record StoreOpener(MvccStores stores, StoreDirectories directories, UsageFile us
   }
 
   private StoreHandle trusted(MvccStore store, Path directory) {
-    UsageCounts usage =
-        usageFile
-            .read(store.position())
-            .map(UsageCounts::of)
-            .orElseGet(() -> UsageCounts.of(store));
-    return new StoreHandle(store, directory, usage);
+    try {
+      UsageCounts usage =
+          usageFile
+              .read(store.position())
+              .map(UsageCounts::of)
+              .orElseGet(() -> UsageCounts.of(store));
+      return new StoreHandle(store, directory, usage);
+    } catch (StoreFailedException e) {
+      store.abandon();
+      throw e;
+    }
   }
 
   private StoreHandle create(Path directory) {

@@ -4,8 +4,10 @@ import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.key.XxHash64;
+import io.quorate.storage.file.DurableFiles;
 import io.quorate.storage.mvcc.Position;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -24,8 +26,8 @@ import org.slf4j.LoggerFactory;
  *   varint tenants | per tenant: i32 tenant, varint keys, varint bytes | i64 XXH64 of all this
  * </pre>
  *
- * Equal positions mean equal states, so the file is only a cache: it is never removed or synced,
- * and it is ignored unless it is intact and matches the opened position. Methods block.
+ * Equal positions mean equal states, so the file is only a cache: it is never removed, and it is
+ * ignored unless it is intact and matches the opened position. Methods block.
  */
 final class UsageFile {
   private static final Logger LOG = LoggerFactory.getLogger(UsageFile.class);
@@ -50,7 +52,7 @@ final class UsageFile {
 
   void write(Position position, SortedMap<Integer, Usage> usages) {
     try {
-      Files.write(file, bytes(position, usages));
+      DurableFiles.replace(file, ByteBuffer.wrap(bytes(position, usages)));
     } catch (IOException e) {
       // For example a full disk. The next start then scans the store.
       LOG.warn("{} was not written", file, e);

@@ -2,6 +2,7 @@ package io.quorate.storage.mvcc;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,10 +80,19 @@ public interface MvccStore extends AutoCloseable {
   ChangePage changes(List<KeyRange> ranges, long after, ChangeBudget budget);
 
   /**
-   * Pins the published position for reading in the background while writes go on; for the apply
-   * thread only. History that the pinned view needs is kept until it is closed.
+   * Pins the published position for reading in the background while writes go on; for any thread.
+   * History that the pinned view needs is kept until it is closed.
    */
   PinnedView pin();
+
+  /**
+   * Checks the parts of the store's files that reading the newest version of each key does not
+   * check. For a background thread.
+   *
+   * @param pace is called with the bytes that were read, and may throw to end the check
+   * @throws StoreFailedException if a file is damaged
+   */
+  void verifyFiles(IntConsumer pace);
 
   /**
    * Keeps what {@link #forEachChanged} needs for the changes after a revision, even if that is

@@ -10,7 +10,8 @@ public interface MvccStores {
 
   /**
    * Opens the store that a clean shutdown left. Empty when there is none, or it cannot be trusted:
-   * not closed cleanly, damaged, or of another format. The caller then rebuilds from a snapshot.
+   * not closed cleanly, incomplete, or of another format. The caller then rebuilds from a snapshot.
+   * Damaged records are found later, when they are read.
    */
   Optional<MvccStore> openTrusted(Path directory);
 

@@ -19,6 +19,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** All versions of each key in one sorted map, newest first, under one lock. */
@@ -297,6 +298,9 @@ final class InMemoryStore implements MvccStore {
     }
     return 0;
   }
+
+  @Override
+  public void verifyFiles(IntConsumer pace) {}
 
   @Override
   public Optional<Runnable> reclaim() {

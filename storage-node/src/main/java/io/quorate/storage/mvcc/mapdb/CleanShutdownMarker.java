@@ -15,28 +15,27 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import net.jpountz.xxhash.StreamingXXHash64;
 
 /**
- * Marks a store directory as cleanly shut down. It holds the position, and the name, size and XXH64
- * of each file. It is written and synced last, and its removal is synced before any change, so it
- * always matches the files.
+ * Marks a store directory as cleanly shut down. It holds the position, and the name and size of
+ * each file. It is written and synced last, and its removal is synced before any change. The files'
+ * content is not hashed: their records are checked when they are read, and by the scrub.
  *
  * <pre>
  *   i64 magic with the format version | 7 × i64 position | varint files
- *   per file: name, varint size, i64 XXH64 | i64 XXH64 of all this
+ *   per file: name, varint size | i64 XXH64 of all this
  * </pre>
  */
 record CleanShutdownMarker(Position position, List<Entry> files) {
   static final String NAME = "trusted";
 
   /** "QTRUST" and the version of the format of all files. */
-  private static final long MAGIC = 0x5154_5255_5354_0004L;
+  private static final long MAGIC = 0x5154_5255_5354_0005L;
 
   private static final int MAX_BYTES = 16 << 20;
   private static final int MAX_FILES = 1 << 17;
 
-  record Entry(String name, long bytes, long hash) {
+  record Entry(String name, long bytes) {
     /** Resolves the file; rejects names that point outside this directory. */
     private Path in(Path directory) {
       try {
@@ -61,7 +60,7 @@ record CleanShutdownMarker(Position position, List<Entry> files) {
     List<Entry> entries = new ArrayList<>();
     for (String name : names) {
       Path file = directory.resolve(name);
-      entries.add(new Entry(name, Files.size(file), hash(file)));
+      entries.add(new Entry(name, Files.size(file)));
     }
     return new CleanShutdownMarker(position, entries);
   }
@@ -72,7 +71,7 @@ record CleanShutdownMarker(Position position, List<Entry> files) {
     position.write(out);
     out.varint(files.size());
     for (Entry entry : files) {
-      out.string(entry.name).varint(entry.bytes).i64(entry.hash);
+      out.string(entry.name).varint(entry.bytes);
     }
     out.i64(XxHash64.hash(out.array(), 0, out.size()));
     DurableFiles.replace(directory.resolve(NAME), ByteBuffer.wrap(out.array(), 0, out.size()));
@@ -98,7 +97,7 @@ record CleanShutdownMarker(Position position, List<Entry> files) {
     int count = in.boundedVarint("files", MAX_FILES);
     List<Entry> entries = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      entries.add(new Entry(in.string("name", 255), in.varint(), in.i64()));
+      entries.add(new Entry(in.string("name", 255), in.varint()));
     }
     in.end();
     return new CleanShutdownMarker(position, entries);
@@ -112,7 +111,7 @@ record CleanShutdownMarker(Position position, List<Entry> files) {
     }
   }
 
-  /** Checks the size and checksum of every file. */
+  /** Checks that every file exists and has its size. */
   void verify(Path directory) throws IOException {
     for (Entry entry : files) {
       Path file = entry.in(directory);
@@ -122,9 +121,6 @@ record CleanShutdownMarker(Position position, List<Entry> files) {
       if (Files.size(file) != entry.bytes) {
         throw new MalformedException(
             entry.name + " has " + Files.size(file) + " bytes, not " + entry.bytes);
-      }
-      if (hash(file) != entry.hash) {
-        throw new MalformedException(entry.name + " fails its checksum");
       }
     }
   }
@@ -139,19 +135,6 @@ record CleanShutdownMarker(Position position, List<Entry> files) {
   static void syncFile(Path file) throws IOException {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       channel.force(true);
-    }
-  }
-
-  private static long hash(Path file) throws IOException {
-    byte[] buffer = new byte[256 << 10];
-    ByteBuffer window = ByteBuffer.wrap(buffer);
-    try (StreamingXXHash64 hash = XxHash64.streaming();
-        FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-      while (channel.read(window) >= 0) {
-        hash.update(buffer, 0, window.position());
-        window.clear();
-      }
-      return hash.getValue();
     }
   }
 }

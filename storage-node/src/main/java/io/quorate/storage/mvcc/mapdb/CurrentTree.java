@@ -2,6 +2,7 @@ package io.quorate.storage.mvcc.mapdb;
 
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.mvcc.MvccStores.Row;
+import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.StoreDamagedException;
 import io.quorate.storage.mvcc.StoreFailedException;
 import io.quorate.storage.mvcc.Version;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.BTreeMap;
 import org.mapdb.DB;
@@ -86,10 +88,12 @@ final class CurrentTree {
     return new CurrentTree(file, db, maker(db).create());
   }
 
-  /** Opens a file whose checksum was just verified. */
-  static CurrentTree openVerified(Path file, long fileBytes) {
+  /** Opens a file that was closed cleanly at this position. */
+  static CurrentTree reopen(Path file, long fileBytes, Position position) {
     DB db = open(file, fileBytes);
     try {
+      FreeSpaceField.set(
+          ((CheckedStore) db.getStore()).unchecked(), ClosingRecord.take(db, position));
       return new CurrentTree(file, db, maker(db).open());
     } catch (Throwable e) {
       db.close();
@@ -163,6 +167,7 @@ final class CurrentTree {
             /* checksumHeader= */ true,
             /* checksumHeaderBypass= */ false);
     try {
+      FreeSpaceField.set(store, 0);
       return new DB(new CheckedStore(store), fileBytes > 0, true, DB.class.getClassLoader(), 0);
     } catch (Throwable e) {
       store.close();
@@ -324,6 +329,16 @@ final class CurrentTree {
   /** A key in the range that is about {@code rows} keys before {@code end}. */
   byte[] someWayBefore(byte[] end, byte[] start, int rows) {
     return bounds.before(end, start, rows / (NODE_SIZE / 2) + 1);
+  }
+
+  /** See {@link DirectoryWalk}. */
+  void verifyDirectories(IntConsumer pace) {
+    DirectoryWalk.run(store, root(), pace);
+  }
+
+  /** The writer's last call before a clean close. */
+  void markClosed(Position position) {
+    ClosingRecord.write(db, position, store.unchecked().getFreeSize());
   }
 
   long fileBytes() {

@@ -1,5 +1,6 @@
 package io.quorate.storage.mvcc.mapdb;
 
+import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.Version;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -86,10 +87,14 @@ final class LiveTree {
     return tree.file;
   }
 
-  /** Releases the store's reference; false when a reader holds the file past the timeout. */
-  boolean close(long timeoutMs) {
+  /** Closes the tree cleanly; false when a reader holds the file past the timeout. */
+  boolean close(Position position, long timeoutMs) {
     CurrentTree last = tree;
-    last.release();
+    try {
+      last.markClosed(position);
+    } finally {
+      last.release();
+    }
     return last.awaitClosed(timeoutMs);
   }
 

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -161,9 +162,32 @@ final class MapDbStore implements MvccStore {
   @Override
   public PinnedView pin() {
     requireUsable();
-    Pin pin = new Pin(position);
-    pins.add(pin);
-    return pin;
+    while (true) {
+      Pin pin = new Pin(position);
+      pins.add(pin);
+      // The writer publishes a compaction before it looks at the pins.
+      if (pin.position.compactRevision() == position.compactRevision()) {
+        return pin;
+      }
+      pin.close();
+    }
+  }
+
+  @Override
+  public void verifyFiles(IntConsumer pace) {
+    IntConsumer whileUsable =
+        bytes -> {
+          requireUsable();
+          pace.accept(bytes);
+        };
+    CurrentTree tree = retained();
+    try {
+      tree.verifyDirectories(whileUsable);
+    } catch (StoreDamagedException | InternalError e) {
+      throw poison(e);
+    } finally {
+      tree.release();
+    }
   }
 
   @Override
@@ -230,8 +254,13 @@ final class MapDbStore implements MvccStore {
 
   private void closeCleanly() {
     try {
-      boolean isTreeClosed = current.close(CLOSE_TIMEOUT_MS);
-      boolean isHistoryClosed = history.close(CLOSE_TIMEOUT_MS);
+      boolean isTreeClosed;
+      boolean isHistoryClosed;
+      try {
+        isTreeClosed = current.close(position, CLOSE_TIMEOUT_MS);
+      } finally {
+        isHistoryClosed = history.close(CLOSE_TIMEOUT_MS);
+      }
       if (isTreeClosed && isHistoryClosed) {
         writeMarker();
       } else {
@@ -385,7 +414,7 @@ final class MapDbStore implements MvccStore {
       CurrentTree tree = retained();
       try {
         return rows.chunk(tree, start, sink);
-      } catch (StoreDamagedException e) {
+      } catch (StoreDamagedException | InternalError e) {
         throw poison(e);
       } finally {
         tree.release();

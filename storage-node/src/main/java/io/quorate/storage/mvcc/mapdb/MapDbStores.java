@@ -4,6 +4,7 @@ import io.quorate.proto.bytes.MalformedException;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStores;
 import io.quorate.storage.mvcc.Position;
+import io.quorate.storage.mvcc.StoreDamagedException;
 import io.quorate.storage.mvcc.StoreFailedException;
 import io.quorate.storage.mvcc.Version;
 import java.io.IOException;
@@ -60,17 +61,17 @@ public final class MapDbStores implements MvccStores {
       CleanShutdownMarker marker = CleanShutdownMarker.read(directory);
       marker.verify(directory);
       CleanShutdownMarker.remove(directory);
-      return Optional.of(openVerified(directory, marker));
-    } catch (IOException | MalformedException e) {
+      return Optional.of(reopen(directory, marker));
+    } catch (IOException | MalformedException | StoreDamagedException e) {
       LOG.warn("{}: can't be trusted: {}", directory, e.getMessage());
       return Optional.empty();
     } catch (RuntimeException e) {
-      LOG.warn("{}: can't be opened, though its checksums are right", directory, e);
+      LOG.warn("{}: can't be opened", directory, e);
       return Optional.empty();
     }
   }
 
-  private MvccStore openVerified(Path directory, CleanShutdownMarker marker) throws IOException {
+  private MvccStore reopen(Path directory, CleanShutdownMarker marker) throws IOException {
     deleteOthers(
         directory,
         marker.files().stream().map(CleanShutdownMarker.Entry::name).collect(Collectors.toSet()));
@@ -89,34 +90,12 @@ public final class MapDbStores implements MvccStores {
     History history = History.openVerified(directory, logs);
     try {
       Path file = directory.resolve(treeEntry.name());
-      CurrentTree tree = rebuilt(directory, CurrentTree.openVerified(file, treeEntry.bytes()));
+      CurrentTree tree = CurrentTree.reopen(file, treeEntry.bytes(), marker.position());
       return new MapDbStore(directory, marker.position(), tree, history, rebuilds);
     } catch (Throwable e) {
       history.discard();
       throw e;
     }
-  }
-
-  /**
-   * Returns the tree, or a compact copy when most of its file is free space. MapDB never shrinks a
-   * file, so only a rebuild reclaims the space of deleted data.
-   */
-  private static CurrentTree rebuilt(Path directory, CurrentTree tree) {
-    if (!tree.isWasteful()) {
-      return tree;
-    }
-    long before = tree.fileBytes();
-    CurrentTree fresh;
-    try {
-      fresh = CurrentTree.load(successor(tree), tree.rows(), row -> {});
-    } catch (RuntimeException e) {
-      // For example a full disk. The old file is still correct, only larger.
-      LOG.warn("{}: can't be rebuilt, going on with the old file", directory, e);
-      return tree;
-    }
-    LOG.info("{}: rebuilt {} bytes as {}", directory, before, fresh.fileBytes());
-    tree.discard();
-    return fresh;
   }
 
   /** The path of the file that will replace a tree's file. */

@@ -2,21 +2,27 @@ package io.quorate.storage.mvcc.mapdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.storage.file.DurableFiles;
 import io.quorate.storage.mvcc.Mutator;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStores;
+import io.quorate.storage.mvcc.StoreDamagedException;
+import io.quorate.storage.mvcc.StoreFailedException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** No damage to any file of a cleanly closed store is ever opened. */
+/** A cleanly closed store with a damaged file is not trusted, or fails when the damage is read. */
 final class DamageTest {
   @TempDir Path temporary;
 
@@ -85,22 +91,55 @@ final class DamageTest {
   }
 
   @Test
-  void aFlippedByteIsFound() throws IOException {
+  void aFlippedBitIsFoundOrHarmless() throws IOException {
+    Path victim = temporary.resolve("victim");
+    copy(sound, victim);
+    Optional<List<String>> rows = scrubbedRows(victim);
+    assertThat(rows).isPresent();
     for (Path name : files(sound)) {
-      for (int i = 0; i < 12; i++) {
-        requireFound(
-            name,
-            file -> {
-              try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
-                long at = random.nextLong(bytes.length());
-                bytes.seek(at);
-                int was = bytes.read();
-                bytes.seek(at);
-                bytes.write(was ^ (1 << random.nextInt(8)));
-              }
-            });
+      if (name.getFileName().toString().startsWith("history")) {
+        continue;
       }
+      byte[] content = Files.readAllBytes(name);
+      int[] used = IntStream.range(0, content.length).filter(at -> content[at] != 0).toArray();
+      int found = 0;
+      for (int i = 0; i < 12; i++) {
+        DurableFiles.deleteTree(victim);
+        copy(sound, victim);
+        byte[] flipped = content.clone();
+        flipped[used[random.nextInt(used.length)]] ^= (byte) (1 << random.nextInt(8));
+        Files.write(victim.resolve(name.getFileName()), flipped);
+
+        Optional<List<String>> read = scrubbedRows(victim);
+        assertThat(read.isEmpty() || read.equals(rows)).as("%s", name).isTrue();
+        found += read.isEmpty() ? 1 : 0;
+      }
+      assertThat(found).as("%s", name).isPositive();
     }
+  }
+
+  /** Empty if damage was found. */
+  private Optional<List<String>> scrubbedRows(Path directory) {
+    Optional<MvccStore> store = stores.openTrusted(directory);
+    try {
+      store.ifPresent(opened -> opened.verifyFiles(bytes -> {}));
+      return store.map(opened -> Mutator.rows(opened.pin()));
+    } catch (StoreFailedException e) {
+      assertThat(e).hasCauseInstanceOf(StoreDamagedException.class);
+      return Optional.empty();
+    } finally {
+      store.ifPresent(MvccStore::abandon);
+    }
+  }
+
+  @Test
+  void aTreeThatWasInUseDoesNotFitItsEarlierMarker() throws IOException {
+    MvccStore store = stores.openTrusted(sound).orElseThrow();
+    Path inUse = Files.copy(sound.resolve("current-0.mapdb"), temporary.resolve("in-use"));
+    store.close();
+    requireFound(
+        Path.of("current-0.mapdb"),
+        file -> Files.copy(inUse, file, StandardCopyOption.REPLACE_EXISTING));
   }
 
   @Test

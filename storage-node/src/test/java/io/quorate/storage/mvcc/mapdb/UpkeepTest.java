@@ -123,13 +123,15 @@ final class UpkeepTest {
   }
 
   @Test
-  void aFileThatIsMostlyFreeIsRebuiltWhenItIsOpened() {
+  void aFileThatIsMostlyFreeIsKnownAsSuchAfterARestart() {
     MvccStore store = mostlyFree();
     long before = store.sizeBytes();
     List<String> rows = Mutator.rows(store.pin());
     store.close();
 
     MvccStore again = stores.openTrusted(directory).orElseThrow();
+    assertThat(again.sizeBytes()).as("opening copies nothing").isGreaterThan(before / 4);
+    again.reclaim().orElseThrow().run();
     assertThat(again.sizeBytes()).isLessThan(before / 4);
     assertThat(Mutator.rows(again.pin())).isEqualTo(rows).hasSize(10);
     again.close();

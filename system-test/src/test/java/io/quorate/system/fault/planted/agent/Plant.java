@@ -58,15 +58,17 @@ public enum Plant {
       Server.NODE,
       new Graft("mvcc.mapdb.MapDbStores", "load", 3, StoreBugs.RevisionNotRestored.class)),
   /**
-   * A store is opened by a marker that was not removed when the store was opened before, and MapDB
-   * is asked not to look whether its file was closed.
+   * A store is opened by a marker that was not removed when the store was opened before, and
+   * nothing checks whether the tree's file was closed.
    */
   TRUSTED_AFTER_CRASH(
       Server.NODE,
       new Graft("mvcc.mapdb.CleanShutdownMarker", "remove", 1, StoreBugs.MarkerKept.class),
       new Graft("mvcc.mapdb.MapDbStores", "deleteOthers", 2, StoreBugs.MarkerNotCleared.class),
       new Graft("mvcc.mapdb.CleanShutdownMarker", "verify", 1, StoreBugs.MarkerBelieved.class),
-      new Graft("org.mapdb.DBMaker$Maker", "make", 0, StoreBugs.HeaderNotChecked.class)),
+      new Graft("mvcc.mapdb.ClosingRecord", "take", 2, StoreBugs.MarkerBelieved.class),
+      new Graft(
+          "org.mapdb.StoreDirectAbstract", "fileHeaderCheck", 0, StoreBugs.MarkerBelieved.class)),
   /** A long poll at a leader misses the first revision of the batch that wakes it. */
   SKIPPED_REVISION(
       Server.NODE, new Graft("watch.Watches$LongPoll", "wake", 1, WatchBugs.SkippedRevision.class)),

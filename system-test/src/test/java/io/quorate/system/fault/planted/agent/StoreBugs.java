@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
 import net.bytebuddy.asm.Advice;
-import org.mapdb.DBMaker;
 
 /** Bugs in stores and snapshots. */
 @SuppressWarnings("UnusedVariable") // parameters stand for the server's variables
@@ -79,18 +78,6 @@ final class StoreBugs {
       if (!keep.isEmpty() && Switch.strikes(Plant.TRUSTED_AFTER_CRASH)) {
         keep = new HashSet<>(keep);
         keep.add("trusted");
-      }
-    }
-  }
-
-  static final class HeaderNotChecked {
-    private HeaderNotChecked() {}
-
-    @Advice.OnMethodEnter
-    static void enter(@Advice.This Object maker) {
-      if (Switch.strikes(Plant.TRUSTED_AFTER_CRASH)) {
-        // Named in the signature, it would be loaded while it is being changed.
-        ((DBMaker.Maker) maker).checksumHeaderBypass();
       }
     }
   }
