@@ -17,6 +17,12 @@ import java.util.stream.Stream;
 
 /** Writes files that survive a power loss, and lists and deletes directories. Blocks. */
 public final class DurableFiles {
+  /**
+   * A long file is synced whenever so much was written. A sync of the log waits for all that the
+   * disk has been given before it, so one sync of a whole snapshot would stall every write.
+   */
+  static final int BYTES_PER_SYNC = 2 << 20;
+
   private DurableFiles() {}
 
   /** Writes and syncs a file; its name is durable once its directory is synced too. */
@@ -54,11 +60,17 @@ public final class DurableFiles {
     Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
     FileChannel channel = openEmpty(temporary);
     return new NewFile() {
+      private long unsyncedBytes;
       private boolean isCommitted;
 
       @Override
       public void write(byte[] bytes, int offset, int length) throws IOException {
         writeFully(channel, ByteBuffer.wrap(bytes, offset, length));
+        unsyncedBytes += length;
+        if (unsyncedBytes >= BYTES_PER_SYNC) {
+          channel.force(false);
+          unsyncedBytes = 0;
+        }
       }
 
       @Override

@@ -123,11 +123,17 @@ final class WalPool {
   }
 
   /** Recycles or deletes a segment file whose records are no longer needed. */
-  synchronized void recycle(Path path) throws IOException {
+  void recycle(Path path) throws IOException {
+    // Without the lock: a deletion can wait for the disk, and the writer may need a spare.
+    if (!keep(path)) {
+      Files.delete(path);
+    }
+  }
+
+  private synchronized boolean keep(Path path) throws IOException {
     if (spares.size() >= (hasAmpleSpace() ? MAX_SPARES : MIN_SPARES)
         || Files.size(path) != segmentBytes) {
-      Files.delete(path);
-      return;
+      return false;
     }
     // No sync needed: if the old header comes back, replaying the segment changes nothing.
     try (WalFile file = opener.open(path)) {
@@ -136,6 +142,7 @@ final class WalPool {
     Path spare = directory.resolve(name(nextNumber++, SPARE));
     Files.move(path, spare);
     spares.add(spare);
+    return true;
   }
 
   private boolean hasAmpleSpace() throws IOException {
