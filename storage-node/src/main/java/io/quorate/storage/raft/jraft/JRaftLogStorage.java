@@ -23,6 +23,7 @@ final class JRaftLogStorage implements LogStorage {
   // The newest configuration in the log, which Raft treats as current. Null if there is none.
   private volatile @Nullable Configuration configuration;
   private final RecentEntries recent = new RecentEntries();
+  private final LastTerm lastTerm = new LastTerm();
 
   /**
    * Reads the group's configurations from the log. This may fail, so it is not done in init: a
@@ -85,6 +86,12 @@ final class JRaftLogStorage implements LogStorage {
     if (known != null && index >= log.firstIndex()) {
       return known;
     }
+    long term = knownTerm(index);
+    if (term > 0 && LastTerm.isWantedByCaller()) {
+      LogEntry withoutData = new LogEntry(EntryType.ENTRY_TYPE_NO_OP);
+      withoutData.setId(new LogId(index, term));
+      return withoutData;
+    }
     byte[] stored = log.get(index);
     return stored == null ? null : decode(stored);
   }
@@ -100,6 +107,19 @@ final class JRaftLogStorage implements LogStorage {
   @Deprecated
   @Override
   public long getTerm(long index) {
+    return term(index);
+  }
+
+  private long knownTerm(long index) {
+    return index >= log.firstIndex() ? lastTerm.of(index) : 0;
+  }
+
+  /** The term of an entry; 0 if the log does not have it. */
+  long term(long index) {
+    long known = knownTerm(index);
+    if (known > 0) {
+      return known;
+    }
     LogEntry entry = getEntry(index);
     return entry == null ? 0 : entry.getId().getTerm();
   }
@@ -131,7 +151,10 @@ final class JRaftLogStorage implements LogStorage {
     if (!log.append(sealed)) {
       return 0;
     }
-    entries.forEach(recent::add);
+    for (LogEntry entry : entries) {
+      recent.add(entry);
+      lastTerm.add(entry.getId());
+    }
     if (changed != null) {
       configuration = changed;
     }
@@ -150,6 +173,7 @@ final class JRaftLogStorage implements LogStorage {
   public boolean truncateSuffix(long lastIndexKept) {
     if (lastIndexKept < log.lastIndex()) {
       recent.clear();
+      lastTerm.clear();
     }
     return log.truncateSuffix(lastIndexKept);
   }
@@ -163,6 +187,7 @@ final class JRaftLogStorage implements LogStorage {
   @Override
   public boolean reset(long nextLogIndex) {
     recent.clear();
+    lastTerm.clear();
     configuration = null;
     return log.reset(nextLogIndex);
   }

@@ -4,7 +4,6 @@ import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.EnumOutter.ErrorType;
-import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
@@ -216,8 +215,8 @@ final class JRaftReplica implements RaftReplica {
 
   /** The log may be empty after a snapshot was installed from a leader. */
   private long logLastTerm() {
-    LogEntry last = logStorage.getEntry(logStorage.getLastLogIndex());
-    return last == null ? machine.snapshotTerm() : last.getId().getTerm();
+    long term = logStorage.term(logStorage.getLastLogIndex());
+    return term == 0 ? machine.snapshotTerm() : term;
   }
 
   /** JRaft reports no indexes for a failed or stopped replica; use the last known one then. */
