@@ -11,6 +11,10 @@ final class HttpOptions {
   static final int MAX_REQUEST_LINE_BYTES = 40 << 10;
 
   static final int MAX_HEADER_BYTES = 16 << 10;
+
+  /** As much as one read from a socket returns. The default cuts a large body into 8 KiB pieces. */
+  private static final int MAX_CHUNK_BYTES = 64 << 10;
+
   private static final int MAX_CONCURRENT_STREAMS = 256;
   private static final int STREAM_WINDOW_BYTES = 1 << 20;
   private static final int CONNECTION_WINDOW_BYTES = 8 << 20;
@@ -21,6 +25,7 @@ final class HttpOptions {
     return listening(config.listen(), config)
         .setMaxInitialLineLength(MAX_REQUEST_LINE_BYTES)
         .setMaxHeaderSize(MAX_HEADER_BYTES)
+        .setMaxChunkSize(MAX_CHUNK_BYTES)
         .setTcpNoDelay(true)
         .setTcpKeepAlive(true)
         .setHandle100ContinueAutomatically(false)
