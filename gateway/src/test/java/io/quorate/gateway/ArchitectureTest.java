@@ -44,6 +44,7 @@ final class ArchitectureTest {
           .resideInAnyPackage(
               "..gateway.http..",
               "..gateway.kv..",
+              "..gateway.bulk..",
               "..gateway.scan..",
               "..gateway.auth..",
               "..gateway.admin..",
@@ -53,7 +54,8 @@ final class ArchitectureTest {
   static final ArchRule administrationAndDataDoNotMeet =
       noClasses()
           .that()
-          .resideInAnyPackage("..gateway.kv..", "..gateway.scan..", "..gateway.batch..")
+          .resideInAnyPackage(
+              "..gateway.kv..", "..gateway.bulk..", "..gateway.scan..", "..gateway.batch..")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("..gateway.admin..", "..gateway.ui..");

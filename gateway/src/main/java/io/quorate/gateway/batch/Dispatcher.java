@@ -15,6 +15,7 @@ import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.RequestId;
+import io.quorate.proto.op.SortedBlock;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.routing.GroupLeader;
 import io.quorate.proto.routing.GroupRoute;
@@ -120,6 +121,19 @@ public final class Dispatcher {
         origin,
         (tenantId, shards, epoch) ->
             new Operation.DeleteRange(tenantId, shard, epoch, start, end, limit),
+        deadlineNanos);
+  }
+
+  /** Writes a sorted block, whose keys are all in that shard. */
+  public Future<Outcome> ingest(
+      WriteOrigin origin,
+      int shard,
+      Operation.Ingest.Mode mode,
+      SortedBlock block,
+      long deadlineNanos) {
+    return send(
+        origin,
+        (tenantId, shards, epoch) -> new Operation.Ingest(tenantId, shard, epoch, mode, block),
         deadlineNanos);
   }
 
@@ -297,11 +311,12 @@ public final class Dispatcher {
   }
 
   /**
-   * Gives a large put a request id, so that it can be resent. It takes long enough to run into a
-   * leader change, and its deduplication record is cheap compared with its value.
+   * Gives a large put or block a request id, so that it can be resent. It takes long enough to run
+   * into a leader change, and its deduplication record is cheap compared with its value.
    */
   private Operation repeatable(Operation operation) {
-    if (!(operation instanceof Operation.Put) || !TenantLoad.isLarge(writes.bytesOf(operation))) {
+    boolean isPut = operation instanceof Operation.Put || operation instanceof Operation.Ingest;
+    if (!isPut || !TenantLoad.isLarge(writes.bytesOf(operation))) {
       return operation;
     }
     UUID id = UUID.randomUUID();

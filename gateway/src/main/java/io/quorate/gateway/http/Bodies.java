@@ -4,6 +4,7 @@ import static io.quorate.proto.error.QuorateException.invalid;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -60,6 +61,11 @@ public final class Bodies {
     request.endHandler(ignored -> upload.end());
     request.exceptionHandler(ignored -> upload.finish());
     exchange.response().closeHandler(ignored -> upload.finish());
+  }
+
+  /** Keeps a complete body in the budget, for a request that can't queue all its writes at once. */
+  public void retain(int tenantId, int bytes, Future<?> until) {
+    budget.of(tenantId).sending(bytes, until);
   }
 
   /**

@@ -25,11 +25,16 @@ public final class MediaTypes {
    * @throws QuorateException UNSUPPORTED_MEDIA_TYPE
    */
   public static void requireJson(HttpServerRequest request, String what) {
+    require(request, "application/json", what);
+  }
+
+  /** As {@link #requireJson}, for any media type in lower case. */
+  public static void require(HttpServerRequest request, String wanted, String what) {
     String contentType = request.headers().get(HttpHeaders.CONTENT_TYPE);
     String type = contentType == null ? "" : contentType.split(";", 2)[0].strip();
-    if (!type.toLowerCase(Locale.ROOT).equals("application/json")) {
+    if (!type.toLowerCase(Locale.ROOT).equals(wanted)) {
       throw ErrorCode.UNSUPPORTED_MEDIA_TYPE.error(
-          "unsupported Content-Type: " + what + " must be sent as application/json");
+          "unsupported Content-Type: " + what + " must be sent as " + wanted);
     }
   }
 }

@@ -28,6 +28,7 @@ public record ApiDocument(JsonObject json, Buffer body, String etag) {
           "kv",
           "scan",
           "batch",
+          "bulk",
           "txn",
           "watch",
           "leases",

@@ -89,6 +89,15 @@ final class TenantMeter {
     requests.charge(requestsMore, nowNanos);
   }
 
+  /** As {@link #more}, unless the tenant's debt has reached its cap; returns whether it charged. */
+  boolean tryMore(int requestsMore, long nowNanos) {
+    boolean isCharged = requests.borrow(requestsMore, nowNanos);
+    if (isCharged) {
+      more.add(requestsMore);
+    }
+    return isCharged;
+  }
+
   /** Charges the bytes of request and response bodies. */
   void transferred(long in, long out, long nowNanos) {
     bytesIn.add(in);

@@ -6,6 +6,7 @@ import io.quorate.internal.v1.ShareReply;
 import io.quorate.internal.v1.TenantDemand;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TenantShare;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -55,6 +56,27 @@ public final class TenantMeters {
     if (requests > 0) {
       of(tenantId).more(requests, System.nanoTime());
     }
+  }
+
+  /**
+   * As {@link #more}, for requests with so many operations that the cap on debt would let a tenant
+   * exceed its limit by sending several at once.
+   *
+   * @throws QuorateException RATE_LIMITED if the tenant's debt has reached the cap
+   */
+  public void requireMore(int tenantId, int requests) {
+    TenantMeter meter = of(tenantId);
+    if (requests > 0 && !meter.tryMore(requests, System.nanoTime())) {
+      meter.rejected();
+      throw ErrorCode.RATE_LIMITED.error(
+          "the tenant exceeds its rate limit of requests per second, in which each record counts;"
+              + " retry later");
+    }
+  }
+
+  /** Returns a tenant's limits over all gateways. */
+  public RateLimits limits(int tenantId) {
+    return of(tenantId).limits();
   }
 
   /** Whether a tenant's streams may send more: not while its byte bucket is in debt. */

@@ -42,6 +42,15 @@ final class TokenBucket {
 
   /** Takes tokens unless the bucket is empty; it may go into debt. */
   boolean take(long tokens, long nowNanos) {
+    return take(tokens, nowNanos, BURST_NANOS);
+  }
+
+  /** Takes tokens even from an empty bucket, unless its debt has reached the cap. */
+  boolean borrow(long tokens, long nowNanos) {
+    return take(tokens, nowNanos, BURST_NANOS + MAX_DEBT_NANOS);
+  }
+
+  private boolean take(long tokens, long nowNanos, long mostMissingNanos) {
     double each = nanosPerToken;
     if (each == 0) {
       return true;
@@ -51,7 +60,7 @@ final class TokenBucket {
     do {
       before = fullAt.get();
       missing = Math.max(0, before - nowNanos);
-      if (missing >= BURST_NANOS) {
+      if (missing >= mostMissingNanos) {
         return false;
       }
     } while (!fullAt.compareAndSet(before, nowNanos + missing + (long) (tokens * each)));

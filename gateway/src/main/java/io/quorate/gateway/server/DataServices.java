@@ -17,6 +17,7 @@ import static io.vertx.core.http.HttpMethod.PUT;
 
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.batch.Dispatcher;
+import io.quorate.gateway.bulk.BulkRoute;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.GrpcMethods;
 import io.quorate.gateway.http.Bodies;
@@ -103,6 +104,7 @@ final class DataServices {
   /** The data routes in matching order, most frequently used first. */
   List<DataRoute> routes(HealthProbes health) {
     KvRoutes keys = new KvRoutes(plane);
+    BulkRoute bulk = new BulkRoute(plane);
     LeaseRoutes lease = new LeaseRoutes(leases, plane);
     QueueRoutes locks = new QueueRoutes(plane, queues, QueueName.Kind.LOCK, "/v1/locks/");
     QueueRoutes elections =
@@ -120,6 +122,7 @@ final class DataServices {
                 DELETE,
                 new PrefixDeletion(plane, deletions, limits.prefixDeleteTimeoutMs())::handle),
         DataRoute.of("/v1/batch", BATCH).on(POST, new BatchRoute(plane)::handle),
+        DataRoute.of("/v1/bulk", BATCH).on(GET, bulk::advise).on(POST, bulk::write),
         DataRoute.of("/v1/txn", TXN).on(POST, transactions::handle),
         DataRoute.of("/v1/watch", WATCH).on(GET, new WatchRoute(plane, watches)::handle),
         DataRoute.of(LeaseRoutes.ROOT, LEASE).on(GET, lease::list).on(POST, lease::grant),

@@ -8,6 +8,7 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.SigningKeyRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.FormatLevel;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -98,6 +99,16 @@ public final class FakeCluster implements AutoCloseable {
   /** An empty node id: nobody leads. */
   public void lead(String groupId, String nodeId) {
     leaders.put(groupId, nodeId);
+  }
+
+  /** Publishes a catalog in which all nodes have this level. */
+  public void raiseTo(FormatLevel level) {
+    view =
+        view.toBuilder()
+            .setRevision(view.getRevision() + 1)
+            .setCluster(view.getCluster().toBuilder().setFormatLevel(level.number()))
+            .build();
+    nodes.forEach(node -> node.publish(view));
   }
 
   /** Moves a shard, and tells the watchers unless they shall find out themselves. */

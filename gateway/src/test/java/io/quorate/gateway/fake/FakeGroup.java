@@ -12,6 +12,7 @@ import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.RequestId;
+import io.quorate.proto.op.SortedBlock;
 import io.quorate.proto.op.StepResult;
 import io.quorate.proto.op.TxnStep;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A group's state machine in its simplest form: all versions of all keys, in maps. It follows the
@@ -52,6 +54,9 @@ public final class FakeGroup {
 
   /** Keeps no history, so that a benchmark does not fill the memory. */
   public volatile boolean compactAlways;
+
+  /** Rejects blocks of several keys before they are deduplicated, as a quota does. */
+  public volatile @Nullable ErrorCode blockRefusal;
 
   public synchronized long revision() {
     return revision;
@@ -186,6 +191,10 @@ public final class FakeGroup {
     Range range = new Range(operation.tenantId(), operation.shard());
     NavigableMap<byte[], NavigableMap<Long, Version>> keys =
         data.computeIfAbsent(range, ignored -> new TreeMap<>(Arrays::compareUnsigned));
+    ErrorCode refusal = blockRefusal;
+    if (refusal != null && operation.weight() > 1) {
+      return new Outcome.Refused(refusal);
+    }
     if (operation instanceof Operation.Idempotent idempotent) {
       Outcome before = remembered.get(idempotent.requestId());
       Outcome outcome = before != null ? before : decide(idempotent.operation());
@@ -207,6 +216,9 @@ public final class FakeGroup {
       Version next = write(keys, put.key(), put.value(), put.lifetime(), now);
       return new Outcome.Written(next.mod(), next.create(), next.version());
     }
+    if (operation instanceof Operation.Ingest ingest) {
+      return ingest(ingest, keys);
+    }
     if (operation instanceof Operation.Transact transact) {
       return transact(transact, keys);
     }
@@ -227,6 +239,19 @@ public final class FakeGroup {
       return apply(ofLease);
     }
     return deleteRange(keys, (Operation.DeleteRange) operation);
+  }
+
+  private Outcome ingest(
+      Operation.Ingest ingest, NavigableMap<byte[], NavigableMap<Long, Version>> keys) {
+    int written = 0;
+    for (SortedBlock.Cursor row = ingest.block().cursor(); row.next(); ) {
+      Version now = latest(keys, row.key());
+      if (ingest.writes(now == null ? 0 : now.mod())) {
+        revision += written++ == 0 ? 1 : 0;
+        write(keys, row.key(), row.value(), Lifetime.ofTtl(row.ttlMs()), now);
+      }
+    }
+    return new Outcome.Ingested(revision, written, ingest.block().keys() - written);
   }
 
   private boolean isLeaseGone(int tenantId, Lifetime lifetime) {

@@ -13,6 +13,15 @@ final class TokenBucketTest {
   private final TokenBucket bucket = new TokenBucket(0);
 
   @Test
+  void borrowedTokensAreNeverForgiven() {
+    bucket.limit(1_000);
+    assertThat(bucket.borrow(4_000, 0)).isTrue();
+    assertThat(bucket.borrow(10_000, 0)).isTrue();
+    assertThat(bucket.borrow(10_000, 0)).isFalse();
+    assertThat(bucket.secondsToWait(0)).isEqualTo(13);
+  }
+
+  @Test
   void aSecondsWorthAtOnceAndThenAsTimePasses() {
     bucket.limit(100);
     assertThat(taken(0, 1_000)).isEqualTo(100);

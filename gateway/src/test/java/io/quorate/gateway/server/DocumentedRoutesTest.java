@@ -40,6 +40,7 @@ final class DocumentedRoutesTest {
           "/v1/kv/{key}",
           "/v1/kv",
           "/v1/batch",
+          "/v1/bulk",
           "/v1/txn",
           "/v1/watch",
           "/v1/leases",

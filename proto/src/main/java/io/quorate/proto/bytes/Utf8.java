@@ -1,9 +1,8 @@
 package io.quorate.proto.bytes;
 
 import com.google.protobuf.UnsafeByteOperations;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.MalformedInputException;
 import java.nio.charset.StandardCharsets;
 
 /** Strict UTF-8 (RFC 3629): no overlong forms, no surrogates, no silent replacement. */
@@ -20,9 +19,11 @@ public final class Utf8 {
    * @throws CharacterCodingException for an unpaired surrogate, which a JSON escape can produce
    */
   public static byte[] encode(String text) throws CharacterCodingException {
-    ByteBuffer bytes = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
-    byte[] copy = new byte[bytes.remaining()];
-    bytes.get(copy);
-    return copy;
+    // getBytes is much faster than an encoder, but replaces an unpaired surrogate with '?'.
+    byte[] lenient = text.getBytes(StandardCharsets.UTF_8);
+    if (!new String(lenient, StandardCharsets.UTF_8).equals(text)) {
+      throw new MalformedInputException(1);
+    }
+    return lenient;
   }
 }

@@ -18,6 +18,9 @@ public final class Limits {
   /** Operations of one user request to {@code POST /v1/batch}. */
   public static final int MAX_BATCH_OPERATIONS = 1_000;
 
+  /** Records of one user request to {@code POST /v1/bulk}. */
+  public static final int MAX_BULK_RECORDS = 10_000;
+
   /** Comparisons of a transaction, and operations in each of its branches. */
   public static final int MAX_TXN_OPERATIONS = 128;
 
@@ -72,7 +75,9 @@ public final class Limits {
   /** Keys of one {@link SortedBlock}. */
   public static final int MAX_BLOCK_KEYS = 1_000;
 
-  /** Encoded bytes of one {@link SortedBlock}: enough for the largest key with the largest value. */
+  /**
+   * Encoded bytes of one {@link SortedBlock}: enough for the largest key with the largest value.
+   */
   public static final int MAX_BLOCK_BYTES = MAX_VALUE_BYTES + 2 * MAX_KEY_BYTES;
 
   /** The shortest and the longest TTL of a key or a lease: 1 second, 10 years. */

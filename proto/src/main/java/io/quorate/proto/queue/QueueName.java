@@ -87,7 +87,11 @@ public record QueueName(Kind kind, byte[] name) {
 
   /** Whether the key is a lease's place in the queue of any lock or election. */
   public static boolean isPlace(byte[] key) {
-    return PLACE.matcher(new String(key, StandardCharsets.ISO_8859_1)).matches();
+    // An import checks every key, and the closing brace rules out most without the pattern.
+    int brace = key.length - LEASE_DIGITS - 2;
+    return brace > 0
+        && key[brace] == '}'
+        && PLACE.matcher(new String(key, StandardCharsets.ISO_8859_1)).matches();
   }
 
   /** The lease id in a key of this queue; empty for any other key that a user put there. */

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class RoutingTable {
   private final long epoch;
   private final boolean hasCutsAndTimes;
+  private final boolean hasIngestion;
   private final Map<String, HostPort> nodes = new HashMap<>();
   private final Map<String, GroupRoute> groups = new HashMap<>();
   private final Map<Integer, TenantRoute> tenants = new HashMap<>();
@@ -36,6 +37,7 @@ public final class RoutingTable {
   private RoutingTable(CatalogView view) {
     this.epoch = view.getEpoch();
     this.hasCutsAndTimes = FormatLevel.RECOVERY.isActiveIn(view);
+    this.hasIngestion = FormatLevel.LARGE_DATA.isActiveIn(view);
   }
 
   /**
@@ -83,6 +85,11 @@ public final class RoutingTable {
   /** Whether all nodes can take consistent cuts and find the revision of a past time. */
   public boolean hasCutsAndTimes() {
     return hasCutsAndTimes;
+  }
+
+  /** Whether all nodes can apply sorted blocks. */
+  public boolean hasIngestion() {
+    return hasIngestion;
   }
 
   /** The epoch that operations routed by this table carry. */

@@ -1,0 +1,107 @@
+package io.quorate.gateway.bulk;
+
+import io.quorate.gateway.bulk.BulkExecution.Totals;
+import io.quorate.gateway.data.DataPlane;
+import io.quorate.gateway.data.RequestKey;
+import io.quorate.gateway.http.Exchange;
+import io.quorate.gateway.http.MediaTypes;
+import io.quorate.gateway.quota.RateLimits;
+import io.quorate.proto.auth.Permission;
+import io.quorate.proto.auth.Principal;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.kv.BulkFormat;
+import io.quorate.proto.op.Limits;
+import io.quorate.proto.op.Operation.Ingest.Mode;
+import io.quorate.proto.routing.RoutingTable;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonObject;
+import java.util.BitSet;
+import java.util.Map;
+import java.util.Set;
+
+/** {@code /v1/bulk}: writes many keys in one request, and advises clients how to fill requests. */
+public final class BulkRoute {
+  private static final String IF_ABSENT = "if_absent";
+
+  /** Larger requests are no cheaper for each key, and proxies often reject them. */
+  private static final int ADVISED_BYTES = 1 << 20;
+
+  private final DataPlane plane;
+
+  public BulkRoute(DataPlane plane) {
+    this.plane = plane;
+  }
+
+  /**
+   * Handles GET. A request of the advised size uses at most one second of the tenant's rate limits,
+   * so that the tenant's other requests are not locked out for longer.
+   */
+  public void advise(Exchange exchange) {
+    Principal caller = plane.require(exchange, Permission.DATA_WRITE);
+    exchange.query(Set.of());
+    RoutingTable table = plane.dispatcher().routing().table();
+    RateLimits rates = plane.rateLimit().limits(caller.tenantId());
+    exchange.json(
+        new JsonObject()
+            .put("available", table.hasIngestion())
+            .put("shards", table.tenant(caller.tenantId()).shards())
+            .put("records", within(rates.requestsPerSecond(), Limits.MAX_BULK_RECORDS))
+            .put("bytes", within(rates.bytesPerSecond(), ADVISED_BYTES)));
+  }
+
+  private static long within(long perSecond, int most) {
+    return perSecond == 0 ? most : Math.min(perSecond, most);
+  }
+
+  /**
+   * Handles POST.
+   *
+   * @throws QuorateException if the request is rejected before its body is read
+   */
+  public void write(Exchange exchange) {
+    Principal caller = plane.require(exchange, Permission.DATA_WRITE);
+    Mode mode = exchange.query(Set.of(IF_ABSENT)).flag(IF_ABSENT) ? Mode.IF_ABSENT : Mode.OVERWRITE;
+    MediaTypes.require(exchange.request(), BulkFormat.MEDIA_TYPE, "a bulk write");
+    RequestKey requestKey = RequestKey.of(caller, exchange);
+    RoutingTable table = plane.dispatcher().routing().table();
+    if (!table.hasIngestion()) {
+      throw ErrorCode.UNAVAILABLE.error(
+          "some node runs a version without bulk writes; use batches until all nodes are upgraded");
+    }
+    int shards = table.tenant(caller.tenantId()).shards();
+    plane.read(
+        exchange,
+        Limits.MAX_REQUEST_BYTES,
+        body -> {
+          BulkBody records = BulkBody.read(body, shards);
+          records.requireRights(caller);
+          plane.rateLimit().requireMore(caller.tenantId(), records.size() - 1);
+          Future<Totals> done = BulkExecution.run(plane, requestKey, mode, records.blocks());
+          plane.bodies().retain(caller.tenantId(), body.length, done);
+          done.onComplete(totals -> respond(exchange, totals), exchange::fail);
+        });
+  }
+
+  private void respond(Exchange exchange, Totals totals) {
+    int rejected = totals.rejected().values().stream().mapToInt(BitSet::cardinality).sum();
+    plane.object(
+        exchange,
+        256 + 5 * rejected,
+        (out, json) -> {
+          json.writeNumberField("written", totals.written());
+          json.writeNumberField("skipped", totals.skipped());
+          json.writeArrayFieldStart("rejected");
+          for (Map.Entry<ErrorCode, BitSet> rejection : totals.rejected().entrySet()) {
+            int[] records = rejection.getValue().stream().toArray();
+            json.writeStartObject();
+            json.writeNumberField("status", rejection.getKey().httpStatus());
+            json.writeStringField("code", rejection.getKey().code());
+            json.writeFieldName("records");
+            json.writeArray(records, 0, records.length);
+            json.writeEndObject();
+          }
+          json.writeEndArray();
+        });
+  }
+}
