@@ -7,9 +7,11 @@ import static io.quorate.client.SingleKey.path;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.RequestId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
@@ -188,6 +190,28 @@ public final class AsyncKv {
   /** Sends a batch of idempotent operations, as {@link Kv#batchRepeatable} does. */
   public CompletableFuture<List<BatchResult>> batchRepeatable(Batch batch) {
     return send(batch, HttpCall.Effect.REPEATABLE);
+  }
+
+  /** Sends a bulk write, as {@link Kv#bulk(BulkWrite)} does. */
+  public CompletableFuture<BulkResult> bulk(BulkWrite write) {
+    return bulk(write, UUID.randomUUID().toString());
+  }
+
+  /** Sends a bulk write, as {@link Kv#bulk(BulkWrite, String)} does. */
+  public CompletableFuture<BulkResult> bulk(BulkWrite write, String idempotencyKey) {
+    RequestId.requireKey(idempotencyKey, "the idempotency key");
+    int size = write.size();
+    ResponseDecoder<BulkResult> result =
+        ResponseDecoder.ofBody(body -> BulkResult.read(body, size));
+    return transport.send(
+        write.call().once(idempotencyKey), result.ifAfterUnknown(BulkResult::afterUnknown));
+  }
+
+  /** Gets the advice for bulk writes, as {@link Kv#bulkAdvice} does. */
+  public CompletableFuture<BulkAdvice> bulkAdvice() {
+    return transport.send(
+        HttpCall.get("/v1/bulk"),
+        ResponseDecoder.ofBody(BulkAdvice::read).orIfAbsent(BulkAdvice.UNAVAILABLE));
   }
 
   private CompletableFuture<List<BatchResult>> send(Batch batch, HttpCall.Effect effect) {

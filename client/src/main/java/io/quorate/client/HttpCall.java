@@ -62,7 +62,7 @@ record HttpCall(
     return content("application/json", content);
   }
 
-  private HttpCall content(String type, BodyPublisher content) {
+  HttpCall content(String type, BodyPublisher content) {
     return new HttpCall(method, target, headers, content, effect).with("Content-Type", type);
   }
 
@@ -75,10 +75,15 @@ record HttpCall(
 
   /** Adds an idempotency key to a write, so that the server deduplicates any retry. */
   HttpCall once() {
+    return once(UUID.randomUUID().toString());
+  }
+
+  /** As {@link #once()}, with the caller's idempotency key. */
+  HttpCall once(String idempotencyKey) {
     return effect == Effect.NONE
         ? this
         : new HttpCall(method, target, headers, body, Effect.REPEATABLE)
-            .with(REQUEST_ID, UUID.randomUUID().toString());
+            .with(REQUEST_ID, idempotencyKey);
   }
 
   /** The idempotency key; empty for none. */

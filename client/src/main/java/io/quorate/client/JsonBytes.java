@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.bytes.Utf8;
@@ -70,21 +71,30 @@ public final class JsonBytes {
    *     that can't be encoded as UTF-8
    */
   public static byte[] read(JsonParser parser) throws IOException {
-    return read(Json.MAPPER.<JsonNode>readTree(parser));
+    return parser.currentToken() == JsonToken.VALUE_STRING
+        ? text(parser.getText())
+        : read(Json.MAPPER.<JsonNode>readTree(parser));
   }
 
   static byte[] read(JsonNode json) throws MalformedJsonException {
     if (!ApiJson.isBytes(json)) {
       throw new MalformedJsonException("expected a string or {\"base64\":\"…\"}");
     }
+    if (json.isTextual()) {
+      return text(json.textValue());
+    }
     try {
-      return json.isTextual()
-          ? Utf8.encode(json.textValue())
-          : Base64.getDecoder().decode(json.get("base64").textValue());
-    } catch (CharacterCodingException e) {
-      throw new MalformedJsonException("a string has an unpaired surrogate");
+      return Base64.getDecoder().decode(json.get("base64").textValue());
     } catch (IllegalArgumentException e) {
       throw new MalformedJsonException("malformed base64: " + e.getMessage());
+    }
+  }
+
+  private static byte[] text(String text) throws MalformedJsonException {
+    try {
+      return Utf8.encode(text);
+    } catch (CharacterCodingException e) {
+      throw new MalformedJsonException("a string has an unpaired surrogate");
     }
   }
 

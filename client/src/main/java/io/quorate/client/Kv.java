@@ -174,6 +174,30 @@ public final class Kv {
     return Blocking.write(async.batchRepeatable(batch));
   }
 
+  /**
+   * Writes many keys in one request. Each key is written once, however often the request is
+   * retried. The request always goes through a gateway.
+   *
+   * @throws QuorateException with {@link ErrorCode#OUTCOME_UNKNOWN} if some of the keys may have
+   *     been written; after any other error, none was
+   */
+  public BulkResult bulk(BulkWrite write) {
+    return Blocking.write(async.bulk(write));
+  }
+
+  /**
+   * As {@link #bulk(BulkWrite)}, with an idempotency key of 1 to 255 printable ASCII characters.
+   * For ten minutes, a call with the same write and key writes only what earlier calls did not.
+   */
+  public BulkResult bulk(BulkWrite write, String idempotencyKey) {
+    return Blocking.write(async.bulk(write, idempotencyKey));
+  }
+
+  /** Returns whether the cluster accepts bulk writes, and how to fill them. */
+  public BulkAdvice bulkAdvice() {
+    return Blocking.read(async.bulkAdvice());
+  }
+
   private static byte[] bytes(String key) {
     return key.getBytes(StandardCharsets.UTF_8);
   }
