@@ -10,8 +10,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
@@ -21,9 +19,6 @@ import java.util.stream.IntStream;
  * backoff, for as long as {@code retryFor}. Thread-safe.
  */
 public record BatchSender(Kv kv, Duration retryFor) {
-  private static final long FIRST_DELAY_MS = 50;
-  private static final long MAX_DELAY_MS = 2_000;
-
   /** Receives the lines that the server rejects. */
   public interface Rejections {
     void reject(long line, String why);
@@ -38,29 +33,21 @@ public record BatchSender(Kv kv, Duration retryFor) {
   public void send(Batch puts, long[] numbers, Rejections rejections) throws InterruptedException {
     Batch batch = puts;
     long[] lines = numbers;
-    long deadline = System.nanoTime() + retryFor.toNanos();
-    for (int failures = 0; ; failures++) {
-      QuorateException last;
-      try {
-        List<BatchResult> results = kv.batchRepeatable(batch);
-        int[] again = judge(results, lines, rejections);
-        if (again.length == 0) {
-          return;
-        }
-        if (again.length < batch.size()) {
-          failures = 0;
-        }
-        last = unavailable(results.get(again[0]));
-        batch = batch.subset(again);
-        long[] sent = lines;
-        lines = Arrays.stream(again).mapToLong(index -> sent[index]).toArray();
-      } catch (QuorateException e) {
-        if (!repeatable(e.code())) {
-          throw e;
-        }
-        last = e;
+    Backoff backoff = new Backoff(retryFor);
+    while (true) {
+      Batch attempt = batch;
+      List<BatchResult> results = backoff.retry(() -> kv.batchRepeatable(attempt));
+      int[] again = judge(results, lines, rejections);
+      if (again.length == 0) {
+        return;
       }
-      pause(failures, deadline, last);
+      if (again.length < batch.size()) {
+        backoff.reset();
+      }
+      batch = batch.subset(again);
+      long[] sent = lines;
+      lines = Arrays.stream(again).mapToLong(index -> sent[index]).toArray();
+      backoff.pause(unavailable(results.get(again[0])));
     }
   }
 
@@ -73,7 +60,7 @@ public record BatchSender(Kv kv, Duration retryFor) {
       if (error == null) {
         continue;
       }
-      if (repeatable(error)) {
+      if (Backoff.isTransient(error)) {
         again.add(i);
       } else if (ExitCode.of(error) == ExitCode.NOT_ALLOWED) {
         // Every other line would be denied too.
@@ -93,19 +80,5 @@ public record BatchSender(Kv kv, Duration retryFor) {
 
   private static String detail(ErrorCode error, BatchResult result) {
     return Objects.requireNonNullElse(result.detail(), error.title());
-  }
-
-  private static boolean repeatable(ErrorCode code) {
-    return code.retryable() || code == ErrorCode.OUTCOME_UNKNOWN;
-  }
-
-  private static void pause(int failures, long deadline, QuorateException last)
-      throws InterruptedException {
-    long ceiling = Math.min(MAX_DELAY_MS, FIRST_DELAY_MS << Math.min(failures, 10));
-    long delayMs = ThreadLocalRandom.current().nextLong(ceiling / 2, ceiling + 1);
-    if (System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMs) > deadline) {
-      throw last;
-    }
-    TimeUnit.MILLISECONDS.sleep(delayMs);
   }
 }

@@ -4,34 +4,38 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.FileErrors;
 import java.io.IOException;
-import java.util.Map;
+import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checkpoint of an import: the position up to which all batches are acknowledged, and its state
- * file.
+ * The checkpoint of an import and its state file: the end of the last complete window, and the
+ * requests of the next window that are acknowledged.
  *
- * <p>Batches complete in any order. A later run resends those beyond a gap, which is idempotent.
- * Saving costs an fsync, so it happens at most twice a second and once at the end. Thread-safe.
+ * <p>A later run skips those requests. It sends the others under the same idempotency keys, so that
+ * the cluster does not apply one again that was in flight. Saving costs an fsync, so it happens
+ * after each window, and at most twice a second in between. Thread-safe.
  */
 final class ImportCheckpoint {
   private static final long SAVE_EVERY_NANOS = 500_000_000;
 
   private final Progress progress;
 
-  /** Batches that were acknowledged out of order, by number. */
-  private final Map<Long, InputPosition> early = new TreeMap<>();
+  /** The names of the acknowledged requests after {@link #position}. */
+  private final Set<String> written = new LinkedHashSet<>();
 
-  /** The number of the first batch that is not acknowledged. */
-  private long nextBatch;
+  /** The prefix of idempotency keys. */
+  private String id = UUID.randomUUID().toString();
 
   /** Null if progress is not saved, or after a save has failed. */
   private @Nullable StateFile<ImportState> file;
 
   private InputPosition position = InputPosition.START;
   private InputPosition saved = InputPosition.START;
+  private boolean isSaved = true;
   private long savedAt = System.nanoTime();
   private boolean completed;
 
@@ -59,24 +63,46 @@ final class ImportCheckpoint {
     }
     position = wanted;
     saved = wanted;
+    id = Objects.requireNonNullElse(kept.get().id(), id);
+    written.addAll(kept.get().written());
     return wanted;
   }
 
-  /**
-   * Records an acknowledged batch.
-   *
-   * @param end the position after its last line
-   * @param rejections how many lines were rejected since the batch before it
-   */
-  synchronized void done(long batch, InputPosition end, int rejections) {
-    early.put(batch, end.withRejected(rejections));
-    for (InputPosition reached; (reached = early.remove(nextBatch)) != null; nextBatch++) {
-      position = reached.withRejected(position.rejected() + reached.rejected());
-    }
-    progress.update(position.lines(), position.bytes());
+  /** Returns the idempotency key of the request with this name. */
+  synchronized String idempotencyKey(String name) {
+    return id + "/" + name;
+  }
+
+  /** Whether an earlier run got the request with this name acknowledged. */
+  synchronized boolean isWritten(String name) {
+    return written.contains(name);
+  }
+
+  /** Records an acknowledged request of the current window. */
+  synchronized void written(String name) {
+    written.add(name);
+    isSaved = false;
     if (System.nanoTime() - savedAt > SAVE_EVERY_NANOS) {
       keep();
     }
+  }
+
+  /**
+   * Records an acknowledged window.
+   *
+   * @param end the position after its last line, with the number of its own rejected lines
+   */
+  synchronized void advance(InputPosition end) {
+    position = end.withRejected(position.rejected() + end.rejected());
+    written.clear();
+    isSaved = false;
+  }
+
+  /** Displays the progress when this part, from 0 to 1, of the window up to {@code end} is done. */
+  synchronized void show(InputPosition end, double part) {
+    progress.update(
+        position.lines() + Math.round(part * (end.lines() - position.lines())),
+        position.bytes() + Math.round(part * (end.bytes() - position.bytes())));
   }
 
   /**
@@ -84,11 +110,13 @@ final class ImportCheckpoint {
    * without a checkpoint.
    */
   synchronized void keep() {
-    if (file == null || completed || position.equals(saved)) {
+    // A run that says nothing about resuming must write every line, so the start is never saved.
+    if (file == null || completed || isSaved || position.lines() == 0) {
       return;
     }
     try {
-      file.save(ImportState.of(file.owner(), position));
+      file.save(ImportState.of(file.owner(), position, id, written));
+      isSaved = true;
       saved = position;
       savedAt = System.nanoTime();
     } catch (IOException e) {
@@ -98,6 +126,8 @@ final class ImportCheckpoint {
                   FileErrors.text(e),
                   saved.lines() == 0 ? "from the beginning" : "after line " + saved.lines()));
       file = null;
+      // A later run may write earlier windows again, and must then not deduplicate the later ones.
+      id = UUID.randomUUID().toString();
     }
   }
 

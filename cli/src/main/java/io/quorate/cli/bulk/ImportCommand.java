@@ -6,6 +6,7 @@ import io.quorate.cli.Signals;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ConnectionOptions;
 import io.quorate.cli.context.ResultCommand;
+import io.quorate.client.BulkAdvice;
 import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code quorate kv import}: writes the records of a file in parallel batches. */
+/** {@code quorate kv import}: writes the records of a file in parallel requests. */
 @Command(
     name = "import",
     header = "Write the records of an NDJSON file, or the keys of etcd or Consul.",
@@ -36,7 +37,7 @@ import picocli.CommandLine.Parameters;
       "input can be compressed with gzip. Both need space for temporary files in $TMPDIR.",
       "",
       "Progress is saved in FILE.import-state, so the same command resumes after an",
-      "interruption. Batches that were in flight then are written again, with the same result."
+      "interruption. It skips the requests that the cluster has acknowledged."
     },
     footer = {
       "  quorate kv import records.ndjson",
@@ -68,7 +69,7 @@ public final class ImportCommand extends ResultCommand {
       names = "--connections",
       paramLabel = "N",
       defaultValue = "4",
-      description = "Batches in flight, 1 to 64 (default: ${DEFAULT-VALUE}).")
+      description = "Requests in flight, 1 to 64 (default: ${DEFAULT-VALUE}).")
   int connections;
 
   @Option(
@@ -76,7 +77,7 @@ public final class ImportCommand extends ResultCommand {
       paramLabel = "SECONDS",
       defaultValue = "60",
       description =
-          "How long to retry a batch while the cluster is unavailable (default: ${DEFAULT-VALUE}).")
+          "How long to retry a request while the cluster is unavailable (default: ${DEFAULT-VALUE}).")
   int retryForSeconds;
 
   @Option(names = "--dry-run", description = "Check all lines without writing any.")
@@ -138,9 +139,10 @@ public final class ImportCommand extends ResultCommand {
     if (start.lines() > 0) {
       shell.say("continuing after line " + start.lines());
     }
-    BatchSender sender = new BatchSender(target.client().kv(), Duration.ofSeconds(retryForSeconds));
+    BulkSender sender =
+        BulkSender.connect(target.client().kv(), Duration.ofSeconds(retryForSeconds));
     Importer importer =
-        new Importer(reader, sender::send, resumption, progress, keepGoing, connections);
+        new Importer(reader, sender, sender.advice(), resumption, progress, keepGoing, connections);
     Thread onSignal = new Thread(() -> interrupted(importer, resumption, progress), "import-stop");
     Runtime.getRuntime().addShutdownHook(onSignal);
     Importer.Outcome outcome;
@@ -204,13 +206,21 @@ public final class ImportCommand extends ResultCommand {
     resumption.interrupted();
   }
 
-  /** Runs a dry run: parses all lines and discards the batches. */
+  /** Runs a dry run: parses all lines and discards the requests. */
   private int check(Records records) throws IOException, InterruptedException {
     Progress progress = new Progress(shell, "checked", records.bytes());
-    Importer.Sender discard = (puts, lines, rejections) -> {};
+    WindowWriter.Sender discard = (request, idempotencyKey, rejections) -> {};
     ImportCheckpoint unsaved = new ImportCheckpoint(null, progress);
     Importer.Outcome outcome =
-        new Importer(new LineReader(records.lines()), discard, unsaved, progress, true, 1).run();
+        new Importer(
+                new LineReader(records.lines()),
+                discard,
+                BulkAdvice.UNAVAILABLE,
+                unsaved,
+                progress,
+                true,
+                1)
+            .run();
     progress.clear();
     String text =
         String.format(

@@ -3,6 +3,9 @@ package io.quorate.cli.bulk;
 import io.quorate.proto.file.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -15,6 +18,10 @@ import java.util.zip.CRC32C;
 final class LineReader {
   /** Larger than any record: a 1 MiB value with every byte escaped takes 6 MiB. */
   static final int MAX_LINE_BYTES = 8 << 20;
+
+  private static final VarHandle WORDS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final long EACH_BYTE = 0x0101010101010101L;
 
   private final InputStream in;
   private final CRC32C crc = new CRC32C();
@@ -39,7 +46,7 @@ final class LineReader {
     start = next;
     int scanned = start;
     while (true) {
-      for (int i = scanned; i < filled; i++) {
+      for (int i = skipPrintable(scanned); i < filled; i = skipPrintable(i + 1)) {
         boolean isReturn = buffer[i] == '\r' && i + 1 < filled && buffer[i + 1] != '\n';
         if (buffer[i] == '\n' || isReturn) {
           return accept(i, i + 1);
@@ -53,6 +60,19 @@ final class LineReader {
         return filled > start && accept(filled, filled);
       }
     }
+  }
+
+  /** Skips eight bytes at a time while none of them can end a line, as no byte above 13 does. */
+  private int skipPrintable(int from) {
+    int at = from;
+    for (; at <= filled - Long.BYTES; at += Long.BYTES) {
+      long word = (long) WORDS.get(buffer, at);
+      long low = (word - EACH_BYTE * ('\r' + 1)) & ~word & (EACH_BYTE << 7);
+      if (low != 0) {
+        return at + Long.numberOfTrailingZeros(low) / Byte.SIZE;
+      }
+    }
+    return at;
   }
 
   /** Fails at the first line that is not UTF-8. */

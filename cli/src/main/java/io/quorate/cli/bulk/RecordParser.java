@@ -6,13 +6,11 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.quorate.client.JsonBytes;
 import io.quorate.client.MalformedJsonException;
-import io.quorate.client.PutOptions;
 import io.quorate.proto.file.TextFile;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.queue.QueueName;
 import java.io.CharConversionException;
 import java.io.IOException;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,12 +27,9 @@ final class RecordParser {
    * @param isLeased whether the key is attached to a lease, which an import can't restore
    */
   record ParsedRecord(byte[] key, byte[] value, long expiresInMs, boolean isLeased) {
-    /** Rounds the TTL up to the minimum of one second, so that a key never expires early. */
-    PutOptions options() {
-      return expiresInMs < 0
-          ? PutOptions.DEFAULT
-          : PutOptions.DEFAULT.endsAfter(
-              Duration.ofMillis(Math.max(Limits.MIN_TTL_MS, expiresInMs)));
+    /** The TTL; 0 for none. It is rounded up to the minimum, so that a key never expires early. */
+    long ttlMs() {
+      return expiresInMs < 0 ? 0 : Math.max(Limits.MIN_TTL_MS, expiresInMs);
     }
   }
 

@@ -18,10 +18,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/**
+ * Imports through a gateway without bulk writes. {@link BulkImportTest} repeats them with those.
+ */
 class ImportTest {
   @TempDir Path home;
-  private FakeGateway gateway;
-  private Cli cli;
+  FakeGateway gateway;
+  Cli cli;
 
   @BeforeEach
   void start() throws IOException {
@@ -57,6 +60,49 @@ class ImportTest {
     for (int i = 0; i < 100; i++) {
       assertThat(gateway.store().text("same" + i)).isEqualTo(Integer.toString(200 + i));
     }
+  }
+
+  @Test
+  void everyLineOfAKeyIsWrittenAlsoAcrossWindows() throws IOException {
+    StringBuilder lines = new StringBuilder();
+    for (int i = 0; i < 4_900; i++) {
+      lines.append("{\"key\":\"same%s\",\"value\":\"%s\"}\n".formatted(i % 700, i));
+    }
+    assertThat(importText(lines.toString()).out()).startsWith("imported 4,900 records");
+    for (int i = 0; i < 700; i++) {
+      assertThat(gateway.store().text("same" + i)).isEqualTo(Integer.toString(4_200 + i));
+      assertThat(version("same" + i)).isEqualTo(7);
+    }
+  }
+
+  @Test
+  void aResumedImportSkipsTheAcknowledgedRequestsOfItsWindow() throws IOException {
+    Path file = numbered(8_000);
+    gateway.beforeBatch(
+        number -> {
+          if (number == 6) {
+            gateway.refuseNext(ErrorCode.PERMISSION_DENIED);
+          }
+        });
+    assertThat(cli.run("kv", "import", file.toString(), "--connections", "1").code()).isEqualTo(4);
+    assertThat(gateway.store().size()).isEqualTo(6_000);
+    gateway.bulk().expire();
+    assertThat(cli.run("kv", "import", file.toString()).err())
+        .isEqualTo("continuing after line 4000\n");
+    assertWrittenOnce(8_000);
+  }
+
+  @Test
+  void aKeyKeepsItsTtlOfAtLeastASecond() throws IOException {
+    importText(
+        """
+        {"key":"a","value":"1","expires_in_ms":90000}
+        {"key":"b","value":"1","expires_in_ms":0}
+        {"key":"c","value":"1"}
+        """);
+    assertThat(List.of("a", "b", "c"))
+        .map(key -> gateway.store().get(key.getBytes(StandardCharsets.UTF_8)).end().expiresInMs())
+        .containsExactly(90_000L, 1_000L, -1L);
   }
 
   @Test
@@ -271,7 +317,18 @@ class ImportTest {
     assertThat(result.err()).contains("there is no such file");
   }
 
-  private Cli.Result importText(String text, String... options) throws IOException {
+  void assertWrittenOnce(int count) {
+    assertThat(gateway.store().size()).isEqualTo(count);
+    for (int i = 0; i < count; i++) {
+      assertThat(version(String.format(Locale.ROOT, "k%08d", i))).as("key %s", i).isOne();
+    }
+  }
+
+  private long version(String key) {
+    return gateway.store().get(key.getBytes(StandardCharsets.UTF_8)).version();
+  }
+
+  Cli.Result importText(String text, String... options) throws IOException {
     String[] args = new String[options.length + 3];
     args[0] = "kv";
     args[1] = "import";
@@ -284,7 +341,7 @@ class ImportTest {
     return Files.writeString(home.resolve("in.ndjson"), text);
   }
 
-  private Path numbered(int count) throws IOException {
+  Path numbered(int count) throws IOException {
     return numbered(home.resolve("in.ndjson"), count);
   }
 

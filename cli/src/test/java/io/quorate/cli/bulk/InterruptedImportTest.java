@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cli.Cli;
 import io.quorate.cli.fake.FakeGateway;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,6 +31,7 @@ class InterruptedImportTest {
   @BeforeEach
   void start() throws IOException {
     gateway = new FakeGateway();
+    gateway.serveBulk(true);
     cli = Cli.signedIn(home, gateway);
     file = ImportTest.numbered(home.resolve("in.ndjson"), RECORDS);
   }
@@ -95,7 +97,9 @@ class InterruptedImportTest {
     assertThat(gateway.batchSizes().size() - before).isLessThanOrEqualTo(BATCHES - batchesSaved);
     assertThat(gateway.store().size()).isEqualTo(RECORDS);
     for (int i = 0; i < RECORDS; i++) {
-      assertThat(gateway.store().text(String.format(Locale.ROOT, "k%08d", i))).isEqualTo("v" + i);
+      String key = String.format(Locale.ROOT, "k%08d", i);
+      assertThat(gateway.store().text(key)).isEqualTo("v" + i);
+      assertThat(gateway.store().get(key.getBytes(StandardCharsets.UTF_8)).version()).isOne();
     }
   }
 

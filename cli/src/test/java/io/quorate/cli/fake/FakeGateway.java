@@ -23,6 +23,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -40,6 +41,10 @@ public final class FakeGateway implements AutoCloseable {
   private final FakeLeases leases = new FakeLeases();
   private final FakeQueues queues = new FakeQueues(leases);
   private final FakePages pages = new FakePages(store);
+  private final FakeBulk bulk = new FakeBulk(store);
+  private volatile boolean hasBulk;
+  private volatile IntPredicate losesResponse = number -> false;
+  private volatile ErrorCode lostAs = ErrorCode.OUTCOME_UNKNOWN;
   private final Map<String, String> staffAnswers = new HashMap<>();
   private final Map<String, ErrorCode> staffRefusals = new HashMap<>();
   private final List<String> targets = new CopyOnWriteArrayList<>();
@@ -87,6 +92,21 @@ public final class FakeGateway implements AutoCloseable {
 
   public FakeStore store() {
     return store;
+  }
+
+  /** Serves the bulk route or, like an older gateway and by default, does not. */
+  public void serveBulk(boolean isServed) {
+    hasBulk = isServed;
+  }
+
+  public FakeBulk bulk() {
+    return bulk;
+  }
+
+  /** The bulk writes with these numbers, from 1, are applied and get that error. */
+  public void loseResponses(IntPredicate numbers, ErrorCode error) {
+    lostAs = error;
+    losesResponse = numbers;
   }
 
   /** All requests so far: method and target as they were on the wire. */
@@ -200,12 +220,21 @@ public final class FakeGateway implements AutoCloseable {
       staff(exchange, target);
       return;
     }
+    if (target.equals("/v1/bulk") && !hasBulk) {
+      throw new Refusal(ErrorCode.NOT_FOUND, "no " + target);
+    }
+    if (target.equals("/v1/bulk") && exchange.getRequestMethod().equals("GET")) {
+      json(exchange, FakeBulk.ADVICE);
+      return;
+    }
     ErrorCode refusal = refusals.poll();
     if (refusal != null) {
       throw new Refusal(refusal, "as the test wants it");
     }
     if (target.equals("/v1/batch")) {
       batch(exchange, JSON.readTree(body));
+    } else if (target.equals("/v1/bulk")) {
+      bulkWrite(exchange, FakeBulk.read(body));
     } else if (target.equals("/v1/txn")) {
       json(exchange, new FakeTransactions(store).commit(JSON.readTree(body)).toString());
     } else if (target.startsWith("/v1/watch")) {
@@ -249,14 +278,30 @@ public final class FakeGateway implements AutoCloseable {
     json(exchange, answer);
   }
 
-  private void batch(HttpExchange exchange, JsonNode request) throws IOException {
-    JsonNode operations = request.path("operations");
+  private void bulkWrite(HttpExchange exchange, List<FakeBulk.Put> puts) throws IOException {
+    int number = countBatch(puts.size());
+    String idempotencyKey = exchange.getRequestHeaders().getFirst("Idempotency-Key");
+    String result = bulk.write(puts, idempotencyKey, key -> refuseKey.get().apply(key) != null);
+    if (losesResponse.test(number)) {
+      throw new Refusal(lostAs, "as the test wants it");
+    }
+    json(exchange, result);
+  }
+
+  /** Records a batch or a bulk write, and returns its number. */
+  private int countBatch(int size) {
     int number;
     synchronized (batchSizes) {
-      batchSizes.add(operations.size());
+      batchSizes.add(size);
       number = batchSizes.size();
     }
     beforeBatch.get().accept(number);
+    return number;
+  }
+
+  private void batch(HttpExchange exchange, JsonNode request) throws IOException {
+    JsonNode operations = request.path("operations");
+    countBatch(operations.size());
     ObjectNode answer = JSON.createObjectNode();
     var results = answer.putArray("results");
     for (JsonNode operation : operations) {
