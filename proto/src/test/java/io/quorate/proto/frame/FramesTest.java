@@ -120,6 +120,10 @@ class FramesTest {
         List.of(new Outcome.Leased(41, 30_000), new Outcome.Refused(ErrorCode.LEASE_NOT_FOUND)));
   }
 
+  private static Reply<Outcome> ingested() {
+    return new Reply.Results<>(List.of(new Outcome.Ingested(41, 700, 300)));
+  }
+
   private static ReadFrames.Request leaseReads() {
     return new ReadFrames.Request(
         "g1",
@@ -175,6 +179,8 @@ class FramesTest {
     frames.put("read-reply-changed", take(out));
     WriteFrames.writeReply(leased(), out);
     frames.put("write-reply-lease", take(out));
+    WriteFrames.writeReply(ingested(), out);
+    frames.put("write-reply-ingest", take(out));
     ReadFrames.writeRequest(leaseReads(), out);
     frames.put("read-request-lease", take(out));
     ReadFrames.writeReply(leases(), out);
@@ -197,6 +203,7 @@ class FramesTest {
           entry("write-failed", WriteFrames::readReply),
           entry("write-reply-txn", WriteFrames::readReply),
           entry("write-reply-lease", WriteFrames::readReply),
+          entry("write-reply-ingest", WriteFrames::readReply),
           entry("write-reply-times", WriteFrames::readReply),
           entry("read-request-lease", bytes -> ReadFrames.readRequest(new ByteReader(bytes))),
           entry("read-reply-lease", ReadFrames::readReply),
@@ -237,6 +244,7 @@ class FramesTest {
             entry("write-failed", failed()),
             entry("write-reply-txn", transactions()),
             entry("write-reply-lease", leased()),
+            entry("write-reply-ingest", ingested()),
             entry("write-reply-times", timed()),
             entry("read-request-lease", leaseReads()),
             entry("read-reply-lease", leases()),

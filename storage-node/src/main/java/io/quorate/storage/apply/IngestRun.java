@@ -4,6 +4,8 @@ import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.SortedBlock;
 import io.quorate.storage.mvcc.Version;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the rows of one sorted block, all at one revision. On the apply thread. */
@@ -12,6 +14,8 @@ final class IngestRun {
   private final Operation.Ingest operation;
   private final long revision;
   private final long stampMs;
+  private final SortedBlock.Cursor row;
+  private int written;
 
   /**
    * @param revision the revision that the written keys will have
@@ -22,25 +26,34 @@ final class IngestRun {
     this.operation = operation;
     this.revision = revision;
     this.stampMs = stampMs;
+    this.row = operation.block().cursor();
   }
 
   Outcome.Ingested write() {
-    int written = 0;
-    for (SortedBlock.Cursor row = operation.block().cursor(); row.next(); ) {
-      byte[] storeKey = StoreKeys.of(operation.tenantId(), operation.shard(), row.key());
-      Version previous = writer.present(storeKey);
-      if (operation.writes(modRevision(previous))) {
-        long expiresAtMs = row.ttlMs() == 0 ? 0 : stampMs + row.ttlMs();
-        writer.write(
-            storeKey, previous, KeyWriter.next(previous, expiresAtMs, 0, row.value(), revision));
-        written++;
-      }
-    }
+    writer.writeSorted(storeKeys(), (storeKey, previous) -> nextRow(previous));
     return new Outcome.Ingested(
         written == 0 ? revision - 1 : revision, written, operation.block().keys() - written);
   }
 
-  private static long modRevision(@Nullable Version version) {
-    return version == null ? 0 : version.modRevision();
+  private List<byte[]> storeKeys() {
+    List<byte[]> storeKeys = new ArrayList<>(operation.block().keys());
+    for (SortedBlock.Cursor each = operation.block().cursor(); each.next(); ) {
+      byte[] storeKey = each.keyAfter(StoreKeys.PREFIX_BYTES);
+      storeKeys.add(StoreKeys.withPrefix(operation.tenantId(), operation.shard(), storeKey));
+    }
+    return storeKeys;
+  }
+
+  /** The version that the next row gives its key; null if the row is skipped. */
+  private @Nullable Version nextRow(@Nullable Version previous) {
+    if (!row.next()) {
+      throw new IllegalStateException("the store asks for more rows than the block has");
+    }
+    if (!operation.writes(previous == null ? 0 : previous.modRevision())) {
+      return null;
+    }
+    written++;
+    long expiresAtMs = row.ttlMs() == 0 ? 0 : stampMs + row.ttlMs();
+    return KeyWriter.next(previous, expiresAtMs, 0, row.value(), revision);
   }
 }

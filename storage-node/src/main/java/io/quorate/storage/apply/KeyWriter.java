@@ -3,6 +3,8 @@ package io.quorate.storage.apply;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.Version;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -79,15 +81,46 @@ final class KeyWriter {
   /** Writes the next version of a key; {@code previous} is what {@link #present} returned. */
   void write(byte[] storeKey, @Nullable Version previous, Version next) {
     store.put(storeKey, previous, next);
+    count(storeKey, previous, next);
+    if (expires(previous, next)) {
+      expirations.changed(storeKey, previous, next, next.modRevision());
+    }
+  }
+
+  /** Writes keys in ascending order, as {@link MvccStore#putSorted} does. */
+  void writeSorted(List<byte[]> storeKeys, MvccStore.NextVersion versions) {
+    // The expiration index is in the store too, so it can only be written afterwards.
+    List<Runnable> indexUpdates = new ArrayList<>();
+    store.putSorted(
+        storeKeys,
+        (storeKey, previous) -> {
+          Version next = versions.of(storeKey, previous);
+          if (next != null) {
+            count(storeKey, previous, next);
+            if (expires(previous, next)) {
+              // The previous values of one block may together be larger than the heap.
+              Version before = previous == null ? null : previous.withoutValue();
+              indexUpdates.add(
+                  () -> expirations.changed(storeKey, before, next, next.modRevision()));
+            }
+          }
+          return next;
+        });
+    indexUpdates.forEach(Runnable::run);
+  }
+
+  private static boolean expires(@Nullable Version previous, Version next) {
+    return next.expires() || (previous != null && previous.expires());
+  }
+
+  /** Updates the derived state that is kept in memory. */
+  private void count(byte[] storeKey, @Nullable Version previous, Version next) {
     if (previous == null) {
       keys += StoreKeys.isOwn(storeKey) ? 0 : 1;
     } else {
       checksum -= hash.ofKey(storeKey, previous);
     }
     checksum += hash.ofKey(storeKey, next);
-    if (next.expires() || (previous != null && previous.expires())) {
-      expirations.changed(storeKey, previous, next, next.modRevision());
-    }
     notifyListener(storeKey, previous, next);
   }
 

@@ -47,9 +47,14 @@ public final class StoreKeys {
   /** The store key of a tenant's key; with an empty key, the start of the shard. */
   public static byte[] of(int tenantId, int shard, byte[] key) {
     byte[] storeKey = new byte[PREFIX_BYTES + key.length];
+    System.arraycopy(key, 0, storeKey, PREFIX_BYTES, key.length);
+    return withPrefix(tenantId, shard, storeKey);
+  }
+
+  /** Fills in the first {@link #PREFIX_BYTES} of an array, and returns the array. */
+  static byte[] withPrefix(int tenantId, int shard, byte[] storeKey) {
     INT.set(storeKey, 0, tenantId);
     SHORT.set(storeKey, 4, (short) shard);
-    System.arraycopy(key, 0, storeKey, PREFIX_BYTES, key.length);
     return storeKey;
   }
 

@@ -46,6 +46,14 @@ public interface MvccStore extends AutoCloseable {
   void put(byte[] key, @Nullable Version previous, Version next);
 
   /**
+   * Writes many keys, with the effect of a {@link #put} for each, but in one pass over the store.
+   *
+   * @param keys distinct and ascending
+   * @param versions is called once for each key, in order, and must not use the store
+   */
+  void putSorted(List<byte[]> keys, NextVersion versions);
+
+  /**
    * Makes all writes so far visible; versions needed only below the position's compactRevision may
    * be dropped.
    */
@@ -135,6 +143,16 @@ public interface MvccStore extends AutoCloseable {
    * may hold a partial batch. Idempotent; does nothing after a close.
    */
   void abandon();
+
+  /** Decides what {@link #putSorted} writes. */
+  interface NextVersion {
+    /**
+     * Returns a key's new version, which is no tombstone, or null to leave the key as it is.
+     *
+     * @param previous the current version; null when the key is absent
+     */
+    @Nullable Version of(byte[] key, @Nullable Version previous);
+  }
 
   /** A key and its version. Arrays are not copied. */
   record KeyVersion(byte[] key, Version version) {}

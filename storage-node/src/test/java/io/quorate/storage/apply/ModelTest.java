@@ -10,6 +10,7 @@ import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.RequestId;
+import io.quorate.proto.op.SortedBlock;
 import io.quorate.proto.op.StepResult;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
@@ -127,6 +128,8 @@ class ModelTest {
         return new TxnModel(shard + "/", transact, data, revision).run(transact.txn(), this);
       } else if (operation instanceof Operation.OfLease ofLease) {
         return apply(ofLease);
+      } else if (operation instanceof Operation.Ingest ingest) {
+        return ingest(shard + "/", ingest);
       }
       Operation.DeleteRange range = (Operation.DeleteRange) operation;
       String end = text(range.end());
@@ -142,6 +145,26 @@ class ModelTest {
           new Outcome.Deleted(revision, deleted.size(), inside.size() > deleted.size());
       deleted.forEach(data::remove);
       return outcome;
+    }
+
+    private Outcome ingest(String shard, Operation.Ingest ingest) {
+      int written = 0;
+      revision++;
+      for (SortedBlock.Cursor row = ingest.block().cursor(); row.next(); ) {
+        Row before = data.get(shard + text(row.key()));
+        boolean isWritten =
+            switch (ingest.mode()) {
+              case OVERWRITE -> true;
+              case IF_ABSENT -> before == null;
+              case IF_UNCHANGED -> before != null && before.mod() <= ingest.unchangedSince();
+            };
+        if (isWritten) {
+          data.put(shard + text(row.key()), next(before, row.value(), Lifetime.ofTtl(row.ttlMs())));
+          written++;
+        }
+      }
+      revision -= written == 0 ? 1 : 0;
+      return new Outcome.Ingested(revision, written, ingest.block().keys() - written);
     }
 
     private Object apply(Operation.OfLease operation) {
@@ -227,6 +250,12 @@ class ModelTest {
             .txn()
             .steps()
             .anyMatch(step -> step instanceof TxnStep.Put put && isBadTime(put.lifetime()));
+      } else if (operation instanceof Operation.Ingest ingest) {
+        for (SortedBlock.Cursor row = ingest.block().cursor(); row.next(); ) {
+          if (isBadTime(Lifetime.ofTtl(row.ttlMs()))) {
+            return true;
+          }
+        }
       }
       return operation instanceof Operation.GrantLease grant && grant.ttlMs() < 1_000;
     }

@@ -7,16 +7,21 @@ import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.LeaseIds;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.Operation.Ingest.Mode;
 import io.quorate.proto.op.RequestId;
+import io.quorate.proto.op.SortedBlock;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
 import io.quorate.storage.command.Command;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /** Commands of every kind over so few keys that they keep meeting each other. */
 final class RandomCommands {
@@ -24,6 +29,7 @@ final class RandomCommands {
   static final int SHARDS = 3;
   private static final int KEYS = 12;
   private static final Relation[] RELATIONS = Relation.values();
+  private static final Mode[] MODES = Mode.values();
   private static final Field[] FIELDS = Field.values();
 
   private final Random random;
@@ -94,8 +100,12 @@ final class RandomCommands {
     int tenant = tenant();
     int shard = random.nextInt(SHARDS);
     long epoch = 1L + random.nextInt(9);
-    int kind = random.nextInt(12);
-    if (kind >= 10) {
+    int kind = random.nextInt(13);
+    if (kind == 12) {
+      Mode mode = MODES[random.nextInt(MODES.length)];
+      long since = mode == Mode.IF_UNCHANGED ? random.nextInt((int) count) : 0;
+      return new Operation.Ingest(tenant, shard, epoch, mode, since, block());
+    } else if (kind >= 10) {
       return new Operation.Transact(tenant, shard, epoch, txn(tenant, shard));
     } else if (kind < 6) {
       byte[] value = new byte[random.nextInt(40)];
@@ -106,6 +116,16 @@ final class RandomCommands {
       return new Operation.Delete(tenant, shard, epoch, condition(), key());
     }
     return new Operation.DeleteRange(tenant, shard, epoch, bound(), bound(), random.nextInt(5));
+  }
+
+  private SortedBlock block() {
+    SortedSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
+    for (int i = random.nextInt(6); i >= 0; i--) {
+      keys.add(key());
+    }
+    SortedBlock.Builder block = new SortedBlock.Builder(0);
+    keys.forEach(key -> block.add(key, number(), ends && random.nextInt(3) == 0 ? ttlMs() : 0));
+    return block.build();
   }
 
   /** So few ids that they come again, with the same operation or with another. */

@@ -88,6 +88,17 @@ final class InMemoryStore implements MvccStore {
   }
 
   @Override
+  public void putSorted(List<byte[]> keys, NextVersion versions) {
+    for (byte[] key : keys) {
+      Version previous = latest(key);
+      Version next = versions.of(key, previous);
+      if (next != null) {
+        put(key, previous, next);
+      }
+    }
+  }
+
+  @Override
   public synchronized void publish(Position next) {
     open();
     position = next;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** Writes to a store as the state machine does: look, write, and publish at the end of a run. */
@@ -37,14 +38,25 @@ public final class Mutator {
 
   public Mutator put(byte[] key, byte[] value) {
     @Nullable Version previous = store.latest(key);
-    store.put(
-        key,
-        previous,
-        previous == null
-            ? new Version(revision, revision, 1, 0, 0, value)
-            : new Version(
-                revision, previous.createRevision(), previous.version() + 1, 0, 0, value));
+    store.put(key, previous, after(previous, value));
     return this;
+  }
+
+  /** Writes a sorted block. A null value skips its key. */
+  public Mutator putSorted(SortedMap<String, byte @Nullable []> values) {
+    store.putSorted(
+        values.keySet().stream().map(Mutator::bytes).toList(),
+        (key, previous) -> {
+          byte @Nullable [] value = values.get(text(key));
+          return value == null ? null : after(previous, value);
+        });
+    return this;
+  }
+
+  private Version after(@Nullable Version previous, byte[] value) {
+    return previous == null
+        ? new Version(revision, revision, 1, 0, 0, value)
+        : new Version(revision, previous.createRevision(), previous.version() + 1, 0, 0, value);
   }
 
   public Mutator delete(String key) {

@@ -19,7 +19,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -156,6 +159,23 @@ public abstract class MvccStoreContract {
 
     write.publish();
     assertThat(scan("", "", 2, all())).containsExactly("a=2@2/1/2", "c=2@2/2/1");
+  }
+
+  @Test
+  void aSortedBlockIsWrittenAsItsPutsWouldBe() {
+    write.next();
+    write.put("a", "1").put("c", "1").put("e", "1").publish();
+    SortedMap<String, byte[]> block = new TreeMap<>(Map.of("b", bytes("2"), "c", bytes("2")));
+    block.put("d", null);
+    block.put("e", null);
+    write.next();
+    write.putSorted(block);
+
+    assertThat(scan("", "", 1, all())).containsExactly("a=1@1/1/1", "c=1@1/1/1", "e=1@1/1/1");
+    assertThat(show(store.latest(bytes("b")))).isEqualTo("2@2/2/1");
+    write.publish();
+    assertThat(scan("", "", 2, all()))
+        .containsExactly("a=1@1/1/1", "b=2@2/2/1", "c=2@2/1/2", "e=1@1/1/1");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.quorate.storage.mvcc.mapdb;
 
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
+import io.quorate.storage.mvcc.MvccStore.NextVersion;
 import io.quorate.storage.mvcc.MvccStores.Row;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.StoreDamagedException;
@@ -200,9 +201,10 @@ final class CurrentTree {
     found = leaf;
     isUnwritten = true;
     byte @Nullable [] record = leaf.record();
-    if (record == null) {
-      return null;
-    }
+    return record == null ? null : resolveForWriter(key, record);
+  }
+
+  private Version resolveForWriter(byte[] key, byte[] record) {
     @Nullable Version version = resolve(key, record, Values.ALL);
     if (version == null) {
       throw lostValue();
@@ -269,6 +271,30 @@ final class CurrentTree {
     if (old != null && VersionCodec.isExternal(old)) {
       large.delete(VersionCodec.decode(old, false).value());
     }
+  }
+
+  /** Writes keys in ascending order; see {@link SortedInserter}. */
+  void putSorted(List<byte[]> keys, NextVersion versions) {
+    found = null;
+    List<byte[]> replacedValues = new ArrayList<>();
+    SortedInserter.insert(
+        store,
+        tree.getRootRecidRecid(),
+        keys,
+        (key, old) -> {
+          Version next = versions.of(key, old == null ? null : resolveForWriter(key, old));
+          if (next == null) {
+            return null;
+          } else if (next.isDeleted()) {
+            throw new IllegalArgumentException("a sorted write can't delete");
+          }
+          if (old != null && VersionCodec.isExternal(old)) {
+            replacedValues.add(VersionCodec.decode(old, false).value());
+          }
+          return encode(large, key, next);
+        });
+    // A value is freed only when no leaf refers to it any more.
+    replacedValues.forEach(large::delete);
   }
 
   /** Returns the replaced record. */

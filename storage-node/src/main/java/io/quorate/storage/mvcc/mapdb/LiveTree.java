@@ -1,10 +1,12 @@
 package io.quorate.storage.mvcc.mapdb;
 
+import io.quorate.storage.mvcc.MvccStore.NextVersion;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.Version;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Semaphore;
@@ -76,6 +78,19 @@ final class LiveTree {
       tree.put(key, previous, next);
       if (rebuild != null) {
         rebuild.changed(key);
+      }
+    } finally {
+      writing.unlock();
+    }
+  }
+
+  /** As {@link CurrentTree#putSorted}. */
+  void putSorted(List<byte[]> keys, NextVersion versions) {
+    writing.lock();
+    try {
+      tree.putSorted(keys, versions);
+      if (rebuild != null) {
+        keys.forEach(rebuild::changed);
       }
     } finally {
       writing.unlock();

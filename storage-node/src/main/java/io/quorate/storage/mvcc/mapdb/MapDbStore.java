@@ -15,6 +15,7 @@ import io.quorate.storage.mvcc.StoreDamagedException;
 import io.quorate.storage.mvcc.StoreFailedException;
 import io.quorate.storage.mvcc.Version;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,17 +113,38 @@ final class MapDbStore implements MvccStore {
     }
     mutate(
         () -> {
-          long revision = next.modRevision();
-          if (revision <= position.revision()
-              || (previous != null && revision <= previous.modRevision())) {
-            throw new IllegalArgumentException("revision " + revision + " is not a new one");
-          }
-          history.add(key, previous, revision);
+          archive(key, previous, next.modRevision());
           if (next.isDeleted()) {
-            reader.deleting(revision);
+            reader.deleting(next.modRevision());
           }
           current.put(key, previous, next);
         });
+  }
+
+  @Override
+  public void putSorted(List<byte[]> keys, NextVersion versions) {
+    NextVersion archiving =
+        (key, previous) -> {
+          Version next = versions.of(key, previous);
+          if (next != null) {
+            try {
+              archive(key, previous, next.modRevision());
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          }
+          return next;
+        };
+    mutate(() -> current.putSorted(keys, archiving));
+  }
+
+  /** Adds the version that a revision supersedes to the history. */
+  private void archive(byte[] key, @Nullable Version previous, long revision) throws IOException {
+    if (revision <= position.revision()
+        || (previous != null && revision <= previous.modRevision())) {
+      throw new IllegalArgumentException("revision " + revision + " is not a new one");
+    }
+    history.add(key, previous, revision);
   }
 
   @Override

@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -164,7 +166,24 @@ final class ConcurrentReadersTest {
       }
       write.put(bytes(account(to)), value(target, random));
     }
+    if (random.nextInt(40) == 0) {
+      splitLeaves(store, write, random);
+    }
     write.publish();
+  }
+
+  /** Rewrites two adjacent accounts in a sorted block, with new keys of no amount between them. */
+  private static void splitLeaves(MvccStore store, Mutator write, Random random) {
+    int first = random.nextInt(ACCOUNTS - 1);
+    SortedMap<String, byte[]> block = new TreeMap<>();
+    for (String account : List.of(account(first), account(first + 1))) {
+      block.put(account, value(amount(store.latest(bytes(account))), random));
+    }
+    for (int i = random.nextInt(20); i > 0; i--) {
+      block.put(account(first) + "/" + i, bytes("0"));
+    }
+    write.next();
+    write.putSorted(block);
   }
 
   private static long sum(MvccStore store, int kind) {

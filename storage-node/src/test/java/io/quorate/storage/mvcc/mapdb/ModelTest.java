@@ -18,6 +18,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +76,7 @@ final class ModelTest {
       case 13, 14, 15, 16, 17 -> latest();
       case 18 -> massDelete();
       case 33 -> adjacentKeys(step);
+      case 34, 35 -> sortedBlock(step);
       case 30, 31, 32 -> changes();
       case 19 -> {
         if (random.nextInt(20) == 0) {
@@ -140,7 +143,7 @@ final class ModelTest {
     return Mutator.bytes("tenant" + number % 3 + "/" + text + "x".repeat(number % 11));
   }
 
-  /** Ascending or descending, as a restore writes them: most are in the leaf of the one before. */
+  /** Ascending or descending, one by one: most are in the leaf of the one before. */
   private void adjacentKeys(int step) {
     byte[] start = key();
     int direction = random.nextBoolean() ? 1 : -1;
@@ -152,6 +155,25 @@ final class ModelTest {
       byte[] value = value(step);
       writeReal.put(key, value);
       writeModel.put(key, value);
+    }
+    publish();
+  }
+
+  /** Either scattered among the other keys, or all between two of them. */
+  private void sortedBlock(int step) {
+    String start = random.nextBoolean() ? Mutator.text(key()) : null;
+    SortedMap<String, byte @Nullable []> block = new TreeMap<>();
+    for (int i = random.nextInt(random.nextInt(4) == 0 ? 200 : 20); i > 0; i--) {
+      block.put(
+          start == null ? Mutator.text(key()) : start + "/" + i,
+          random.nextInt(10) == 0 ? null : value(step));
+    }
+    writeReal.next();
+    writeModel.next();
+    writeReal.putSorted(block);
+    writeModel.putSorted(block);
+    if (random.nextBoolean()) {
+      scan();
     }
     publish();
   }
