@@ -8,15 +8,15 @@ import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.key.Shards;
 import io.quorate.proto.key.XxHash64;
 import io.quorate.proto.op.Condition;
-import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Limits;
-import io.quorate.proto.op.Operation;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
+import io.quorate.storage.backup.WriteBatch.Destination;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.group.OwnKeys;
 import io.quorate.storage.group.ShardCursor;
@@ -42,14 +42,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restores one group's share of a backup on the group's leader, through the Raft log like any
- * write. Not thread-safe; blocks, with a batch of keys in memory.
+ * Restores one group's share of a backup on the group's leader, through the Raft log. Not
+ * thread-safe; blocks, with a few batches of keys in memory.
  *
  * <p>A restore into a new tenant uses put-if-absent, so it can resume another leader's attempt; an
  * in-place restore writes only what differs. The archived changes follow, in order. Keys with a
  * lease are skipped, since leases are not restored; so are expired keys.
  */
 public final class BackupReader {
+  /** Archived changes are sorted in runs of this size, so that they make large blocks. */
+  private static final int SORTED_RUN_BYTES = 2 << 20;
+
   final BackupStore store;
   final Group group;
   final BackupWork work;
@@ -68,9 +71,6 @@ public final class BackupReader {
 
   /** The destination tenant, the source's shard count, and the routes that this group holds. */
   private record Target(TenantRecord tenant, int shardsBefore, List<ShardRangeRecord> routes) {}
-
-  /** Where a key is written. */
-  record Destination(ShardRangeRecord route, int shard) {}
 
   /**
    * Creates a reader for one group.
@@ -102,6 +102,9 @@ public final class BackupReader {
   public void restore(CatalogView catalog) {
     BackupInfo backup = store.read(work.getBackupId());
     addTargets(backup, group.groupId(), catalog);
+    if (FormatLevel.LARGE_DATA.isActiveIn(catalog)) {
+      batch.useBlocks();
+    }
     List<KeyRange> ranges =
         targets.entrySet().stream()
             .flatMap(BackupReader::ranges)
@@ -123,12 +126,32 @@ public final class BackupReader {
       compare();
     }
     for (BackupInfo.Part part : backup.parts()) {
-      store.run(
-          () ->
-              forEachChange(
-                  backup, part, row -> add(row.key(), row.versions().get(0), Condition.ALWAYS)));
+      store.run(() -> replay(backup, part));
     }
+  }
+
+  /** Applies a group's archived changes. Each run is applied before the next one is sent. */
+  private void replay(BackupInfo backup, BackupInfo.Part part) throws IOException {
+    SortedChanges run = new SortedChanges();
+    forEachChange(
+        backup,
+        part,
+        row -> {
+          batch.keyRead();
+          if (place(row.key(), StoreKeys.keyOf(row.key())).isPresent()) {
+            run.add(row.key(), row.versions().get(0));
+          }
+          if (run.bytes() >= SORTED_RUN_BYTES) {
+            apply(run);
+          }
+        });
+    apply(run);
+  }
+
+  private void apply(SortedChanges run) {
+    run.byKey().forEach((storeKey, version) -> add(storeKey, version, Condition.ALWAYS));
     batch.flush();
+    run.clear();
   }
 
   /** Passes a group's archived changes to the sink, if this is a point-in-time restore. */
@@ -314,10 +337,12 @@ public final class BackupReader {
       return Optional.empty();
     }
     int shard = Shards.shardOf(key, target.tenant().getShards());
-    return target.routes().stream()
-        .filter(route -> route.getFirstShard() <= shard && shard <= route.getLastShard())
-        .findFirst()
-        .map(route -> new Destination(route, shard));
+    for (ShardRangeRecord route : target.routes()) {
+      if (route.getFirstShard() <= shard && shard <= route.getLastShard()) {
+        return Optional.of(new Destination(route.getTenantId(), shard, route.getEpoch()));
+      }
+    }
+    return Optional.empty();
   }
 
   /** Whether a key is skipped: it is deleted, has a lease, or has expired. */
@@ -333,22 +358,14 @@ public final class BackupReader {
    * @param version null: the key is deleted
    */
   void write(Destination place, byte[] key, @Nullable Version version, Condition condition) {
-    int tenantId = place.route().getTenantId();
-    int shard = place.shard();
-    long epoch = place.route().getEpoch();
     if (version == null) {
-      batch.add(new Operation.Delete(tenantId, shard, epoch, condition, key), key, 0);
+      batch.delete(place, key, condition);
       return;
     }
-    long leftMs = version.expiresAtMs() - System.currentTimeMillis();
-    Lifetime lifetime =
+    long ttlMs =
         version.expiresAtMs() == 0
-            ? Lifetime.FOREVER
-            : Lifetime.ofTtl(Math.max(Limits.MIN_TTL_MS, leftMs));
-    byte[] value = version.value();
-    batch.add(
-        new Operation.Put(tenantId, shard, epoch, condition, key, value, lifetime),
-        key,
-        value.length);
+            ? 0
+            : Math.max(Limits.MIN_TTL_MS, version.expiresAtMs() - System.currentTimeMillis());
+    batch.put(place, key, version.value(), ttlMs, condition);
   }
 }

@@ -17,7 +17,6 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,18 +31,13 @@ final class InPlaceRestore {
   /** Limit on the archived changes that are buffered in memory for sorting. */
   private static final long MAX_CHANGES_BYTES = 32L << 20;
 
-  /** Memory overhead of a change, beyond its key and value. */
-  private static final int CHANGE_BYTES = 160;
-
   private final BackupReader reader;
   private final BackupInfo backup;
   private final long savedRevision;
   private final BackupInfo.Part part;
 
   /** The changes between the backup and the target time, by key. */
-  private final TreeMap<byte[], Version> changes = new TreeMap<>(Arrays::compareUnsigned);
-
-  private long changesBytes;
+  private final SortedChanges changes = new SortedChanges();
 
   /**
    * @param savedRevision the group's revision at which its current keys were backed up
@@ -111,12 +105,8 @@ final class InPlaceRestore {
   }
 
   private void change(byte[] key, Version version) {
-    Version before = changes.put(key, version);
-    changesBytes +=
-        before == null
-            ? CHANGE_BYTES + key.length + version.value().length
-            : version.value().length - before.value().length;
-    if (changesBytes > MAX_CHANGES_BYTES) {
+    changes.add(key, version);
+    if (changes.bytes() > MAX_CHANGES_BYTES) {
       throw ErrorCode.CONFLICT.error(
           "too much has changed since the backup: restore a newer one, a prefix, or into a new"
               + " tenant");
@@ -127,7 +117,8 @@ final class InPlaceRestore {
   private final class Wanted {
     private final BackupInfo.Tenant source = reader.source(backup);
     private final Iterator<Row> rows;
-    private final Iterator<Map.Entry<byte[], Version>> changed = changes.entrySet().iterator();
+    private final Iterator<Map.Entry<byte[], Version>> changed =
+        changes.byKey().entrySet().iterator();
     private @Nullable KeyVersion row;
     private @Nullable KeyVersion change;
     @Nullable KeyVersion next;

@@ -1,147 +1,202 @@
 package io.quorate.storage.backup;
 
-import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.frame.Reply;
+import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.Lifetime;
+import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
-import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.Operation.Ingest.Mode;
+import io.quorate.proto.op.SortedBlock;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.throttle.BackgroundThrottle;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Batches the writes of a restore into a group's log. Batches are small and throttled, so that
- * client writes see little delay, and rejected writes are retried. Blocks; for one thread.
+ * Batches the writes of a restore into a group's log, and throttles them. Puts travel as sorted
+ * blocks, one for each shard and condition, once {@link #useBlocks} was called. They may be added
+ * in any order, but only ascending keys make large blocks.
+ *
+ * <p>Several batches are in flight, and a retry may reorder them. So a key may be written only once
+ * between two calls of {@link #flush}. Blocks; for one thread.
  */
 final class WriteBatch {
-  /** Batch limit under load: client writes wait while all replicas apply a batch. */
-  private static final int MAX_KEYS_BESIDE_REQUESTS = 40;
+  /** Client writes wait while the replicas apply a batch, so that must take only milliseconds. */
+  private static final int MAX_BYTES = 256 << 10;
 
-  private static final int MAX_KEYS = 200;
+  /** The cost of a single operation, as a multiple of the cost of a row in a block. */
+  private static final int OPERATION_ROWS = 5;
 
-  private static final int FIRST_KEYS = 10;
+  private static final int MAX_ROWS = Limits.MAX_BLOCK_KEYS;
+  private static final int MAX_ROWS_GIVING_WAY = 200;
+  private static final int FIRST_ROWS = 50;
 
   /** Keys read (to be compared or skipped) between two throttle pauses. */
-  private static final int READ_KEYS = 500;
+  private static final int READ_KEYS = 1_000;
 
-  private static final int MAX_BYTES = 256 << 10;
-  private static final long RETRY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final int KEYS_BETWEEN_CANCEL_CHECKS = 20;
 
-  /** How long to retry on overload: a full queue or a temporarily full disk clears by then. */
-  private static final long LONGEST_OVERLOAD_NANOS = TimeUnit.MINUTES.toNanos(5);
+  /** A shard that keys are restored to, with the routing epoch at which its group acquired it. */
+  record Destination(int tenantId, int shard, long epoch) {}
 
-  private final Group group;
+  private record BlockId(Destination destination, Mode mode) {}
+
+  /** A block that still takes rows. */
+  private static final class OpenBlock {
+    final BlockId id;
+    final SortedBlock.Builder rows;
+    long unchangedSince;
+
+    OpenBlock(BlockId id, SortedBlock.Builder rows) {
+      this.id = id;
+      this.rows = rows;
+    }
+
+    Operation build() {
+      Destination to = id.destination();
+      return new Operation.Ingest(
+          to.tenantId(), to.shard(), to.epoch(), id.mode(), unchangedSince, rows.build());
+    }
+  }
+
+  private final WriteWindow window;
   private final BackgroundThrottle throttle;
   private final BooleanSupplier cancelled;
-  private final LongSupplier nanoTime;
 
-  /** Coalesces the writes to a key: the last one wins. */
-  private final Map<TenantKey, Operation> writes = new LinkedHashMap<>();
+  private final List<Operation> singles = new ArrayList<>();
+  private final Map<BlockId, OpenBlock> blocks = new LinkedHashMap<>();
+  private @Nullable OpenBlock lastBlock;
 
+  /** The buffer of each batch's first block, which is usually its only one. */
+  private final SortedBlock.Builder firstRows = new SortedBlock.Builder(0);
+
+  private boolean usesBlocks;
+  private int rows;
   private int bytes;
   private int readKeys;
 
   /** The first batches are small, until the replicas' JIT has compiled the apply path. */
-  private int fullKeys = FIRST_KEYS;
-
-  /** A key of a tenant. */
-  private record TenantKey(int tenantId, String key) {}
+  private int fullRows = FIRST_ROWS;
 
   /**
    * @param cancelled checked before each batch; true makes it throw {@link CancellationException}
    */
   WriteBatch(
       Group group, BackgroundThrottle throttle, BooleanSupplier cancelled, LongSupplier nanoTime) {
-    this.nanoTime = nanoTime;
-    this.group = group;
+    this.window = new WriteWindow(group, cancelled, nanoTime);
     this.throttle = throttle;
     this.cancelled = cancelled;
   }
 
-  /** Adds a write, and writes the batch when it is full. */
-  void add(Operation write, byte[] key, int valueBytes) {
-    writes.put(
-        new TenantKey(write.tenantId(), new String(key, StandardCharsets.ISO_8859_1)), write);
-    bytes += key.length + valueBytes;
-    if (writes.size() >= fullKeys || bytes >= MAX_BYTES) {
-      flush();
+  /** Sends further puts as blocks. All replicas must have the format level for that. */
+  void useBlocks() {
+    usesBlocks = true;
+  }
+
+  /**
+   * Adds a put, and sends the batch when it is full.
+   *
+   * @param condition always, absent, or the key's mod revision. All such revisions must come from
+   *     one state of the group: a block checks only that a key is no newer than the highest of
+   *     them.
+   */
+  void put(Destination to, byte[] key, byte[] value, long ttlMs, Condition condition) {
+    if (!usesBlocks) {
+      Lifetime lifetime = Lifetime.ofTtl(ttlMs);
+      singles.add(
+          new Operation.Put(
+              to.tenantId(), to.shard(), to.epoch(), condition, key, value, lifetime));
+      added(OPERATION_ROWS, key.length + value.length);
+      return;
+    }
+    OpenBlock block = block(to, modeOf(condition));
+    if (!block.rows.hasRoomFor(key.length, value.length)
+        || !block.rows.isNext(key, 0, key.length)) {
+      send();
+      block = block(to, modeOf(condition));
+    }
+    block.rows.add(key, value, ttlMs);
+    if (condition instanceof Condition.Revisions unchanged) {
+      block.unchangedSince = Math.max(block.unchangedSince, unchanged.revisions()[0]);
+    }
+    added(1, key.length + value.length);
+  }
+
+  /** Adds a deletion, and sends the batch when it is full. */
+  void delete(Destination to, byte[] key, Condition condition) {
+    singles.add(new Operation.Delete(to.tenantId(), to.shard(), to.epoch(), condition, key));
+    added(OPERATION_ROWS, key.length);
+  }
+
+  private static Mode modeOf(Condition condition) {
+    return switch (condition.kind()) {
+      case ALWAYS -> Mode.OVERWRITE;
+      case ABSENT -> Mode.IF_ABSENT;
+      case REVISIONS -> Mode.IF_UNCHANGED;
+      case EXISTS -> throw new IllegalArgumentException("a block has no mode for " + condition);
+    };
+  }
+
+  private OpenBlock block(Destination to, Mode mode) {
+    OpenBlock block = lastBlock;
+    if (block == null || block.id.mode() != mode || !block.id.destination().equals(to)) {
+      boolean isFirst = blocks.isEmpty();
+      block =
+          blocks.computeIfAbsent(
+              new BlockId(to, mode),
+              id -> new OpenBlock(id, isFirst ? firstRows : new SortedBlock.Builder(0)));
+      lastBlock = block;
+    }
+    return block;
+  }
+
+  private void added(int moreRows, int moreBytes) {
+    rows += moreRows;
+    bytes += moreBytes;
+    if (rows >= fullRows || bytes >= MAX_BYTES) {
+      send();
     }
   }
 
   /** Counts a key that was read, so that reading is throttled and cancellable too. */
   void keyRead() {
-    BackupStore.throwIfCancelled(cancelled);
-    if (++readKeys == READ_KEYS) {
+    if (readKeys++ % KEYS_BETWEEN_CANCEL_CHECKS == 0) {
+      BackupStore.throwIfCancelled(cancelled);
+    }
+    if (readKeys > READ_KEYS) {
       readKeys = 0;
       throttle.pass(0, cancelled);
     }
   }
 
-  /**
-   * Blocks until the batch is written. Writes rejected by an election, a full queue or a full disk
-   * are retried. A disk that stays full fails the restore, whose keys take space that all tenants
-   * need.
-   */
+  /** Blocks until all writes are applied. */
   void flush() {
-    List<Operation> left = List.copyOf(writes.values());
-    long acceptedNanos = nanoTime.getAsLong();
-    while (!left.isEmpty()) {
-      BackupStore.throwIfCancelled(cancelled);
-      CompletableFuture<Reply<Outcome>> reply = new CompletableFuture<>();
-      group.restore(left, reply::complete);
-      left = rejected(left, reply.join());
-      if (!isOverloaded(reply.join())) {
-        acceptedNanos = nanoTime.getAsLong();
-      } else if (nanoTime.getAsLong() - acceptedNanos > LONGEST_OVERLOAD_NANOS) {
-        throw ErrorCode.CONFLICT.error(
-            "the group has accepted no keys for minutes; its leader's disk may be full: free some"
-                + " space and restore again");
-      }
-      if (!left.isEmpty()) {
-        LockSupport.parkNanos(RETRY_PAUSE_NANOS);
-      }
+    if (rows > 0) {
+      send();
+    }
+    window.drain();
+  }
+
+  private void send() {
+    List<Operation> writes = new ArrayList<>(singles);
+    blocks.values().forEach(block -> writes.add(block.build()));
+    window.send(writes, bytes);
+    boolean givesWay = throttle.isGivingWay();
+    if (givesWay) {
+      window.drain();
     }
     throttle.pass(bytes, cancelled);
-    fullKeys =
-        Math.min(
-            fullKeys + FIRST_KEYS, throttle.isGivingWay() ? MAX_KEYS_BESIDE_REQUESTS : MAX_KEYS);
-    writes.clear();
+    fullRows = Math.min(fullRows + FIRST_ROWS, givesWay ? MAX_ROWS_GIVING_WAY : MAX_ROWS);
+    singles.clear();
+    blocks.clear();
+    lastBlock = null;
+    rows = 0;
     bytes = 0;
-  }
-
-  private static boolean isOverloaded(Reply<Outcome> reply) {
-    return reply instanceof Reply.Failed<Outcome> failed && failed.code() == ErrorCode.OVERLOADED;
-  }
-
-  private static List<Operation> rejected(List<Operation> batch, Reply<Outcome> reply) {
-    if (reply instanceof Reply.Failed<Outcome> failed) {
-      requireRetryable(failed.code());
-      return batch;
-    }
-    List<Outcome> outcomes = ((Reply.Results<Outcome>) reply).results();
-    List<Operation> rejected = new ArrayList<>();
-    for (int i = 0; i < outcomes.size(); i++) {
-      if (outcomes.get(i) instanceof Outcome.Refused refused) {
-        // The routing epoch is stale until the group learns that it holds the tenant's shards.
-        requireRetryable(refused.code());
-        rejected.add(batch.get(i));
-      }
-    }
-    return rejected;
-  }
-
-  private static void requireRetryable(ErrorCode code) {
-    if (!code.retryable() && code != ErrorCode.OUTCOME_UNKNOWN) {
-      throw code.error("the group rejected a restored key: " + code.title());
-    }
+    readKeys = 0;
   }
 }
