@@ -46,7 +46,7 @@ public sealed interface Operation {
     };
   }
 
-  /** The number of operations that it counts as in queues and metrics: a block counts its keys. */
+  /** The number of keys of a sorted block, and 1 for any other operation. */
   default int weight() {
     if (this instanceof Idempotent idempotent) {
       return idempotent.operation().weight();

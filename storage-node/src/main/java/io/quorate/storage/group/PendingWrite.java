@@ -52,9 +52,14 @@ final class PendingWrite implements QueuedCommands {
       decoded.add(operation);
       if (refused == null) {
         accepted++;
-        bytes += each.length;
+        bytes += sizeOf(each, operation);
       }
     }
+  }
+
+  /** A block of many small keys takes far longer to apply than its bytes suggest. */
+  private static long sizeOf(byte[] encoded, Operation operation) {
+    return encoded.length + (operation.weight() - 1L) * WriteQueue.ROW_COST;
   }
 
   private boolean isAccepted(int index) {
@@ -86,7 +91,7 @@ final class PendingWrite implements QueuedCommands {
         cost = 0;
       }
       tenantId = next;
-      cost += WriteQueue.OPERATION_COST + operations.get(i).length;
+      cost += WriteQueue.OPERATION_COST + sizeOf(operations.get(i), decoded.get(i));
     }
     bill.add(tenantId, cost);
   }

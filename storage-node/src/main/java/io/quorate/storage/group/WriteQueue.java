@@ -26,6 +26,9 @@ final class WriteQueue {
   /** The fixed cost of an operation, in bytes, added to its size. */
   static final int OPERATION_COST = 1 << 10;
 
+  /** The fixed cost of each further row of a sorted block, in bytes. */
+  static final int ROW_COST = OPERATION_COST / 8;
+
   private final GroupLimits limits;
 
   /** Requests without a start tag yet, in arrival order. */

@@ -10,8 +10,11 @@ import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.apply.Usage;
 import io.quorate.storage.group.Admission;
+import io.quorate.storage.mvcc.Version;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,7 +64,9 @@ public final class TenantRules implements Admission {
     }
     TenantRecord tenant = tenant(tenantId);
     int maxLeases = tenant.getRates().getLeases();
-    if (maxLeases > 0 && grants(operation) && machine.leases(tenantId) >= maxLeases) {
+    if (maxLeases > 0
+        && plain(operation) instanceof Operation.GrantLease
+        && machine.leases(tenantId) >= maxLeases) {
       return ErrorCode.TOO_MANY_LEASES;
     }
     if (!tenant.hasStorageQuota()) {
@@ -69,32 +74,62 @@ public final class TenantRules implements Admission {
     }
     StorageQuota quota = tenant.getStorageQuota();
     Usage usage = ledger.total(groupId, tenantId, machine.usage(tenantId));
+    if (plain(operation) instanceof Operation.Ingest ingest) {
+      return refusalOfBlock(ingest, quota, usage, machine);
+    }
     boolean hasAllBytes = isReached(quota.getMaxBytes(), usage.bytes());
     boolean hasAllKeys = isReached(quota.getMaxKeys(), usage.keys());
     if ((!hasAllBytes && !hasAllKeys) || !operation.adds()) {
       return null;
     }
-    UsageGrowth growth = growth(operation, machine);
+    UsageGrowth growth = evaluate(operation, machine, UsageGrowth::of);
     if (hasAllBytes && growth != UsageGrowth.NONE) {
       return ErrorCode.STORAGE_QUOTA_EXCEEDED;
     }
     return hasAllKeys && growth == UsageGrowth.KEYS ? ErrorCode.KEY_QUOTA_EXCEEDED : null;
   }
 
-  private static boolean grants(Operation operation) {
-    Operation inner =
-        operation instanceof Operation.Idempotent idempotent ? idempotent.operation() : operation;
-    return inner instanceof Operation.GrantLease;
+  /** A block may be far larger than what is left of a quota, so it must fit as a whole. */
+  private static @Nullable ErrorCode refusalOfBlock(
+      Operation.Ingest ingest, StorageQuota quota, Usage usage, GroupStateMachine machine) {
+    Usage most = new Usage(ingest.block().keys(), ingest.block().dataBytes());
+    // Only a block that may not fit is compared with the current keys.
+    return excess(quota, usage, most) == null
+        ? null
+        : excess(quota, usage, evaluate(ingest, machine, UsageGrowth::addedBy));
+  }
+
+  private static @Nullable ErrorCode excess(StorageQuota quota, Usage usage, Usage added) {
+    if (added.bytes() > 0 && isExceeded(quota.getMaxBytes(), usage.bytes() + added.bytes())) {
+      return ErrorCode.STORAGE_QUOTA_EXCEEDED;
+    }
+    return added.keys() > 0 && isExceeded(quota.getMaxKeys(), usage.keys() + added.keys())
+        ? ErrorCode.KEY_QUOTA_EXCEEDED
+        : null;
+  }
+
+  private static Operation plain(Operation operation) {
+    return operation instanceof Operation.Idempotent idempotent
+        ? idempotent.operation()
+        : operation;
+  }
+
+  private static boolean isExceeded(long most, long wanted) {
+    return most != 0 && wanted > most;
   }
 
   private static boolean isReached(long most, long present) {
     return most != 0 && present >= most;
   }
 
-  private static UsageGrowth growth(Operation operation, GroupStateMachine machine) {
+  /** Applies a function to an operation and to the current versions of its shard's keys. */
+  private static <O extends Operation, R> R evaluate(
+      O operation,
+      GroupStateMachine machine,
+      BiFunction<O, Function<byte[], @Nullable Version>, R> function) {
     try (StateView view = machine.view()) {
       long revision = view.position().revision();
-      return UsageGrowth.of(
+      return function.apply(
           operation,
           key -> view.get(StoreKeys.of(operation.tenantId(), operation.shard(), key), revision));
     }

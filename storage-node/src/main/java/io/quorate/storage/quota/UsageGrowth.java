@@ -3,6 +3,7 @@ package io.quorate.storage.quota;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.SortedBlock;
 import io.quorate.proto.op.TxnStep;
+import io.quorate.storage.apply.Usage;
 import io.quorate.storage.mvcc.Version;
 import java.util.Comparator;
 import java.util.function.BinaryOperator;
@@ -27,7 +28,7 @@ enum UsageGrowth {
     return switch (operation.kind()) {
       case PUT -> {
         Operation.Put put = (Operation.Put) operation;
-        yield ofPut(present.apply(put.key()), put.value().length);
+        yield ofPut(present.apply(put.key()), put.value());
       }
       // The worst case over both branches.
       case TRANSACT ->
@@ -36,7 +37,10 @@ enum UsageGrowth {
               .steps()
               .map(step -> of(step, present))
               .reduce(NONE, BinaryOperator.maxBy(Comparator.naturalOrder()));
-      case INGEST -> of((Operation.Ingest) operation, present);
+      case INGEST -> {
+        Usage added = addedBy((Operation.Ingest) operation, present);
+        yield added.keys() > 0 ? KEYS : added.bytes() > 0 ? BYTES : NONE;
+      }
       case IDEMPOTENT -> of(((Operation.Idempotent) operation).operation(), present);
       case DELETE, DELETE_RANGE, GRANT_LEASE, KEEP_LEASE, REVOKE_LEASE -> NONE;
     };
@@ -46,7 +50,7 @@ enum UsageGrowth {
     return switch (step.kind()) {
       case PUT -> {
         TxnStep.Put put = (TxnStep.Put) step;
-        yield ofPut(present.apply(put.key()), put.value().length);
+        yield ofPut(present.apply(put.key()), put.value());
       }
       case APPEND -> present.apply(((TxnStep.Append) step).key()) == null ? KEYS : BYTES;
       // An occasional extra digit is no reason to reject an increment.
@@ -55,20 +59,22 @@ enum UsageGrowth {
     };
   }
 
-  private static UsageGrowth of(
-      Operation.Ingest ingest, Function<byte[], @Nullable Version> present) {
-    UsageGrowth most = NONE;
-    for (SortedBlock.Cursor row = ingest.block().cursor(); most != KEYS && row.next(); ) {
-      Version before = present.apply(row.key());
+  /** The keys and bytes that a block adds to the current state; the bytes may be negative. */
+  static Usage addedBy(Operation.Ingest ingest, Function<byte[], @Nullable Version> present) {
+    long keys = 0;
+    long bytes = 0;
+    for (SortedBlock.Cursor row = ingest.block().cursor(); row.next(); ) {
+      byte[] key = row.key();
+      Version before = present.apply(key);
       if (ingest.writes(before == null ? 0 : before.modRevision())) {
-        UsageGrowth growth = ofPut(before, row.valueLength());
-        most = growth == NONE ? most : growth;
+        keys += before == null ? 1 : 0;
+        bytes += row.valueLength() + (before == null ? key.length : -before.value().length);
       }
     }
-    return most;
+    return new Usage(keys, bytes);
   }
 
-  private static UsageGrowth ofPut(@Nullable Version before, int valueBytes) {
-    return before == null ? KEYS : valueBytes > before.value().length ? BYTES : NONE;
+  private static UsageGrowth ofPut(@Nullable Version before, byte[] value) {
+    return before == null ? KEYS : value.length > before.value().length ? BYTES : NONE;
   }
 }

@@ -48,13 +48,13 @@ public final class FrameMeters {
   }
 
   /** Counts a frame, and returns the start time to pass to {@link #answered}. */
-  public long began(int count) {
+  public long began() {
     began.increment();
-    operations.record(count);
     return System.nanoTime();
   }
 
-  public void answered(long beganNanos) {
+  public void answered(long beganNanos, int count) {
+    operations.record(count);
     duration.record(System.nanoTime() - beganNanos, TimeUnit.NANOSECONDS);
   }
 }

@@ -1,5 +1,7 @@
 package io.quorate.storage.quota;
 
+import static io.quorate.proto.op.Operation.Ingest.Mode.IF_ABSENT;
+import static io.quorate.proto.op.Operation.Ingest.Mode.OVERWRITE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +13,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.RequestId;
+import io.quorate.proto.op.SortedBlock;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
 import io.quorate.storage.apply.MachineFixture;
@@ -112,6 +115,34 @@ class TenantRulesTest {
     limit(0, 2);
     assertThat(refusal(put("c", ""))).isEqualTo(ErrorCode.KEY_QUOTA_EXCEEDED);
     assertThat(refusal(put("a", "longer than it was"))).isNull();
+  }
+
+  private static Operation block(Operation.Ingest.Mode mode, String value, String... keys) {
+    SortedBlock.Builder rows = new SortedBlock.Builder(0);
+    for (String key : keys) {
+      rows.add(key.getBytes(UTF_8), value.getBytes(UTF_8), 0);
+    }
+    return Operation.Idempotent.of(
+        new RequestId(1, 1), new Operation.Ingest(TENANT, 0, 1, mode, rows.build()));
+  }
+
+  @Test
+  void theNewKeysOfABlockMustFitIntoTheQuota() {
+    limit(0, 4);
+    assertThat(refusal(block(OVERWRITE, "", "a", "b", "c", "d"))).isNull();
+    assertThat(refusal(block(OVERWRITE, "", "c", "d", "e")))
+        .isEqualTo(ErrorCode.KEY_QUOTA_EXCEEDED);
+  }
+
+  @Test
+  void theBytesThatABlockAddsMustFitIntoTheQuota() {
+    limit(19, 0);
+    assertThat(refusal(block(OVERWRITE, "12345", "a", "b", "c"))).isNull();
+    assertThat(refusal(block(OVERWRITE, "123456", "a", "b", "c")))
+        .isEqualTo(ErrorCode.STORAGE_QUOTA_EXCEEDED);
+    assertThat(refusal(block(IF_ABSENT, "123456", "a", "b", "c"))).isNull();
+    limit(1, 1);
+    assertThat(refusal(block(OVERWRITE, "4321", "a", "b"))).as("it adds nothing").isNull();
   }
 
   @Test

@@ -121,6 +121,7 @@ public final class DataService implements Service {
     private final BiConsumer<Reply<T>, ByteWriter> writer;
     private final int usualBytes;
     private long beganNanos;
+    private int operations;
 
     PendingReply(
         FrameMeters meters,
@@ -149,15 +150,29 @@ public final class DataService implements Service {
       }
     }
 
-    void began(int operations) {
-      beganNanos = meters.began(operations);
+    void began(int count) {
+      operations = count;
+      beganNanos = meters.began();
+    }
+
+    /** The operations of the frame, where each key of a sorted block counts as one. */
+    private int operationsOf(Reply<T> reply) {
+      int count = operations;
+      if (reply instanceof Reply.Results<T> applied) {
+        for (T result : applied.results()) {
+          if (result instanceof Outcome.Ingested block) {
+            count += block.written() + block.skipped() - 1;
+          }
+        }
+      }
+      return count;
     }
 
     @Override
     public void accept(Reply<T> reply) {
       long micros = (System.nanoTime() - beganNanos) / 1_000;
       send(isTimed ? reply.within(micros) : reply.withoutTimes());
-      meters.answered(beganNanos);
+      meters.answered(beganNanos, operationsOf(reply));
     }
 
     private void send(Reply<T> reply) {
