@@ -1,5 +1,6 @@
 package io.quorate.storage.apply;
 
+import io.quorate.storage.mvcc.HistoryUsage;
 import io.quorate.storage.mvcc.MvccStore.ChangeBudget;
 import io.quorate.storage.mvcc.MvccStore.ChangePage;
 import io.quorate.storage.mvcc.MvccStore.KeyRange;
@@ -47,11 +48,10 @@ public record StateView(StoreHandle handle, Position position, Ownership ownersh
     }
   }
 
-  /**
-   * As {@link io.quorate.storage.mvcc.MvccStore#compactRevisionFor}, at most this view's revision.
-   */
+  /** The lowest compact revision that limits the history to so many bytes. */
   public long compactRevisionFor(long historyBytes) {
-    return Math.min(position.revision(), handle.store().compactRevisionFor(historyBytes));
+    HistoryUsage all = HistoryUsage.sum(handle.store().historyUsage().values());
+    return Math.min(position.revision(), all.compactRevisionFor(historyBytes));
   }
 
   @Override

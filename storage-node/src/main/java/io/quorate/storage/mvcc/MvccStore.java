@@ -2,6 +2,7 @@ package io.quorate.storage.mvcc;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,12 @@ public interface MvccStore extends AutoCloseable {
 
   /** The last published position. */
   Position position();
+
+  /**
+   * The oldest readable revision of each keyspace, as last published. A read below that of one of
+   * its keyspaces throws a {@link RevisionException} whose position has that compact revision.
+   */
+  CompactRevisions compactRevisions();
 
   /** The current version of a key, unpublished writes included; for the apply thread only. */
   @Nullable Version latest(byte[] key);
@@ -105,8 +112,8 @@ public interface MvccStore extends AutoCloseable {
   /**
    * Keeps what {@link #forEachChanged} needs for the changes after a revision, even if that is
    * compacted. It replaces the earlier setting; {@link Long#MAX_VALUE}, the initial one, keeps
-   * nothing. Whatever was dropped before is compacted in the position that {@link #position}
-   * returns after this call. For any thread.
+   * nothing. Whatever was dropped before is compacted in the revisions that {@link
+   * #compactRevisions} returns after this call. For any thread.
    */
   void keepChangesAfter(long revision);
 
@@ -120,11 +127,8 @@ public interface MvccStore extends AutoCloseable {
   /** The store's size on disk and in memory, in bytes. */
   long sizeBytes();
 
-  /**
-   * The lowest compact revision that limits the history to {@code historyBytes}; 0 if it already
-   * fits. It may be slightly higher than needed, and above the published revision.
-   */
-  long compactRevisionFor(long historyBytes);
+  /** The size of the history of each of the {@link Keyspaces} that has any, compacted or not. */
+  SortedMap<Long, HistoryUsage> historyUsage();
 
   /**
    * A task that reclaims unused disk space, to be run once on a background thread while the store
@@ -206,7 +210,7 @@ public interface MvccStore extends AutoCloseable {
     void accept(byte[] key, @Nullable Version before, List<Version> versions);
   }
 
-  /** The state as of one position, with all versions back to its compactRevision. */
+  /** The state as of one position, with the versions of each keyspace back to its compact revision. */
   interface PinnedView extends AutoCloseable {
     Position position();
 

@@ -34,6 +34,11 @@ public record Position(
     }
   }
 
+  /** This position as a reader of keys with a higher compact revision sees it. */
+  public Position withCompactRevision(long higher) {
+    return new Position(appliedIndex, appliedTerm, revision, higher, stampMs, keys, checksum);
+  }
+
   /** Writes the components in declaration order, eight bytes each. */
   public void write(ByteWriter out) {
     out.i64(appliedIndex).i64(appliedTerm).i64(revision).i64(compactRevision);

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -27,6 +28,7 @@ final class InMemoryStore implements MvccStore {
   private final TreeMap<byte[], List<Version>> rows = new TreeMap<>(Arrays::compareUnsigned);
   private final Consumer<InMemoryStore> onClose;
   private Position position = Position.EMPTY;
+  private CompactRevisions compact = CompactRevisions.NONE;
   private boolean closed;
   private long keptAfter = Long.MAX_VALUE;
 
@@ -38,6 +40,7 @@ final class InMemoryStore implements MvccStore {
     this(onClose);
     rows.putAll(left.rows);
     position = left.position;
+    compact = left.compact;
   }
 
   synchronized void load(Position at, Iterator<Row> from) {
@@ -107,14 +110,14 @@ final class InMemoryStore implements MvccStore {
 
   @Override
   public synchronized @Nullable Version get(byte[] key, long revision) {
-    check(revision);
+    check(revision, compact.of(Keyspaces.of(key)));
     return visible(rows.get(key), revision);
   }
 
   @Override
   public synchronized List<KeyVersion> scan(
       byte[] start, byte[] end, long revision, ScanBudget budget) {
-    check(revision);
+    check(revision, compact.of(List.of(new KeyRange(start, end))));
     return collect(start, end, revision, budget);
   }
 
@@ -147,7 +150,7 @@ final class InMemoryStore implements MvccStore {
 
   @Override
   public synchronized ChangePage changes(List<KeyRange> ranges, long after, ChangeBudget budget) {
-    check(after);
+    check(after, compact.of(ranges));
     List<Change> all = new ArrayList<>();
     for (KeyRange range : ranges) {
       for (Map.Entry<byte[], List<Version>> row : rows.entrySet()) {
@@ -245,13 +248,18 @@ final class InMemoryStore implements MvccStore {
 
   /** Drops what no revision from compactRevision on can show. */
   private void compact() {
-    rows.values()
+    KeyRange records = CompactRevisions.records();
+    rows.subMap(records.start(), records.end())
+        .forEach((key, versions) -> compact = compact.after(key, versions.get(0)));
+    compact = compact.withGroup(position.compactRevision());
+    rows.entrySet()
         .removeIf(
-            versions -> {
+            row -> {
+              List<Version> versions = row.getValue();
               int keep = 0;
               while (keep < versions.size()
                   && versions.get(keep).modRevision()
-                      > Math.min(position.compactRevision(), keptAfter)) {
+                      > Math.min(compact.of(Keyspaces.of(row.getKey())), keptAfter)) {
                 keep++;
               }
               if (keep < versions.size()) {
@@ -265,11 +273,17 @@ final class InMemoryStore implements MvccStore {
             });
   }
 
-  private void check(long revision) {
+  private void check(long revision, long oldest) {
     open();
-    if (revision < position.compactRevision() || revision > position.revision()) {
-      throw new RevisionException(revision, position);
+    if (revision < oldest || revision > position.revision()) {
+      throw new RevisionException(revision, position.withCompactRevision(oldest));
     }
+  }
+
+  @Override
+  public synchronized CompactRevisions compactRevisions() {
+    open();
+    return compact;
   }
 
   private void open() {
@@ -291,23 +305,21 @@ final class InMemoryStore implements MvccStore {
   }
 
   @Override
-  public synchronized long compactRevisionFor(long historyBytes) {
+  public synchronized SortedMap<Long, HistoryUsage> historyUsage() {
     open();
-    TreeMap<Long, Long> superseded = new TreeMap<>();
-    for (List<Version> versions : rows.values()) {
-      for (int i = 1; i < versions.size(); i++) {
-        long bytes = versions.get(i).value().length;
-        superseded.merge(versions.get(i - 1).modRevision(), bytes, Long::sum);
-      }
-    }
-    long left = historyBytes;
-    for (Map.Entry<Long, Long> revision : superseded.descendingMap().entrySet()) {
-      left -= revision.getValue();
-      if (left < 0) {
-        return revision.getKey();
-      }
-    }
-    return 0;
+    SortedMap<Long, List<HistoryUsage.Span>> spans = new TreeMap<>();
+    rows.forEach(
+        (key, versions) -> {
+          for (int i = 1; i < versions.size(); i++) {
+            long superseded = versions.get(i - 1).modRevision();
+            spans
+                .computeIfAbsent(Keyspaces.of(key), keyspace -> new ArrayList<>())
+                .add(new HistoryUsage.Span(superseded, superseded, versions.get(i).value().length));
+          }
+        });
+    SortedMap<Long, HistoryUsage> usage = new TreeMap<>();
+    spans.forEach((keyspace, list) -> usage.put(keyspace, new HistoryUsage(list)));
+    return usage;
   }
 
   @Override

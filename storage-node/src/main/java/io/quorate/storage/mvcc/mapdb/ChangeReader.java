@@ -23,59 +23,58 @@ record ChangeReader(History history, RevisionReader versions) {
 
   ChangePage read(
       CurrentTree tree, List<KeyRange> ranges, long after, long published, ChangeBudget budget) {
-    try (ChangeRecords records = new ChangeRecords(ranges, after, published)) {
-      long upTo = records.collect(history.generations(), budget.changes());
-      ChangePages page = new ChangePages(upTo, budget);
-      for (ChangeRecords.Found found : records.upTo(upTo)) {
-        if (!page.begin(found.revision())) {
-          break;
+    try (Generations generations = history.retain()) {
+      ChangeRecords records = new ChangeRecords(generations, ranges, after, published);
+      ChangePages page = new ChangePages(budget);
+      while (records.hasNext()) {
+        if (page.isFull()) {
+          return new ChangePage(page.revision, page.changes);
         }
-        page.add(change(tree, found, page));
+        for (HistoryRecord record : records.next()) {
+          page.begin(record.supersededBy());
+          page.add(change(tree, record, page));
+        }
       }
-      return page.end();
+      return new ChangePage(published, page.changes);
     }
   }
 
-  private Change change(CurrentTree tree, ChangeRecords.Found found, ChangePages page) {
+  private Change change(CurrentTree tree, HistoryRecord found, ChangePages page) {
     byte[] key = found.key();
-    long revision = found.revision();
+    long revision = found.supersededBy();
     Version now = versions.get(tree, key, revision);
     // Without a version of exactly this revision, the change was a deletion.
     Version next = now != null && now.modRevision() == revision ? now : null;
     if (found.isCreation()) {
       return new Change(key, revision, next, null, false);
     }
-    Version previous = found.previous(!page.wantsPrevious());
+    Version previous = found.version(!page.wantsPrevious());
     boolean hasValue = page.wantsPrevious() && page.takePrevious(previous.value().length);
     return new Change(key, revision, next, hasValue ? previous : previous.withoutValue(), hasValue);
   }
 
   /** A page that grows by whole revisions. */
   private static final class ChangePages {
-    private final long complete;
     private final ChangeBudget budget;
     private final List<Change> changes = new ArrayList<>();
     private long revision;
     private long bytes;
     private int previousLeft;
-    private boolean full;
 
-    ChangePages(long complete, ChangeBudget budget) {
-      this.complete = complete;
+    ChangePages(ChangeBudget budget) {
       this.budget = budget;
     }
 
-    /** Whether a change of that revision still belongs in this page. */
-    boolean begin(long next) {
-      if (next == revision) {
-        return true;
-      }
-      full = !changes.isEmpty() && (changes.size() >= budget.changes() || bytes >= budget.bytes());
-      if (!full) {
+    boolean isFull() {
+      return !changes.isEmpty() && (changes.size() >= budget.changes() || bytes >= budget.bytes());
+    }
+
+    /** Notes the revision of the next change. */
+    void begin(long next) {
+      if (next != revision) {
         revision = next;
         previousLeft = budget.previousBytes();
       }
-      return !full;
     }
 
     boolean wantsPrevious() {
@@ -95,10 +94,6 @@ record ChangeReader(History history, RevisionReader versions) {
 
     private static int bytesOf(@Nullable Version version) {
       return version == null ? 0 : version.value().length;
-    }
-
-    ChangePage end() {
-      return new ChangePage(full ? revision : complete, changes);
     }
   }
 }

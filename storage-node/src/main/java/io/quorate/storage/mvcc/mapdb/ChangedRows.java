@@ -40,47 +40,26 @@ final class ChangedRows {
   }
 
   void forEach(History history, ChangedKeySink sink) {
-    try (HistoryCursor cursor = history.cursorWithCreations(after, upTo)) {
-      boolean more = cursor.next();
-      while (more) {
-        more = passKey(cursor, sink);
-      }
-    }
-  }
-
-  /** Passes the cursor's key if it changed in the range; returns whether another key follows. */
-  private boolean passKey(HistoryCursor cursor, ChangedKeySink sink) {
-    byte[] key = cursor.key();
-    List<Supplier<Version>> oldestFirst = new ArrayList<>(2);
-    @Nullable Version before = null;
-    long lastChange = 0;
-    boolean more;
-    do {
-      long written = cursor.modRevision();
-      long superseded = cursor.supersededBy();
-      if (superseded <= upTo) {
-        if (written == superseded) {
-          // The key is created, so the change before this one was a deletion.
-          long deleted = lastChange;
-          if (deleted > 0) {
-            oldestFirst.add(() -> Version.tombstone(deleted));
-          }
-        } else if (written <= after) {
-          before = cursor.version(false);
-        } else {
-          oldestFirst.add(cursor.laterVersion());
+    RecordFilter changes = new RecordFilter(keyspace -> after, after, upTo, upTo, true);
+    RecordFilter superseded = new RecordFilter(keyspace -> after, after, upTo, upTo, false);
+    try (Generations generations = history.retain()) {
+      HistoryCursor cursor = generations.cursor(new byte[0], RevisionReader.NO_END, changes);
+      for (HistoryRecord first = cursor.peek(); first != null; first = cursor.peek()) {
+        byte[] key = first.key();
+        VersionList versions =
+            VersionList.read(
+                key,
+                atEnd(key),
+                cursor,
+                () -> generations.cursor(key, RevisionReader.successor(key), superseded));
+        HistoryRecord oldest = versions.oldest();
+        if (oldest != null && oldest.modRevision() <= after) {
+          sink.accept(key, oldest.version(false), versions.subList(0, versions.size() - 1));
+        } else if (!versions.isEmpty()) {
+          sink.accept(key, null, versions);
         }
-        lastChange = superseded;
       }
-      more = cursor.next();
-    } while (more && Arrays.equals(cursor.key(), key));
-    if (lastChange > 0) {
-      @Nullable Version live = atEnd(key);
-      Version newest = live != null ? live : Version.tombstone(lastChange);
-      oldestFirst.add(() -> newest);
-      sink.accept(key, before, newestFirst(oldestFirst));
     }
-    return more;
   }
 
   /** The version of a key at the end of the range. Keys must ascend from call to call. */
@@ -112,19 +91,5 @@ final class ChangedRows {
     next = 0;
     lookups = LOOKUPS_AFTER_MISS;
     return null;
-  }
-
-  private static List<Version> newestFirst(List<Supplier<Version>> oldestFirst) {
-    return new AbstractList<>() {
-      @Override
-      public Version get(int index) {
-        return oldestFirst.get(size() - 1 - index).get();
-      }
-
-      @Override
-      public int size() {
-        return oldestFirst.size();
-      }
-    };
   }
 }

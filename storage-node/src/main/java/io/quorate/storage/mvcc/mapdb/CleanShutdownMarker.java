@@ -30,7 +30,7 @@ record CleanShutdownMarker(Position position, List<Entry> files) {
   static final String NAME = "trusted";
 
   /** "QTRUST" and the version of the format of all files. */
-  private static final long MAGIC = 0x5154_5255_5354_0005L;
+  private static final long MAGIC = 0x5154_5255_5354_0006L;
 
   private static final int MAX_BYTES = 16 << 20;
   private static final int MAX_FILES = 1 << 17;

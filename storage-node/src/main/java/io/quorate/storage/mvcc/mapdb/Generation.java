@@ -1,138 +1,101 @@
 package io.quorate.storage.mvcc.mapdb;
 
 import io.quorate.storage.mvcc.Version;
-import io.quorate.storage.mvcc.mapdb.RecordOrder.Slice;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A segment of the history: the versions superseded during one range of revisions, in one file that
- * is dropped as a whole.
- *
- * <p>Each version is stored with the revision that superseded it, and is valid from its modRevision
- * up to that revision, exclusive. If the next version's modRevision differs from that revision, the
- * key was deleted then; so deletions need no tombstones. A creation is a record whose two revisions
- * are equal, so it is valid at no revision.
- *
- * <p>The index takes four bytes per record, three times that during a merge, and holds no keys:
- * they are compared in the mapped file. It is a {@link GrowingIndex} of a few arrays while the file
- * is written, and a single array once sealed; {@link #MAX_RECORDS} bounds both. One thread writes,
- * any number read, each holding a reference.
+ * One file of the history with its index: an {@link ActiveIndex} while the file is written, and a
+ * {@link SealedIndex} afterwards. One thread adds, then one seals; any number read, each holding a
+ * reference.
  */
 final class Generation {
-  static final int MAX_RECORDS = 8_192;
+  /** The room for records in a new file; a larger record gets a larger file. */
+  private static final int MAX_RECORD_BYTES = 16 << 20;
 
-  final HistoryLog log;
-  private final RecordOrder order;
-  private final ReferenceCount refs;
+  /** Sealing sorts a file's keys on the heap. */
+  private static final int MAX_KEY_BYTES = 2 << 20;
 
-  /**
-   * At least one of the two indexes is set, and either holds all records; read {@code sorted}
-   * first.
-   */
-  private volatile int @Nullable [] sorted;
-
-  private volatile @Nullable GrowingIndex growing;
-
-  /** The records in append order, until {@link #forgetArrivals}. */
-  private final Arrivals arrivals;
-
-  private int records;
-
-  /** Bounds of the superseding revisions of all records. */
-  private volatile long minSupersededBy = Long.MAX_VALUE;
-
-  private volatile long maxSupersededBy = Long.MIN_VALUE;
+  private final HistoryLog log;
+  private final ReferenceCount refs = new ReferenceCount(this::closeFile);
+  private volatile HistoryIndex index;
+  private int keyBytes;
 
   /** Set before the last release when the file must not be deleted. */
   private volatile boolean keepFile;
 
-  private Generation(HistoryLog log) {
+  Generation(HistoryLog log, HistoryIndex index) {
     this.log = log;
-    this.order = new RecordOrder(log);
-    this.arrivals = new Arrivals(log);
-    this.refs = new ReferenceCount(this::closeFile);
+    this.index = index;
   }
 
   static Generation create(Path file, int firstRecordBytes) throws IOException {
-    Generation fresh = new Generation(HistoryLog.create(file, firstRecordBytes));
-    fresh.growing = new GrowingIndex(fresh.log);
-    return fresh;
+    int indexBytes = IndexWriter.maxBytes(ActiveIndex.MAX_RECORDS, ActiveIndex.MAX_RECORDS);
+    int capacity = Math.max(MAX_RECORD_BYTES, firstRecordBytes) + indexBytes;
+    HistoryLog log = HistoryLog.create(file, capacity);
+    return new Generation(log, new ActiveIndex(log));
   }
 
-  static Generation openVerified(Path file) throws IOException {
-    Generation old = new Generation(HistoryLog.openVerified(file));
-    int[] offsets = old.log.offsets();
-    for (int offset : offsets) {
-      old.widen(old.log.supersededBy(offset));
+  /** Opens a sealed file, and reads only its footer. */
+  static Generation open(Path file) throws IOException {
+    HistoryLog log = HistoryLog.open(file);
+    try {
+      return new Generation(log, new SealedIndex(log, SealedIndex.Footer.read(log)));
+    } catch (Throwable e) {
+      log.close(false);
+      throw e;
     }
-    old.records = offsets.length;
-    old.sorted = offsets;
-    old.arrivals.clear();
-    return old;
-  }
-
-  private void widen(long supersededBy) {
-    minSupersededBy = Math.min(minSupersededBy, supersededBy);
-    maxSupersededBy = Math.max(maxSupersededBy, supersededBy);
   }
 
   boolean fits(int recordBytes) {
-    return sorted == null && records < MAX_RECORDS && log.fits(recordBytes, MAX_RECORDS);
+    return index.records() < ActiveIndex.MAX_RECORDS
+        && keyBytes < MAX_KEY_BYTES
+        && recordBytes <= MAX_RECORD_BYTES - log.usedBytes();
   }
 
   /** Adds a record: see {@link HistoryLog#append}. */
   void add(byte[] key, long supersededBy, @Nullable Version version) throws IOException {
-    @Nullable GrowingIndex index = growing;
-    if (index == null) {
-      throw new IllegalStateException("sealed");
-    }
-    int offset = log.append(key, supersededBy, version);
-    widen(supersededBy);
-    index.add(offset);
-    arrivals.add(offset, supersededBy);
-    records++;
+    ActiveIndex active = (ActiveIndex) index;
+    active.add(log.append(key, supersededBy, version), HistoryRecord.hash(key), supersededBy);
+    keyBytes += key.length;
   }
 
-  /**
-   * Ends writing and merges the index into one array, on disk and in memory. The append order is
-   * kept until {@link #forgetArrivals}.
-   */
+  /** Sorts the records and writes the index into the file, after the last record was added. */
   void seal() throws IOException {
-    @Nullable GrowingIndex index = growing;
-    if (index == null) {
-      return;
+    ActiveIndex active = (ActiveIndex) index;
+    IndexWriter writer = new IndexWriter(active.records());
+    for (HistoryRecord record : active.sorted(0, active.records())) {
+      writer.add(record, record.offset());
     }
-    int[] offsets = index.seal();
-    log.seal(offsets);
-    sorted = offsets;
-    growing = null;
+    index = writer.finish(log);
   }
 
-  /** Frees the append order; only lagging watchers still read here, and they scan all records. */
-  void forgetArrivals() {
-    arrivals.clear();
+  boolean isSealed() {
+    return index instanceof SealedIndex;
+  }
+
+  HistoryIndex index() {
+    return index;
   }
 
   boolean tryRetain() {
     return refs.tryRetain();
   }
 
-  /** The last release deletes the file, unless {@link #close} has kept it. */
+  /** The last release deletes the file, unless {@link #keepFile} was called. */
   void release() {
     refs.release();
   }
 
   long minSupersededBy() {
-    return minSupersededBy;
+    return index.minSupersededBy();
   }
 
   long maxSupersededBy() {
-    return maxSupersededBy;
+    return index.maxSupersededBy();
   }
 
   int usedBytes() {
@@ -143,41 +106,13 @@ final class Generation {
     return log.file;
   }
 
-  /** The offset of the key's record that was superseded first after a revision, or -1. */
-  int find(byte[] key, long revision) {
-    int @Nullable [] offsets = sorted;
-    if (offsets != null) {
-      return order.find(offsets, key, revision);
-    }
-    @Nullable GrowingIndex index = growing;
-    return index == null ? find(key, revision) : index.find(key, revision);
-  }
-
-  /** Unordered record offsets that include all records superseded after a revision. */
-  int[] supersededAfter(long revision) {
-    int @Nullable [] recent = arrivals.after(revision);
-    if (recent != null) {
-      return recent;
-    }
-    int @Nullable [] offsets = sorted;
-    return offsets == null ? supersededAfter(revision) : offsets;
-  }
-
-  /** The records of a range, as sorted slices that the cursor merges. */
-  List<Slice> ranges(byte[] start, byte[] end) {
-    int @Nullable [] offsets = sorted;
-    if (offsets != null) {
-      return List.of(order.range(offsets, start, end));
-    }
-    @Nullable GrowingIndex index = growing;
-    return index == null ? ranges(start, end) : index.ranges(start, end);
-  }
-
-  /** Seals and closes the file and keeps it; false when a reader holds it past the timeout. */
-  boolean close(long timeoutMs) throws IOException {
-    seal();
+  /** Makes the last release sync the file instead of deleting it. */
+  void keepFile() {
     keepFile = true;
-    refs.release();
+  }
+
+  /** False when a reader holds the file past the timeout. */
+  boolean awaitClosed(long timeoutMs) {
     return refs.awaitClosed(timeoutMs);
   }
 

@@ -1,11 +1,16 @@
 package io.quorate.storage.mvcc.mapdb;
 
+import io.quorate.storage.mvcc.HistoryUsage;
 import io.quorate.storage.mvcc.Version;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * A read of {@code a} at revision 3 finds a newer version in the tree. It then takes the record of
- * {@code a} that was superseded first after 3, which is {@code a=2}. At revision 4 that record is
- * "absent until 5", so the key does not exist. Compaction rewrites nothing, and only drops whole
+ * {@code a} that was valid at 3, which is {@code a=2}. No record was valid at revision 4, so the key
+ * did not exist then. A compaction of the whole group rewrites nothing, and only drops whole
  * generations:
  *
  * <pre>
@@ -36,57 +41,72 @@ import org.jspecify.annotations.Nullable;
  * 5                 none              5, from the tree alone
  * </pre>
  *
- * <p>The apply thread adds, drops and closes; any thread reads the copy-on-write list. A reader
- * finds a generation dropped only if its revision was compacted meanwhile: it skips the generation,
- * and the store checks the revision again after the read.
+ * <p>{@link HistoryMaintenance} frees the space of a single compacted tenant.
+ *
+ * <p>The apply thread adds, drops and closes. Any thread reads, without locks, from the {@link
+ * Generations} that it retains. A reader misses a record only if its revision was compacted
+ * meanwhile, so the store checks the revision again after the read.
  */
 final class History {
   static final String PREFIX = "history-";
   static final String SUFFIX = ".log";
 
   private final Path directory;
+  private final Sealer sealer;
+  private final AtomicLong nextNumber;
 
-  /** Ordered by superseding revision, except for those loaded from a snapshot. */
-  private volatile List<Generation> generations;
+  /** Replaced under this object's lock; empty once the history is closed. */
+  private volatile Generations generations;
 
-  private @Nullable Generation newest;
+  private volatile HistoryRetention retention = HistoryRetention.EVERYTHING;
 
-  /** The last sealed generation, whose tail watchers may still be reading. */
-  private @Nullable Generation sealed;
+  /** Guarded by this. */
+  private boolean isClosed;
 
-  private long nextNumber;
+  private @Nullable Generation active;
+  private List<Path> closedFiles = List.of();
 
-  private History(Path directory, List<Generation> generations, long nextNumber) {
+  private History(Path directory, Executor sealing, List<Generation> opened, long nextNumber) {
     this.directory = directory;
-    this.generations = List.copyOf(generations);
-    this.nextNumber = nextNumber;
+    this.sealer = new Sealer(sealing);
+    this.generations = new Generations(opened);
+    this.nextNumber = new AtomicLong(nextNumber);
   }
 
-  static History create(Path directory) {
-    return new History(directory, List.of(), 0);
+  /**
+   * Creates an empty history.
+   *
+   * @param sealing writes the indexes of full files
+   */
+  static History create(Path directory, Executor sealing) {
+    return new History(directory, sealing, List.of(), 0);
   }
 
-  static History openVerified(Path directory, List<Path> files) throws IOException {
+  /** Opens the files that {@link #close} kept, and reads only their footers. */
+  static History open(Path directory, Executor sealing, List<Path> files) throws IOException {
     List<Generation> opened = new ArrayList<>();
-    long last = -1;
     try {
+      long last = -1;
       for (Path file : files) {
-        opened.add(Generation.openVerified(file));
+        opened.add(Generation.open(file));
         last = Math.max(last, number(file));
       }
+      return new History(directory, sealing, opened, last + 1);
     } catch (Throwable e) {
-      for (Generation generation : opened) {
-        generation.close(0);
-      }
+      opened.forEach(Generation::keepFile);
       throw e;
+    } finally {
+      opened.forEach(Generation::release);
     }
-    opened.sort(Comparator.comparingLong(Generation::minSupersededBy));
-    return new History(directory, opened, last + 1);
   }
 
   private static long number(Path file) {
     String name = file.getFileName().toString();
     return Long.parseLong(name.substring(PREFIX.length(), name.length() - SUFFIX.length()));
+  }
+
+  Path nextFile() {
+    return directory.resolve(PREFIX + nextNumber.getAndIncrement() + SUFFIX);
   }
 
   /**
@@ -96,149 +116,168 @@ final class History {
    */
   void add(byte[] key, @Nullable Version version, long supersededBy) throws IOException {
     int size = HistoryLog.recordBytes(key, version);
-    @Nullable Generation target = newest;
+    Generation target = active;
     if (target == null || !target.fits(size)) {
-      if (target != null) {
-        target.seal();
-        if (sealed != null) {
-          sealed.forgetArrivals();
-        }
-        sealed = target;
-      }
-      Path file = directory.resolve(PREFIX + nextNumber++ + SUFFIX);
-      target = Generation.create(file, size + 4 * Generation.MAX_RECORDS);
-      List<Generation> more = new ArrayList<>(generations);
-      more.add(target);
-      generations = List.copyOf(more);
-      newest = target;
+      endActive();
+      target = Generation.create(nextFile(), size);
+      replace(List.of(), target);
+      active = target;
     }
     target.add(key, supersededBy, version);
   }
 
-  /** Seals the active generation; later records are newer than all in it. */
-  void seal() throws IOException {
-    if (newest != null) {
-      newest.seal();
-      newest.forgetArrivals();
-      newest = null;
+  private void endActive() throws IOException {
+    Generation full = active;
+    active = null;
+    if (full != null) {
+      sealer.start(full);
     }
   }
 
-  /** Drops the generations that no read at or above a revision needs. */
-  void dropUpTo(long revision) {
-    List<Generation> now = generations;
-    List<Generation> kept = new ArrayList<>(now.size());
-    List<Generation> gone = new ArrayList<>();
-    for (Generation generation : now) {
-      (generation.maxSupersededBy() <= revision ? gone : kept).add(generation);
+  /** Seals all files; later records go to a new one. */
+  void seal() throws IOException {
+    endActive();
+    sealer.finish();
+  }
+
+  /**
+   * Removes some generations and adds one, as one step for readers.
+   *
+   * @param added its reference passes to the history
+   */
+  void replace(List<Generation> removed, @Nullable Generation added) {
+    Generations old;
+    try {
+      synchronized (this) {
+        if (isClosed) {
+          throw new CancellationException("the history is closed");
+        }
+        old = generations;
+        List<Generation> members = new ArrayList<>(old.list());
+        members.removeAll(removed);
+        if (added != null) {
+          members.add(added);
+        }
+        generations = new Generations(members);
+      }
+    } finally {
+      if (added != null) {
+        added.release();
+      }
     }
+    old.close();
+  }
+
+  /** Sets which records are needed, and drops the generations that are older than all of them. */
+  void keep(HistoryRetention needed) throws IOException {
+    retention = needed;
+    long floor = needed.lowestFloor();
+    List<Generation> gone =
+        unretained().stream().filter(old -> old.maxSupersededBy() <= floor).toList();
     if (gone.isEmpty()) {
       return;
     }
-    generations = List.copyOf(kept);
-    if (newest != null && gone.contains(newest)) {
-      newest = null;
+    if (gone.stream().anyMatch(sealer::isSealing)) {
+      sealer.finish();
     }
-    gone.forEach(Generation::release);
+    if (active != null && gone.contains(active)) {
+      active = null;
+    }
+    replace(gone, null);
+  }
+
+  HistoryRetention retention() {
+    return retention;
+  }
+
+  /** The current generations, which the caller must close. */
+  Generations retain() {
+    while (true) {
+      Generations now = generations;
+      if (now.tryRetain()) {
+        return now;
+      }
+    }
+  }
+
+  /** Those of some generations that are still current, which the caller must close. */
+  Generations retain(List<Generation> wanted) {
+    try (Generations all = retain()) {
+      return new Generations(all.list().stream().filter(wanted::contains).toList());
+    }
+  }
+
+  /** The current generations; one must be retained before its file is read. */
+  List<Generation> unretained() {
+    return generations.list();
   }
 
   /** The version of a key at a revision, if it was superseded since. */
   @Nullable Version find(byte[] key, long revision) {
-    @Nullable Generation best = null;
-    int bestOffset = -1;
-    long bestSupersededBy = Long.MAX_VALUE;
-    try {
-      for (Generation generation : generations) {
-        if (generation.maxSupersededBy() <= revision
-            || generation.minSupersededBy() >= bestSupersededBy
-            || !generation.tryRetain()) {
-          continue;
-        }
-        int offset = generation.find(key, revision);
-        if (offset >= 0 && generation.log.supersededBy(offset) < bestSupersededBy) {
-          if (best != null) {
-            best.release();
-          }
-          best = generation;
-          bestOffset = offset;
-          bestSupersededBy = generation.log.supersededBy(offset);
-        } else {
-          generation.release();
+    int hash = HistoryRecord.hash(key);
+    try (Generations all = retain()) {
+      for (Generation generation : all.list()) {
+        HistoryIndex index = generation.index();
+        HistoryRecord found =
+            index.maxSupersededBy() > revision ? index.find(key, hash, revision) : null;
+        if (found != null) {
+          return found.version(false);
         }
       }
-      return best != null && best.log.modRevision(bestOffset) <= revision
-          ? best.log.version(bestOffset, false)
-          : null;
-    } finally {
-      if (best != null) {
-        best.release();
-      }
+      return null;
     }
-  }
-
-  /**
-   * Iterates over the records of a range that were superseded after one revision and written at or
-   * before another, ordered by key and then by superseding revision.
-   *
-   * @param end empty for no end, else above start
-   */
-  HistoryCursor cursor(byte[] start, byte[] end, long supersededAfter, long writtenUpTo) {
-    return HistoryCursor.open(generations, start, end, supersededAfter, writtenUpTo, false);
-  }
-
-  /** As {@link #cursor} for all keys, and with the records of creations. */
-  HistoryCursor cursorWithCreations(long supersededAfter, long writtenUpTo) {
-    byte[] open = new byte[0];
-    return HistoryCursor.open(generations, open, open, supersededAfter, writtenUpTo, true);
-  }
-
-  /** The current generations, ordered by superseding revision except for loaded ones. */
-  List<Generation> generations() {
-    return generations;
   }
 
   long bytes() {
-    long bytes = 0;
-    for (Generation generation : generations) {
-      bytes += generation.usedBytes();
-    }
-    return bytes;
+    return unretained().stream().mapToLong(Generation::usedBytes).sum();
   }
 
-  /**
-   * The revision for {@link #dropUpTo} that leaves at most {@code bytes}; 0 if the history fits.
-   */
-  long floorFor(long bytes) {
-    List<Generation> now = generations;
-    long left = bytes;
-    long floor = 0;
-    for (int i = now.size() - 1; i >= 0; i--) {
-      left -= now.get(i).usedBytes();
-      if (left < 0) {
-        floor = Math.max(floor, now.get(i).maxSupersededBy());
+  /** As {@link io.quorate.storage.mvcc.MvccStore#historyUsage}. */
+  SortedMap<Long, HistoryUsage> usage() {
+    SortedMap<Long, List<HistoryUsage.Span>> spans = new TreeMap<>();
+    try (Generations all = retain()) {
+      for (Generation generation : all.list()) {
+        for (KeyspaceSection section : generation.index().sections()) {
+          spans.computeIfAbsent(section.keyspace(), id -> new ArrayList<>()).add(section.span());
+        }
       }
     }
-    return floor;
+    SortedMap<Long, HistoryUsage> usage = new TreeMap<>();
+    spans.forEach((keyspace, list) -> usage.put(keyspace, new HistoryUsage(list)));
+    return usage;
   }
 
+  /** The files that {@link #close} kept. */
   List<Path> files() {
-    return generations.stream().map(Generation::file).toList();
+    return closedFiles;
   }
 
   /** Closes all files and keeps them; false when a reader holds one past the timeout. */
   boolean close(long timeoutMs) throws IOException {
-    boolean closed = true;
-    for (Generation generation : generations) {
-      closed &= generation.close(timeoutMs);
+    try {
+      seal();
+    } catch (Throwable e) {
+      discard();
+      throw e;
     }
-    return closed;
+    Generations last = end();
+    closedFiles = last.list().stream().map(Generation::file).toList();
+    last.list().forEach(Generation::keepFile);
+    last.close();
+    return last.list().stream().allMatch(generation -> generation.awaitClosed(timeoutMs));
   }
 
   /** Drops all files; each is deleted when its last reader releases it. */
   void discard() {
-    List<Generation> all = generations;
-    generations = List.of();
-    newest = null;
-    all.forEach(Generation::release);
+    active = null;
+    sealer.cancel();
+    end().close();
+  }
+
+  private synchronized Generations end() {
+    Generations last = generations;
+    generations = new Generations(List.of());
+    isClosed = true;
+    return last;
   }
 }

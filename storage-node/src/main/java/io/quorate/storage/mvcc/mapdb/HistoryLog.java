@@ -1,33 +1,54 @@
 package io.quorate.storage.mvcc.mapdb;
 
-import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.storage.mvcc.StoreDamagedException;
 import io.quorate.storage.mvcc.Version;
 import java.io.IOException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The mapped, append-only file of one generation of superseded versions.
+ * The mapped, append-only file of one generation of superseded versions. A sealed file ends with a
+ * {@link SealedIndex}, and holds no descriptor.
  *
  * <pre>
- *   record: i64 supersededBy | i64 modRevision | i32 length of key | i32 length of version | both
- *   at the end, when sealed: one i32 offset per record, in the order of the index | i32 their count
+ * record = head value
+ * head   = checksum:i32 supersededBy:i64 modRevision:i64 keyLength:i32 versionLength:u8
+ *          valueLength:i32 valueChecksum:i32 key version          the version without its value
  * </pre>
  *
- * The file is sparse, and as long as its mapping from the start. Blocks are preallocated by writing
- * zeros through the channel, since a full disk is an exception there but a fatal signal in mapped
- * memory. One thread appends; any number read the records that the index has published.
+ * Checksums are CRC32C. That of a head covers the rest of the head and is XORed with the record's
+ * offset, so that misplaced bytes fail too. Every read copies bytes to the heap and verifies the
+ * copy.
+ *
+ * <p>The file is sparse, and as long as its mapping until it is sealed. Blocks are preallocated by
+ * writing zeros through the channel, since a full disk is an exception there but a fatal signal in
+ * mapped memory. One thread appends; any number read the records that an index has published.
  */
 final class HistoryLog {
-  static final int HEADER_BYTES = 24;
+  static final int SUPERSEDED_BY_AT = 4;
+  static final int MOD_REVISION_AT = 12;
+  static final int KEY_LENGTH_AT = 20;
+  static final int VERSION_LENGTH_AT = 24;
+  static final int VALUE_LENGTH_AT = 25;
+  static final int VALUE_CHECKSUM_AT = 29;
+  static final int HEADER_BYTES = 33;
 
-  /** Capacity of a new generation, its index included; a larger record gets a larger file. */
-  private static final int CAPACITY_BYTES = 16 << 20;
+  static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+  static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+  /** Keeps a damaged length from allocating much; no key of a store is this long. */
+  private static final int MAX_KEY_BYTES = 1 << 20;
 
   /** Values of at least this size are written through the channel, without preallocation. */
   private static final int LARGE_BYTES = 16 << 10;
@@ -36,26 +57,32 @@ final class HistoryLog {
   private static final int FIRST_STEP_BYTES = 4 << 10;
   private static final int CLAIM_STEP_BYTES = 256 << 10;
   private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(CLAIM_STEP_BYTES);
+  private static final byte[] NOTHING = new byte[0];
 
   final Path file;
   private final MappedByteBuffer map;
+  private final ByteWriter head = new ByteWriter(128);
+
+  /** Null once the file is sealed. */
+  private @Nullable FileChannel channel;
+
+  /** Only grows. A reader sees at least the end of each record that was published to it. */
   private int used;
+
   private int claimed;
 
   /** Reset after a large value: the next large one would only overwrite the zeros. */
   private int claimStep = FIRST_STEP_BYTES;
 
-  private final FileChannel channel;
-
-  private HistoryLog(Path file, FileChannel channel, MappedByteBuffer map, int used) {
+  private HistoryLog(Path file, @Nullable FileChannel channel, MappedByteBuffer map, int used) {
     this.file = file;
     this.channel = channel;
     this.map = map;
     this.used = used;
   }
 
-  static HistoryLog create(Path file, int firstRecordBytes) throws IOException {
-    int capacity = Math.max(CAPACITY_BYTES, firstRecordBytes + (1 << 10));
+  /** Creates a file for at most {@code capacity} bytes of records and index. */
+  static HistoryLog create(Path file, int capacity) throws IOException {
     FileChannel channel =
         FileChannel.open(
             file,
@@ -72,15 +99,11 @@ final class HistoryLog {
     }
   }
 
-  /** A sealed file, whose checksum was just verified. */
-  static HistoryLog openVerified(Path file) throws IOException {
-    FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
-    try {
+  /** Maps a sealed file without reading it. */
+  static HistoryLog open(Path file) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
       MappedByteBuffer map = channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size());
-      return new HistoryLog(file, channel, map, map.capacity());
-    } catch (Throwable e) {
-      channel.close();
-      throw e;
+      return new HistoryLog(file, null, map, map.capacity());
     }
   }
 
@@ -90,9 +113,10 @@ final class HistoryLog {
     return HEADER_BYTES + key.length + versionBytes;
   }
 
-  /** Whether a record fits, and after it an index of {@code records} offsets. */
-  boolean fits(int recordBytes, int records) {
-    return map.capacity() - used >= (long) recordBytes + 4L * records + 4;
+  static int checksum(byte[] bytes, int from, int length) {
+    CRC32C crc = new CRC32C();
+    crc.update(bytes, from, length);
+    return (int) crc.getValue();
   }
 
   /**
@@ -101,15 +125,16 @@ final class HistoryLog {
    * @param version null for a key that was created at {@code supersededBy}
    */
   int append(byte[] key, long supersededBy, @Nullable Version version) throws IOException {
-    byte[] value = version == null ? new byte[0] : version.value();
-    ByteWriter head = new ByteWriter(HEADER_BYTES + key.length + VersionCodec.MAX_HEAD_BYTES);
-    head.i64(supersededBy).i64(version == null ? supersededBy : version.modRevision());
-    head.i32(key.length).i32(0).raw(key);
+    byte[] value = version == null ? NOTHING : version.value();
+    int offset = used;
+    head.clear();
+    head.i32(0).i64(supersededBy).i64(version == null ? supersededBy : version.modRevision());
+    head.i32(key.length).u8(0).i32(value.length).i32(checksum(value, 0, value.length)).raw(key);
     if (version != null) {
       VersionCodec.head(head, version, 0);
-      head.i32At(20, head.size() - HEADER_BYTES - key.length + value.length);
+      head.array()[VERSION_LENGTH_AT] = (byte) (head.size() - HEADER_BYTES - key.length);
     }
-    int offset = used;
+    head.i32At(0, checksum(head.array(), Integer.BYTES, head.size() - Integer.BYTES) ^ offset);
     int valueAt = offset + head.size();
     int end = valueAt + value.length;
     if (value.length < LARGE_BYTES) {
@@ -126,31 +151,29 @@ final class HistoryLog {
     return offset;
   }
 
-  /** Appends the index, after which nothing more is appended. */
-  void seal(int[] offsets) throws IOException {
-    claim(used + 4 * offsets.length + 4);
-    for (int offset : offsets) {
-      map.putInt(used, offset);
-      used += 4;
+  /** Writes the index at an offset after the records; nothing more is appended. */
+  void seal(byte[] index, int offset) throws IOException {
+    write(ByteBuffer.wrap(index), offset);
+    used = offset + index.length;
+    try (FileChannel last = writable()) {
+      channel = null;
+      last.truncate(used);
     }
-    map.putInt(used, offsets.length);
-    used += 4;
   }
 
-  /** The index of a sealed file. */
-  int[] offsets() {
-    int count = map.getInt(used - 4);
-    int[] offsets = new int[count];
-    int base = used - 4 - 4 * count;
-    for (int i = 0; i < count; i++) {
-      offsets[i] = map.getInt(base + 4 * i);
+  private FileChannel writable() {
+    if (channel == null) {
+      throw new IllegalStateException(file + " is sealed");
     }
-    return offsets;
+    return channel;
   }
 
   private void claim(int end) throws IOException {
     while (claimed < end) {
       int step = Math.min(claimStep, map.capacity() - claimed);
+      if (step == 0) {
+        throw new IllegalStateException(file + " is full");
+      }
       write(ZEROS.duplicate().limit(step), claimed);
       claimed += step;
       claimStep = Math.min(CLAIM_STEP_BYTES, 2 * claimStep);
@@ -162,83 +185,65 @@ final class HistoryLog {
     for (int at = offset; at < offset + end; ) {
       // Write in pieces: the thread caches a native buffer of the largest size it has written.
       bytes.limit(Math.min(end, bytes.position() + PIECE_BYTES));
-      at += channel.write(bytes, at);
+      at += writable().write(bytes, at);
     }
   }
 
-  long supersededBy(int offset) {
-    return map.getLong(offset);
-  }
-
-  long modRevision(int offset) {
-    return map.getLong(offset + 8);
-  }
-
-  byte[] key(int offset) {
-    byte[] key = new byte[map.getInt(offset + 16)];
-    map.get(offset + HEADER_BYTES, key);
-    return key;
-  }
-
-  Version version(int offset, boolean keysOnly) {
-    int at = offset + HEADER_BYTES + map.getInt(offset + 16);
-    int length = map.getInt(offset + 20);
-    byte[] head = new byte[Math.min(length, VersionCodec.MAX_HEAD_BYTES)];
-    map.get(at, head);
-    ByteReader in = new ByteReader(head);
-    Version version = VersionCodec.decode(in, true);
-    if (keysOnly) {
-      return version;
+  /** Reads and verifies the head of the record at an offset. */
+  HistoryRecord record(int offset) {
+    requireWithin(offset, HEADER_BYTES);
+    int keyLength = map.getInt(offset + KEY_LENGTH_AT);
+    if (keyLength < 0 || keyLength > MAX_KEY_BYTES) {
+      throw damaged("a record's length is out of bounds", offset);
     }
-    int headBytes = head.length - in.remaining();
-    byte[] value = new byte[length - headBytes];
-    map.get(at + headBytes, value);
-    return version.withValue(value);
+    byte[] bytes = new byte[HEADER_BYTES + keyLength + (map.get(offset + VERSION_LENGTH_AT) & 0xFF)];
+    copy(offset, bytes);
+    int expected = checksum(bytes, Integer.BYTES, bytes.length - Integer.BYTES) ^ offset;
+    if ((int) INT.get(bytes, 0) != expected) {
+      throw damaged("a record fails its checksum", offset);
+    }
+    return new HistoryRecord(this, offset, bytes);
   }
 
-  /** Compares a key with the one at an offset. */
-  int compareKey(byte[] key, int offset) {
-    int length = map.getInt(offset + 16);
-    return KeyBlock.compare(key, 0, key.length, map, offset + HEADER_BYTES, length);
+  /** Reads and verifies a value that a verified head describes. */
+  byte[] value(int offset, int length, int checksum) {
+    byte[] value = new byte[length];
+    copy(offset, value);
+    if (checksum(value, 0, length) != checksum) {
+      throw damaged("a value fails its checksum", offset);
+    }
+    return value;
   }
 
-  /** Compares the keys at two offsets, as {@link KeyBlock#compare} does. */
-  int compareKeys(int left, int right) {
-    int leftLength = map.getInt(left + 16);
-    int rightLength = map.getInt(right + 16);
-    int leftKey = left + HEADER_BYTES;
-    int rightKey = right + HEADER_BYTES;
-    int shorter = Math.min(leftLength, rightLength);
-    int i = 0;
-    for (; i <= shorter - 8; i += 8) {
-      int order = Long.compareUnsigned(map.getLong(leftKey + i), map.getLong(rightKey + i));
-      if (order != 0) {
-        return order;
-      }
+  /** Fills an array with bytes of the file, which the caller must verify. */
+  void copy(int offset, byte[] into) {
+    requireWithin(offset, into.length);
+    map.get(offset, into);
+  }
+
+  private void requireWithin(int offset, int length) {
+    if (offset < 0 || length > used - offset) {
+      throw damaged("a read is out of bounds", offset);
     }
-    for (; i < shorter; i++) {
-      int order = Byte.compareUnsigned(map.get(leftKey + i), map.get(rightKey + i));
-      if (order != 0) {
-        return order;
-      }
-    }
-    return Integer.compare(leftLength, rightLength);
+  }
+
+  StoreDamagedException damaged(String what, int offset) {
+    return new StoreDamagedException(file.getFileName() + ": " + what + " at offset " + offset);
   }
 
   int usedBytes() {
     return used;
   }
 
-  /** Unmaps the file and truncates it to the written size. There must be no readers left. */
+  /** Unmaps the file. There must be no readers left. */
   void close(boolean sync) throws IOException {
-    try (channel) {
-      MappedFile.unmap(map);
-      if (!map.isReadOnly()) {
-        channel.truncate(used);
-        if (sync) {
-          channel.force(true);
-        }
-      }
+    boolean wasWritten = !map.isReadOnly();
+    MappedFile.unmap(map);
+    if (channel != null) {
+      channel.close();
+    }
+    if (sync && wasWritten) {
+      CleanShutdownMarker.syncFile(file);
     }
   }
 }

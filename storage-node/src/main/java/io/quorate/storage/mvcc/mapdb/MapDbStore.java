@@ -1,6 +1,9 @@
 package io.quorate.storage.mvcc.mapdb;
 
 import io.quorate.storage.file.DurableFiles;
+import io.quorate.storage.mvcc.CompactRevisions;
+import io.quorate.storage.mvcc.HistoryUsage;
+import io.quorate.storage.mvcc.Keyspaces;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStore.ChangeBudget;
 import io.quorate.storage.mvcc.MvccStore.ChangePage;
@@ -18,12 +21,17 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,17 +50,30 @@ final class MapDbStore implements MvccStore {
   /** How long a close waits for reads in flight; after that the shutdown is not marked clean. */
   private static final long CLOSE_TIMEOUT_MS = 10_000;
 
+  private static final ScanBudget PIN_CHUNK = new ScanBudget(1_024, 1 << 20, false, false);
+
   private final Path directory;
   private final LiveTree current;
   private final History history;
   private final RevisionReader reader;
   private final ChangeReader changes;
+  private final HistoryMaintenance maintenance;
+  private final BackgroundRateLimit pace;
+  private final AtomicBoolean isMergePlanned = new AtomicBoolean();
+
+  /** Its lock orders new pins and kept changes with compactions. */
   private final Set<Pin> pins = ConcurrentHashMap.newKeySet();
+
+  /** Written after the position, so that it is never above the position's revision. */
+  private volatile CompactRevisions compact;
+
+  /** The compact revisions with unpublished writes; for the apply thread. */
+  private CompactRevisions nextCompact;
 
   private volatile Position position;
 
   /** A pin was closed, or fewer changes are kept, since history was last dropped. */
-  private volatile boolean unpinned;
+  private volatile boolean unpinned = true;
 
   private volatile long keptAfter = Long.MAX_VALUE;
 
@@ -66,13 +87,36 @@ final class MapDbStore implements MvccStore {
       Position position,
       CurrentTree current,
       History history,
-      RebuildPolicy rebuilds) {
+      RebuildPolicy rebuilds,
+      MergePolicy merges) {
     this.directory = directory;
     this.position = position;
     this.current = new LiveTree(directory, current, rebuilds, () -> failure != null);
     this.history = history;
     this.reader = new RevisionReader(history, position.revision());
     this.changes = new ChangeReader(history, reader);
+    this.maintenance = new HistoryMaintenance(history, merges);
+    this.pace = rebuilds.pace();
+    this.compact = storedCompactRevisions(current).withGroup(position.compactRevision());
+    this.nextCompact = compact;
+  }
+
+  private static CompactRevisions storedCompactRevisions(CurrentTree tree) {
+    KeyRange range = CompactRevisions.records();
+    CurrentTree.Chunk records =
+        tree.ascending(
+            range.start(), range.end(), Integer.MAX_VALUE, Long.MAX_VALUE, CurrentTree.Values.ALL);
+    CompactRevisions stored = CompactRevisions.NONE;
+    for (KeyVersion record : records.rows()) {
+      stored = stored.after(record.key(), record.version());
+    }
+    return stored;
+  }
+
+  @Override
+  public CompactRevisions compactRevisions() {
+    requireUsable();
+    return compact;
   }
 
   @Override
@@ -118,6 +162,7 @@ final class MapDbStore implements MvccStore {
             reader.deleting(next.modRevision());
           }
           current.put(key, previous, next);
+          nextCompact = nextCompact.after(key, next);
         });
   }
 
@@ -151,47 +196,56 @@ final class MapDbStore implements MvccStore {
   public void publish(Position next) {
     mutate(
         () -> {
-          boolean compacts = next.compactRevision() > position.compactRevision();
-          position = next;
-          if (compacts || unpinned) {
-            unpinned = false;
-            long floor = Math.min(next.compactRevision(), keptAfter);
-            for (Pin pin : pins) {
-              floor = Math.min(floor, pin.position.compactRevision());
-            }
-            history.dropUpTo(floor);
+          nextCompact = nextCompact.withGroup(next.compactRevision());
+          if (unpinned || !nextCompact.equals(compact)) {
+            history.keep(publishCompaction(next));
+          } else {
+            position = next;
           }
         });
   }
 
+  /** Publishes a position with its compact revisions, and returns what readers still need. */
+  private HistoryRetention publishCompaction(Position next) {
+    synchronized (pins) {
+      unpinned = false;
+      position = next;
+      compact = nextCompact;
+      List<CompactRevisions> readers = new ArrayList<>(List.of(nextCompact));
+      pins.forEach(pin -> readers.add(pin.compact));
+      return new HistoryRetention(readers, keptAfter);
+    }
+  }
+
   @Override
   public @Nullable Version get(byte[] key, long revision) {
-    return readAt(revision, tree -> reader.get(tree, key, revision));
+    return readAt(
+        revision, now -> now.of(Keyspaces.of(key)), tree -> reader.get(tree, key, revision));
   }
 
   @Override
   public List<KeyVersion> scan(byte[] start, byte[] end, long revision, ScanBudget budget) {
-    return readAt(revision, tree -> reader.scan(tree, start, end, revision, budget));
+    return readAt(
+        revision,
+        now -> now.of(List.of(new KeyRange(start, end))),
+        tree -> reader.scan(tree, start, end, revision, budget));
   }
 
   @Override
   public ChangePage changes(List<KeyRange> ranges, long after, ChangeBudget budget) {
     // All changes up to the revision published now stay readable during this read.
     long published = position().revision();
-    return readAt(after, tree -> changes.read(tree, ranges, after, published, budget));
+    return readAt(
+        after, now -> now.of(ranges), tree -> changes.read(tree, ranges, after, published, budget));
   }
 
   @Override
   public PinnedView pin() {
     requireUsable();
-    while (true) {
-      Pin pin = new Pin(position);
+    synchronized (pins) {
+      Pin pin = new Pin(position, compact);
       pins.add(pin);
-      // The writer publishes a compaction before it looks at the pins.
-      if (pin.position.compactRevision() == position.compactRevision()) {
-        return pin;
-      }
-      pin.close();
+      return pin;
     }
   }
 
@@ -205,6 +259,7 @@ final class MapDbStore implements MvccStore {
     CurrentTree tree = retained();
     try {
       tree.verifyDirectories(whileUsable);
+      maintenance.verify(whileUsable);
     } catch (StoreDamagedException | InternalError e) {
       throw poison(e);
     } finally {
@@ -214,8 +269,10 @@ final class MapDbStore implements MvccStore {
 
   @Override
   public void keepChangesAfter(long revision) {
-    keptAfter = revision;
-    unpinned = true;
+    synchronized (pins) {
+      keptAfter = revision;
+      unpinned = true;
+    }
   }
 
   @Override
@@ -238,14 +295,42 @@ final class MapDbStore implements MvccStore {
   }
 
   @Override
-  public long compactRevisionFor(long historyBytes) {
-    requireUsable();
-    return history.floorFor(historyBytes);
+  public SortedMap<Long, HistoryUsage> historyUsage() {
+    return read(tree -> history.usage());
   }
 
   @Override
   public Optional<Runnable> reclaim() {
-    return read(current::reclaim);
+    boolean merges = read(tree -> maintenance.isMergeDue()) && !isMergePlanned.getAndSet(true);
+    Optional<Runnable> rebuild = read(current::reclaim);
+    if (!merges) {
+      return rebuild;
+    }
+    return Optional.of(
+        () -> {
+          mergeHistory();
+          rebuild.ifPresent(Runnable::run);
+        });
+  }
+
+  private void mergeHistory() {
+    try {
+      requireUsable();
+      maintenance.merge(
+          bytes -> {
+            requireUsable();
+            pace.pass(bytes, () -> failure != null);
+          });
+    } catch (StoreDamagedException e) {
+      var unused = poison(e);
+    } catch (CancellationException | StoreFailedException e) {
+      LOG.debug("{}: the history is not merged, because the store is closed", directory, e);
+    } catch (IOException | RuntimeException | InternalError e) {
+      // For example a full disk. The old files are still correct, only larger.
+      LOG.warn("{}: the history can't be merged, continuing with the old files", directory, e);
+    } finally {
+      isMergePlanned.set(false);
+    }
   }
 
   @Override
@@ -313,21 +398,28 @@ final class MapDbStore implements MvccStore {
     CleanShutdownMarker.of(position, directory, names).write(directory);
   }
 
-  private <T extends @Nullable Object> T readAt(long revision, Function<CurrentTree, T> read) {
-    check(revision);
+  /**
+   * Runs a read at a revision.
+   *
+   * @param oldest selects the compact revision of the keys that are read
+   */
+  private <T extends @Nullable Object> T readAt(
+      long revision, ToLongFunction<CompactRevisions> oldest, Function<CurrentTree, T> read) {
+    requireUsable();
+    requireReadable(revision, oldest);
     T result = read(read);
     // The result is valid only if the revision was not compacted during the read.
-    if (revision < position.compactRevision()) {
-      throw new RevisionException(revision, position);
-    }
+    requireReadable(revision, oldest);
     return result;
   }
 
-  private void check(long revision) {
-    requireUsable();
-    Position now = position;
-    if (revision < now.compactRevision() || revision > now.revision()) {
-      throw new RevisionException(revision, now);
+  private void requireReadable(long revision, ToLongFunction<CompactRevisions> oldest) {
+    CompactRevisions now = compact;
+    if (revision < now.highest() || revision > position.revision()) {
+      Position seen = position.withCompactRevision(oldest.applyAsLong(now));
+      if (revision < seen.compactRevision() || revision > seen.revision()) {
+        throw new RevisionException(revision, seen);
+      }
     }
   }
 
@@ -396,11 +488,11 @@ final class MapDbStore implements MvccStore {
 
   private final class Pin implements PinnedView {
     private final Position position;
-    private final PinnedRows rows;
+    private final CompactRevisions compact;
 
-    Pin(Position position) {
+    Pin(Position position, CompactRevisions compact) {
       this.position = position;
-      this.rows = new PinnedRows(history, position);
+      this.compact = compact;
     }
 
     @Override
@@ -410,16 +502,15 @@ final class MapDbStore implements MvccStore {
 
     @Override
     public void forEach(KeySink sink) {
-      byte @Nullable [] from = new byte[0];
-      while (from != null) {
-        byte[] start = from;
-        from =
-            chunk(
-                start,
+      try {
+        new PinnedRows(history, position.revision(), compact, this::liveKeys)
+            .forEach(
                 (key, versions) -> {
                   requireHeld();
                   return sink.accept(key, versions);
                 });
+      } catch (StoreDamagedException | InternalError e) {
+        throw poison(e);
       }
       requireHeld();
     }
@@ -432,15 +523,9 @@ final class MapDbStore implements MvccStore {
       }
     }
 
-    private byte @Nullable [] chunk(byte[] start, KeySink sink) {
-      CurrentTree tree = retained();
-      try {
-        return rows.chunk(tree, start, sink);
-      } catch (StoreDamagedException | InternalError e) {
-        throw poison(e);
-      } finally {
-        tree.release();
-      }
+    private List<KeyVersion> liveKeys(byte[] from) {
+      return read(
+          tree -> reader.scan(tree, from, RevisionReader.NO_END, position.revision(), PIN_CHUNK));
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.quorate.storage.mvcc.mapdb;
 
 import io.quorate.proto.bytes.MalformedException;
+import io.quorate.storage.mvcc.CompactRevisions;
+import io.quorate.storage.mvcc.Keyspaces;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStores;
 import io.quorate.storage.mvcc.Position;
@@ -18,6 +20,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,6 +37,21 @@ public final class MapDbStores implements MvccStores {
   private static final String FIRST_TREE = TREE_PREFIX + 0 + TREE_SUFFIX;
 
   private final RebuildPolicy rebuilds;
+  private final MergePolicy merges;
+
+  /** Has one thread while there is work. A store waits for its last task before it adds one. */
+  private final Executor sealing =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          10,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          task -> {
+            Thread thread = new Thread(task, "history-sealer");
+            thread.setDaemon(true);
+            return thread;
+          });
 
   public MapDbStores() {
     this(BackgroundRateLimit.UNLIMITED);
@@ -46,7 +67,12 @@ public final class MapDbStores implements MvccStores {
   }
 
   MapDbStores(RebuildPolicy rebuilds) {
+    this(rebuilds, MergePolicy.DEFAULT);
+  }
+
+  MapDbStores(RebuildPolicy rebuilds, MergePolicy merges) {
     this.rebuilds = rebuilds;
+    this.merges = merges;
   }
 
   @Override
@@ -87,11 +113,11 @@ public final class MapDbStores implements MvccStores {
     if (treeEntry == null) {
       throw new MalformedException("marker without a tree");
     }
-    History history = History.openVerified(directory, logs);
+    History history = History.open(directory, sealing, logs);
     try {
       Path file = directory.resolve(treeEntry.name());
       CurrentTree tree = CurrentTree.reopen(file, treeEntry.bytes(), marker.position());
-      return new MapDbStore(directory, marker.position(), tree, history, rebuilds);
+      return new MapDbStore(directory, marker.position(), tree, history, rebuilds, merges);
     } catch (Throwable e) {
       history.discard();
       throw e;
@@ -111,7 +137,7 @@ public final class MapDbStores implements MvccStores {
     try {
       clear(directory);
       CurrentTree tree = CurrentTree.create(directory.resolve(FIRST_TREE));
-      return new MapDbStore(directory, Position.EMPTY, tree, History.create(directory), rebuilds);
+      return new MapDbStore(directory, Position.EMPTY, tree, History.create(directory, sealing), rebuilds, merges);
     } catch (IOException e) {
       throw new StoreFailedException("can't create " + directory.getFileName(), e);
     }
@@ -121,13 +147,13 @@ public final class MapDbStores implements MvccStores {
   public MvccStore load(Path directory, Position position, Iterator<Row> rows) {
     try {
       clear(directory);
-      History history = History.create(directory);
+      History history = History.create(directory, sealing);
       try {
         Past past = new Past(history, position);
         CurrentTree tree = CurrentTree.load(directory.resolve(FIRST_TREE), rows, past::add);
         past.endKey();
         history.seal();
-        return new MapDbStore(directory, position, tree, history, rebuilds);
+        return new MapDbStore(directory, position, tree, history, rebuilds, merges);
       } catch (Throwable e) {
         history.discard();
         throw e;
@@ -137,29 +163,39 @@ public final class MapDbStores implements MvccStores {
     }
   }
 
-  /** Rebuilds the history from rows in ascending key order, back to the compact revision. */
+  /**
+   * Rebuilds the history from rows in ascending key order, back to the compact revisions. Their
+   * records precede the keys of all tenants. The group's own keys before them may keep versions
+   * that are compacted; no read reaches those, and a merge drops them.
+   */
   private static final class Past {
     private final History history;
-    private final long compactRevision;
+    private CompactRevisions compact;
     private byte[] key = new byte[0];
+    private long compactRevision;
 
-    /** The revision that superseded the key's next (older) version; 0 for none. */
+    /** The revision of the key's last version so far; 0 before its first. */
     private long successor;
+
+    private boolean isDeleted;
 
     Past(History history, Position position) {
       this.history = history;
-      this.compactRevision = position.compactRevision();
+      this.compact = CompactRevisions.NONE.withGroup(position.compactRevision());
     }
 
     void add(Row row) {
       try {
-        if (!Arrays.equals(key, row.key())) {
+        if (successor == 0 || !Arrays.equals(key, row.key())) {
           endKey();
           key = row.key();
+          compact = compact.after(key, row.versions().get(0));
+          compactRevision = compact.of(Keyspaces.of(key));
         }
         for (Version version : row.versions()) {
+          isDeleted = version.isDeleted();
           if (successor > compactRevision) {
-            history.add(key, version.isDeleted() ? null : version, successor);
+            history.add(key, isDeleted ? null : version, successor);
           }
           successor = version.modRevision();
         }
@@ -168,8 +204,9 @@ public final class MapDbStores implements MvccStores {
       }
     }
 
+    /** The oldest version created its key, unless it is a tombstone. */
     void endKey() throws IOException {
-      if (successor > compactRevision) {
+      if (successor > compactRevision && !isDeleted) {
         history.add(key, null, successor);
       }
       successor = 0;

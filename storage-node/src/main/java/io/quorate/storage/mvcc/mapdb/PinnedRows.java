@@ -1,130 +1,75 @@
 package io.quorate.storage.mvcc.mapdb;
 
+import io.quorate.storage.mvcc.CompactRevisions;
 import io.quorate.storage.mvcc.MvccStore.KeySink;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
-import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.Version;
-import io.quorate.storage.mvcc.mapdb.CurrentTree.Chunk;
-import io.quorate.storage.mvcc.mapdb.CurrentTree.Values;
-import java.util.AbstractList;
-import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assembles the versions of each key as of a pinned position: the tree's, and those in the history
- * that were superseded after the compact revision. It reads in chunks, the tree before the history,
- * for the reasons given at {@link RevisionReader}. Superseded versions are read one at a time: a
- * key's versions together may be larger than the heap.
+ * Assembles the versions of each key as of a pinned revision. The live keys come from a scan at
+ * that revision. The older versions were all in the history when it was pinned, so one cursor
+ * serves the whole pass.
+ *
+ * @param compact versions that were superseded at or before these revisions are left out
+ * @param live returns some of the live keys from a key on; empty at the end
  */
-record PinnedRows(History history, Position position) {
+record PinnedRows(
+    History history,
+    long revision,
+    CompactRevisions compact,
+    Function<byte[], List<KeyVersion>> live) {
 
-  private static final int CHUNK_ROWS = 128;
-  private static final long CHUNK_BYTES = 1 << 20;
-
-  /**
-   * Passes the rows of one chunk to the sink.
-   *
-   * @return the start of the next chunk, or null at the end or when the sink returns false
-   */
-  byte @Nullable [] chunk(CurrentTree tree, byte[] from, KeySink sink) {
-    Chunk chunk = tree.ascending(from, RevisionReader.NO_END, CHUNK_ROWS, CHUNK_BYTES, Values.ALL);
-    byte[] to =
-        chunk.last() == null ? RevisionReader.NO_END : RevisionReader.successor(chunk.last());
-    try (HistoryCursor cursor =
-        history.cursor(from, to, position.compactRevision(), position.revision())) {
-      boolean more = cursor.next();
-      for (KeyVersion row : chunk.rows()) {
-        while (more && Arrays.compareUnsigned(cursor.key(), row.key()) < 0) {
-          Older older = Older.read(cursor);
-          if (!pass(older.key, null, older, sink)) {
-            return null;
-          }
-          more = older.more;
+  /** Passes each key to the sink in ascending order, until the sink returns false. */
+  void forEach(KeySink sink) {
+    RecordFilter older = new RecordFilter(compact::of, compact.group(), revision, revision, false);
+    try (Generations generations = history.retain()) {
+      HistoryCursor cursor = generations.cursor(new byte[0], RevisionReader.NO_END, older);
+      LiveRows rows = new LiveRows();
+      KeyVersion row = rows.next();
+      while (true) {
+        HistoryRecord record = cursor.peek();
+        byte[] key;
+        Version newest = null;
+        if (row != null && (record == null || record.compareKey(row.key()) >= 0)) {
+          key = row.key();
+          newest = row.version();
+        } else if (record != null) {
+          key = record.key();
+        } else {
+          return;
         }
-        Older older = Older.NONE;
-        if (more && Arrays.equals(cursor.key(), row.key())) {
-          older = Older.read(cursor);
-          more = older.more;
+        List<Version> versions =
+            newest != null && (record == null || record.compareKey(key) != 0)
+                ? List.of(newest)
+                : VersionList.read(
+                    key,
+                    newest,
+                    cursor,
+                    () -> generations.cursor(key, RevisionReader.successor(key), older));
+        if (!sink.accept(key, versions)) {
+          return;
         }
-        if (!pass(row.key(), row.version(), older, sink)) {
-          return null;
+        if (newest != null) {
+          row = rows.next();
         }
-      }
-      while (more) {
-        Older older = Older.read(cursor);
-        if (!pass(older.key, null, older, sink)) {
-          return null;
-        }
-        more = older.more;
       }
     }
-    return chunk.last() == null ? null : to;
   }
 
-  private boolean pass(byte[] key, @Nullable Version newest, Older older, KeySink sink) {
-    List<Supplier<Version>> versions = new ArrayList<>(older.versions.size() + 1);
-    long next = 0;
-    if (newest != null && newest.modRevision() <= position.revision()) {
-      versions.add(() -> newest);
-      next = newest.modRevision();
-    }
-    for (int i = older.versions.size() - 1; i >= 0; i--) {
-      Past past = older.versions.get(i);
-      long supersededBy = past.supersededBy;
-      if (past.modRevision == next) {
-        // Archived after the tree was read: the same version twice.
-        continue;
+  private final class LiveRows {
+    private Iterator<KeyVersion> chunk = live.apply(new byte[0]).iterator();
+    private @Nullable KeyVersion last;
+
+    @Nullable KeyVersion next() {
+      if (!chunk.hasNext() && last != null) {
+        chunk = live.apply(RevisionReader.successor(last.key())).iterator();
       }
-      if (supersededBy <= position.revision() && supersededBy != next) {
-        versions.add(() -> Version.tombstone(supersededBy));
-      }
-      versions.add(past.version);
-      next = past.modRevision;
-    }
-    return versions.isEmpty() || sink.accept(key, read(versions));
-  }
-
-  private static List<Version> read(List<Supplier<Version>> versions) {
-    return new AbstractList<>() {
-      @Override
-      public Version get(int index) {
-        return versions.get(index).get();
-      }
-
-      @Override
-      public int size() {
-        return versions.size();
-      }
-    };
-  }
-
-  private record Past(long modRevision, long supersededBy, Supplier<Version> version) {}
-
-  /** The superseded versions of one key, oldest first. */
-  private static final class Older {
-    static final Older NONE = new Older(new byte[0]);
-
-    final byte[] key;
-    final List<Past> versions;
-    boolean more;
-
-    private Older(byte[] key) {
-      this.key = key;
-      this.versions = new ArrayList<>(1);
-    }
-
-    /** Reads the records of the cursor's key and leaves the cursor at the next key. */
-    static Older read(HistoryCursor cursor) {
-      Older older = new Older(cursor.key());
-      do {
-        older.versions.add(
-            new Past(cursor.modRevision(), cursor.supersededBy(), cursor.laterVersion()));
-        older.more = cursor.next();
-      } while (older.more && Arrays.equals(cursor.key(), older.key));
-      return older;
+      last = chunk.hasNext() ? chunk.next() : null;
+      return last;
     }
   }
 }

@@ -99,7 +99,7 @@ final class RevisionReader {
             }
 
             @Override
-            public boolean superseded(HistoryCursor at) {
+            public boolean superseded(HistoryRecord at) {
               return result.add(new KeyVersion(at.key(), at.version(result.keysOnly())));
             }
           });
@@ -152,28 +152,27 @@ final class RevisionReader {
       }
       return;
     }
-    try (HistoryCursor cursor = history.cursor(from, to, revision, revision)) {
-      boolean more = cursor.next();
+    try (Generations generations = history.retain()) {
+      HistoryCursor cursor = generations.cursor(from, to, RecordFilter.validAt(revision));
+      HistoryRecord old = cursor.next();
       for (KeyVersion row : rows) {
-        int order = -1;
-        while (more && (order = Arrays.compareUnsigned(cursor.key(), row.key())) < 0) {
-          if (!sink.superseded(cursor)) {
+        while (old != null && old.compareKey(row.key()) < 0) {
+          if (!sink.superseded(old)) {
             return;
           }
-          more = cursor.next();
+          old = cursor.next();
         }
-        boolean isSuperseded = more && order == 0;
         if (row.version().modRevision() <= revision) {
           if (!sink.present(row)) {
             return;
           }
-          if (isSuperseded) {
-            more = cursor.next();
+          if (old != null && old.compareKey(row.key()) == 0) {
+            old = cursor.next();
           }
         }
       }
-      while (more && sink.superseded(cursor)) {
-        more = cursor.next();
+      while (old != null && sink.superseded(old)) {
+        old = cursor.next();
       }
     }
   }
@@ -199,7 +198,7 @@ final class RevisionReader {
   private interface MergeSink {
     boolean present(KeyVersion row);
 
-    boolean superseded(HistoryCursor at);
+    boolean superseded(HistoryRecord at);
   }
 
   /** Keeps the last {@code limit} rows of a chunk; values from the history are deferred. */
@@ -223,7 +222,7 @@ final class RevisionReader {
     }
 
     @Override
-    public boolean superseded(HistoryCursor at) {
+    public boolean superseded(HistoryRecord at) {
       Version version = at.version(true);
       return present(
           new KeyVersion(at.key(), keysOnly ? version : version.withValue(CurrentTree.LATER)));

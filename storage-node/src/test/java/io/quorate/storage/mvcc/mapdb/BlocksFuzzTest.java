@@ -20,12 +20,14 @@ import org.junit.jupiter.api.io.TempDir;
  * versions.
  */
 class BlocksFuzzTest {
+  private static final int HISTORY_BYTES = 16 << 20;
+
   @TempDir Path directory;
   private HistoryLog history;
 
   @BeforeEach
   void makeHistory() throws IOException {
-    history = HistoryLog.create(directory.resolve("history"), 0);
+    history = HistoryLog.create(directory.resolve("history"), HISTORY_BYTES);
   }
 
   @AfterEach
@@ -117,17 +119,17 @@ class BlocksFuzzTest {
 
   private void superseded(byte[] left, byte[] right) throws IOException {
     Version version = new Version(7, 3, 2, 0, 0, left);
-    if (!history.fits(2 * HistoryLog.recordBytes(left, version) + right.length, 2)) {
+    if (history.usedBytes() + 2 * HistoryLog.recordBytes(left, version) + right.length > HISTORY_BYTES) {
       history.close(false);
       makeHistory();
     }
-    int leftAt = history.append(left, 9, version);
-    int rightAt = history.append(right, 9, version);
+    HistoryRecord first = history.record(history.append(left, 9, version));
+    HistoryRecord second = history.record(history.append(right, 9, version));
     int order = Integer.signum(Arrays.compareUnsigned(left, right));
-    assertThat(Integer.signum(history.compareKeys(leftAt, rightAt))).isEqualTo(order);
-    assertThat(Integer.signum(history.compareKey(left, rightAt))).isEqualTo(order);
-    assertThat(history.key(rightAt)).isEqualTo(right);
-    assertThat(history.version(rightAt, false)).usingRecursiveComparison().isEqualTo(version);
+    assertThat(Integer.signum(HistoryRecord.KEY_ORDER.compare(first, second))).isEqualTo(order);
+    assertThat(Integer.signum(first.compareKey(right))).isEqualTo(order);
+    assertThat(second.key()).isEqualTo(right);
+    assertThat(second.version(false)).usingRecursiveComparison().isEqualTo(version);
   }
 
   private static void version(long number, byte[] value) {

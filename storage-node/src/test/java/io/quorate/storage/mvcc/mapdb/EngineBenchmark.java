@@ -68,7 +68,7 @@ final class EngineBenchmark {
   private static void archiving(Path directory) throws IOException {
     System.out.println("archiving one version");
     byte[] value = new byte[VALUE_BYTES];
-    History history = History.create(directory);
+    History history = History.create(directory, Runnable::run);
     for (int round = 0; round < 2; round++) {
       time(
           "to a log",

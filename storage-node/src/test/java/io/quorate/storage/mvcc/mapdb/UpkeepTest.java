@@ -3,6 +3,7 @@ package io.quorate.storage.mvcc.mapdb;
 import static io.quorate.storage.mvcc.Mutator.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.storage.mvcc.HistoryUsage;
 import io.quorate.storage.mvcc.Mutator;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStore.PinnedView;
@@ -27,6 +28,10 @@ final class UpkeepTest {
     }
   }
 
+  private static HistoryUsage usage(MvccStore store) {
+    return HistoryUsage.sum(store.historyUsage().values());
+  }
+
   @Test
   void historyShrinksToItsBudgetAtTheCompactRevisionForIt() throws IOException {
     try (MvccStore store = stores.create(directory)) {
@@ -39,12 +44,12 @@ final class UpkeepTest {
       // Fifteen versions fill a file.
       assertThat(count("history")).isEqualTo(4);
 
-      long revision = store.compactRevisionFor(32 << 20);
+      long revision = usage(store).compactRevisionFor(32 << 20);
       write.compactTo(revision).publish();
 
-      assertThat(revision).isEqualTo(31);
-      assertThat(count("history")).isEqualTo(2);
-      assertThat(store.compactRevisionFor(32 << 20)).isZero();
+      assertThat(revision).isEqualTo(30);
+      assertThat(count("history")).isEqualTo(3);
+      assertThat(usage(store).bytesAfter(revision)).isBetween(31L << 20, 32L << 20);
     }
   }
 
@@ -52,7 +57,7 @@ final class UpkeepTest {
   void historyCostsNothingUntilItIsUsedAndGoesWithTheCompactRevision() throws IOException {
     MvccStore store = stores.create(directory);
     assertThat(count("history")).isZero();
-    assertThat(store.compactRevisionFor(0)).isZero();
+    assertThat(usage(store).compactRevisionFor(0)).isZero();
     Mutator write = new Mutator(store);
     write.next();
     for (int i = 0; i < 1_000; i++) {
@@ -60,11 +65,11 @@ final class UpkeepTest {
     }
     write.publish();
     // Creations have no value to be kept.
-    assertThat(store.compactRevisionFor(40_000)).isZero();
+    assertThat(usage(store).compactRevisionFor(50_000)).isZero();
 
     for (int round = 0; round < 30; round++) {
       write.next();
-      for (int i = 0; i < 1_000; i++) {
+      for (int i = 0; i < 4_000; i++) {
         write.put("key" + i, "v" + round);
       }
       write.publish();
