@@ -6,7 +6,6 @@ import io.quorate.proto.op.Operation;
 import io.quorate.storage.command.CommandResult;
 import io.quorate.storage.command.EntryCodec;
 import io.quorate.storage.command.LogEntry;
-import io.quorate.storage.mvcc.MvccStore.PinnedView;
 import io.quorate.storage.mvcc.MvccStores;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.StoreFailedException;
@@ -63,7 +62,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
   private final String groupId;
   private final StoreOpener opener;
-  private final SnapshotTransfer snapshots;
+  private final StateSaver saver;
   private final Executor background;
   private volatile Listener listener = new Listener() {};
   private volatile @Nullable Throwable failure;
@@ -91,13 +90,13 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   private GroupStateMachine(
       String groupId,
       StoreOpener opener,
-      SnapshotTransfer snapshots,
+      SnapshotFiles files,
       Executor background,
       StoreHandle handle) {
     this.background = background;
     this.groupId = groupId;
     this.opener = opener;
-    this.snapshots = snapshots;
+    this.saver = new StateSaver(groupId, new SaverOwner(), opener, files, background);
     this.applier = new Applier(handle.store(), handle.usage(), this::changed);
     this.published = publication(handle);
   }
@@ -112,10 +111,9 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
       String groupId, Path directory, MvccStores stores, SnapshotFiles files, Executor background) {
     StoreOpener opener =
         new StoreOpener(stores, new StoreDirectories(directory), new UsageFile(directory));
-    SnapshotTransfer snapshots = new SnapshotTransfer(files, background);
     StoreHandle handle = opener.open();
     try {
-      return new GroupStateMachine(groupId, opener, snapshots, background, handle);
+      return new GroupStateMachine(groupId, opener, files, background, handle);
     } catch (StoreFailedException e) {
       handle.store().abandon();
       throw e;
@@ -134,6 +132,11 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     if (error != null) {
       newListener.failed(error);
     }
+  }
+
+  /** Saves the state in increments; for any thread. */
+  public StateSaver saver() {
+    return saver;
   }
 
   /** The last published position. */
@@ -278,10 +281,13 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     requireServing();
     List<Answer> answers = new ArrayList<>();
     try {
+      long entryBytes = 0;
       while (run.next()) {
         applyEntry(run, answers);
+        entryBytes += run.entry().length;
       }
       publish();
+      saver.applied(entryBytes);
     } catch (Throwable e) {
       fail(e);
       answers.forEach(answer -> answer.proposal().lost("the replica failed while applying"));
@@ -345,28 +351,18 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   }
 
   @Override
+  public void recover(LogEntries log) {
+    saver.recover(log);
+  }
+
+  @Override
   public void saveSnapshot(Path directory, SnapshotDone done) {
-    StoreHandle handle = published.handle();
-    PinnedView view;
     try {
       requireServing();
-      if (!handle.acquire()) {
-        throw new IllegalStateException("the store is closed");
-      }
-      view = pin(handle);
+      saver.saveSnapshot(directory, done);
     } catch (Throwable e) {
       fail(e);
       done.failed(e);
-      throw e;
-    }
-    snapshots.save(view, directory, handle::release, done);
-  }
-
-  private static PinnedView pin(StoreHandle handle) {
-    try {
-      return handle.store().pin();
-    } catch (Throwable e) {
-      handle.release();
       throw e;
     }
   }
@@ -375,10 +371,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   public boolean loadSnapshot(Path directory) {
     requireServing();
     try {
-      StoreHandle loaded = snapshots.load(directory, applier.appliedIndex(), opener);
-      if (loaded != null) {
-        replaceBy(loaded);
-      }
+      saver.load(directory, applier.appliedIndex());
       return true;
     } catch (SnapshotDamagedException e) {
       LOG.error("group {}: the snapshot in {} is damaged", groupId, directory, e);
@@ -391,9 +384,18 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   }
 
   @Override
+  public boolean canStartFrom(Path directory) {
+    return isIntact(directory, () -> saver.checkAtStart(directory, appliedIndex()));
+  }
+
+  @Override
   public boolean verifySnapshot(Path directory) {
+    return isIntact(directory, () -> saver.scrub(directory));
+  }
+
+  private boolean isIntact(Path directory, Runnable check) {
     try {
-      snapshots.verify(directory);
+      check.run();
       return true;
     } catch (SnapshotDamagedException e) {
       LOG.warn("group {}: the snapshot in {} is damaged", groupId, directory, e);
@@ -401,12 +403,25 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     }
   }
 
-  private void replaceBy(StoreHandle loaded) {
-    StoreHandle old = published.handle();
-    applier = new Applier(loaded.store(), loaded.usage(), this::changed);
-    published = publication(loaded);
-    old.retire(() -> opener.discard(old));
-    listener.published(published.position());
+  private final class SaverOwner implements StateSaver.Owner {
+    @Override
+    public StoreHandle handle() {
+      return published.handle();
+    }
+
+    @Override
+    public void replaceBy(StoreHandle loaded) {
+      StoreHandle old = published.handle();
+      applier = new Applier(loaded.store(), loaded.usage(), GroupStateMachine.this::changed);
+      published = publication(loaded);
+      old.retire(() -> opener.discard(old));
+      listener.published(published.position());
+    }
+
+    @Override
+    public void fail(Throwable error) {
+      GroupStateMachine.this.fail(error);
+    }
   }
 
   @Override
@@ -462,6 +477,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
       return;
     }
     closed = true;
+    saver.close(failure instanceof DivergenceException);
     StoreHandle handle = published.handle();
     // After a failure, a clean close would mark files as trusted that may hold a partial batch.
     boolean isSound = failure == null;

@@ -3,6 +3,7 @@ package io.quorate.storage.apply;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStores;
 import io.quorate.storage.mvcc.StoreFailedException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -53,11 +54,18 @@ record StoreOpener(MvccStores stores, StoreDirectories directories, UsageFile us
 
   /** Builds a store from an open snapshot in a directory of its own. */
   StoreHandle load(SnapshotFiles.Contents contents) {
+    VerifyingRows rows = new VerifyingRows(contents.position(), contents.rows());
     Path directory = directories.next();
     StoreDirectories.create(directory);
-    VerifyingRows rows = new VerifyingRows(contents.position(), contents.rows());
-    MvccStore store = stores.load(directory, contents.position(), rows);
-    return new StoreHandle(store, directory, rows.usage());
+
+    try {
+      return new StoreHandle(
+          stores.load(directory, contents.position(), rows), directory, rows.usage());
+    } catch (RuntimeException e) {
+      // The next start would take this directory for the newest store.
+      delete(directory);
+      throw e;
+    }
   }
 
   /** Closes a store cleanly, so that the next start can reopen it. */
@@ -68,12 +76,16 @@ record StoreOpener(MvccStores stores, StoreDirectories directories, UsageFile us
 
   /** Closes a store that another one replaced, and removes its files. */
   void discard(StoreHandle replaced) {
+    replaced.store().abandon();
+    delete(replaced.directory());
+  }
+
+  private static void delete(Path directory) {
     try {
-      replaced.store().close();
-      StoreDirectories.delete(replaced.directory());
-    } catch (RuntimeException e) {
-      // The files waste disk space until the next start, which keeps only the newest directory.
-      LOG.warn("the replaced store in {} was not removed", replaced.directory(), e);
+      StoreDirectories.delete(directory);
+    } catch (UncheckedIOException e) {
+      // The files waste disk space until the next start, which keeps only one directory.
+      LOG.warn("the unused store in {} was not removed", directory, e);
     }
   }
 }

@@ -1,6 +1,8 @@
 package io.quorate.storage.node;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.apply.GroupStateMachine;
 import io.quorate.storage.config.NodeConfig;
 import io.quorate.storage.group.Expirer;
@@ -25,6 +27,7 @@ import io.quorate.storage.raft.log.LogDamageException;
 import io.quorate.storage.raft.log.SharedLog;
 import io.quorate.storage.reads.FairReads;
 import io.quorate.storage.replica.GroupSnapshots;
+import io.quorate.storage.replica.IncrementSchedule;
 import io.quorate.storage.replica.Replica;
 import io.quorate.storage.replica.ReplicaFactory;
 import io.quorate.storage.replica.ReplicaFailure;
@@ -42,6 +45,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -52,6 +56,7 @@ import java.util.function.LongSupplier;
 final class ReplicaWiring implements ReplicaFactory {
   private static final int READ_THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
   private static final int MAX_QUEUED_READS = 1_024;
+  private static final long INCREMENT_CHECK_MS = 500;
 
   final UsageLedger usage = new UsageLedger();
   final SharedLog log;
@@ -80,6 +85,10 @@ final class ReplicaWiring implements ReplicaFactory {
   private final ExecutorService snapshotThread =
       Executors.newSingleThreadExecutor(new DefaultThreadFactory("snapshots", true));
 
+  /** Increments have a thread of their own, because a full snapshot can take many minutes. */
+  private final ScheduledExecutorService incrementThread =
+      Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("increments", true));
+
   /**
    * @param onOpened called with each group before it gets requests
    */
@@ -102,6 +111,7 @@ final class ReplicaWiring implements ReplicaFactory {
     this.replicas = new Replicas(process.nodeId, this);
     var unused = process.feed.subscribe(tenantRules::learn);
     disk.refresh();
+    scheduleIncrements();
     process.everySecond("checking free disk space", 1, disk::refresh);
     process.everySecond("connecting to nodes", 1, () -> network.followCatalog(raft.transport()));
   }
@@ -139,8 +149,10 @@ final class ReplicaWiring implements ReplicaFactory {
     GroupSnapshots snapshots =
         new GroupSnapshots(
             groupId,
+            home,
             () -> directory.identity().clusterId(),
             archives.of(groupId),
+            this::mayBeIncremental,
             throttle,
             () -> closing.get() || process.stopping.get());
     GroupStateMachine machine =
@@ -170,6 +182,26 @@ final class ReplicaWiring implements ReplicaFactory {
           metrics.close();
           group.close();
         });
+  }
+
+  /** A small store gets full snapshots, which cost little and share no files with each other. */
+  private boolean mayBeIncremental(long storeBytes) {
+    return storeBytes > process.config.raft().snapshotLogBytes() / 2
+        && process.feed.current().filter(FormatLevel.LARGE_DATA::isActiveIn).isPresent();
+  }
+
+  private void scheduleIncrements() {
+    IncrementSchedule schedule =
+        new IncrementSchedule(
+            process.config.raft().snapshotLogBytes(),
+            () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    Runnable tick = () -> schedule.tick(replicas.serving().toList(), disk.getAsBoolean());
+    var unused =
+        incrementThread.scheduleWithFixedDelay(
+            new RepeatedTask("writing increments", tick),
+            INCREMENT_CHECK_MS,
+            INCREMENT_CHECK_MS,
+            TimeUnit.MILLISECONDS);
   }
 
   private GroupClock clock() {
@@ -224,5 +256,6 @@ final class ReplicaWiring implements ReplicaFactory {
     raft.close();
     readThreads.shutdown();
     snapshotThread.shutdown();
+    incrementThread.shutdown();
   }
 }

@@ -84,6 +84,11 @@ public interface RaftReplica extends AutoCloseable {
   /** Takes a snapshot now; completes when it is durable. */
   CompletionStage<Void> snapshot();
 
+  /** Whether the newest snapshot, if there is one, is intact; blocks while it reads all of it. */
+  default boolean isSnapshotIntact() {
+    return true;
+  }
+
   /** Stops the replica and waits until its threads no longer touch state machine or log. */
   @Override
   void close();

@@ -20,6 +20,12 @@ public interface StateMachine {
   long appliedIndex();
 
   /**
+   * Called once, before all other calls. The state machine may load a state that it has saved by
+   * itself, if the log has the last entry of that state.
+   */
+  default void recover(LogEntries log) {}
+
+  /**
    * Applies a batch of committed entries, all of them, in order.
    *
    * <p>If it throws, the engine calls {@link Proposal#lost} on every proposal that the batch handed
@@ -41,8 +47,16 @@ public interface StateMachine {
    */
   boolean loadSnapshot(Path directory);
 
-  /** Whether the snapshot is intact; reads all of it and changes nothing. */
+  /** Whether the snapshot is intact; reads all of it and changes nothing. For any thread. */
   boolean verifySnapshot(Path directory);
+
+  /**
+   * Whether {@link #loadSnapshot} would succeed. It need not read a snapshot that the state already
+   * includes.
+   */
+  default boolean canStartFrom(Path directory) {
+    return verifySnapshot(directory);
+  }
 
   /** This replica has become leader and has applied all entries of earlier terms. */
   void leaderStarted(long term);
@@ -51,6 +65,11 @@ public interface StateMachine {
 
   /** The engine hit an unrecoverable error; the replica no longer serves requests. */
   void failed(Throwable error);
+
+  /** The replica's log, as it is on disk at the start. */
+  interface LogEntries {
+    boolean has(long index, long term);
+  }
 
   /** Committed entries, in index order; only data entries, never the engine's own. */
   interface EntryRun {

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -95,28 +96,41 @@ public final class SnapshotArchives {
   }
 
   /**
-   * Reads a chunk of a snapshot's file; empty at the end of the file.
+   * Reads a chunk of a snapshot's files, taken one after the other; empty at the end of the last.
    *
    * @param createdAtMs distinguishes snapshots that have the same index
    */
   public ByteString read(String groupId, String snapshotId, long createdAtMs, long offset) {
-    Path file =
+    List<Path> files =
         listed(of(groupId)).stream()
             .filter(one -> describe(groupId, one).getSnapshotId().equals(snapshotId))
             .filter(one -> one.info().createdAtMs() == createdAtMs)
             .findFirst()
             .orElseThrow(() -> notFound(snapshotId, null))
-            .file();
+            .files();
+    try {
+      long at = offset;
+      for (Path file : files) {
+        if (at < Files.size(file)) {
+          return readChunk(file, at);
+        }
+        at -= Files.size(file);
+      }
+      return ByteString.EMPTY;
+    } catch (NoSuchFileException e) {
+      throw notFound(snapshotId, e);
+    } catch (IOException e) {
+      throw new UncheckedIOException("snapshot " + snapshotId + " can't be read", e);
+    }
+  }
+
+  private static ByteString readChunk(Path file, long offset) throws IOException {
     try (FileChannel content = FileChannel.open(file)) {
       ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
       while (chunk.hasRemaining() && content.read(chunk, offset + chunk.position()) >= 0) {
         // Until the chunk is full, or the file ends.
       }
       return ByteString.copyFrom(chunk.flip());
-    } catch (NoSuchFileException e) {
-      throw notFound(snapshotId, e);
-    } catch (IOException e) {
-      throw new UncheckedIOException("snapshot " + snapshotId + " can't be read", e);
     }
   }
 

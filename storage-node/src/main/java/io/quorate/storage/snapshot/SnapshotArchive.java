@@ -3,7 +3,6 @@ package io.quorate.storage.snapshot;
 import io.quorate.storage.file.DurableFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -21,9 +20,10 @@ import org.slf4j.LoggerFactory;
  * Retains a group's latest snapshots for operators. Raft keeps only its newest and deletes the
  * others; a hard link survives that and copies nothing.
  *
- * <p>Files are {@code <group>-<applied index>.qsnap} in one directory per group. The directory is
- * the only state and is listed on each use, so a restart needs no recovery. Other files in it are
- * left alone and reported. Thread-safe.
+ * <p>Each group has one directory, in which a snapshot is named {@code <group>-<applied
+ * index>.qsnap}. A full snapshot is a file of that name, and an incremental one is a directory. The
+ * group's directory is the only state and is listed on each use, so a restart needs no recovery.
+ * Other files in it are left alone and reported. Thread-safe.
  */
 public final class SnapshotArchive {
   public static final int DEFAULT_RETAINED = 3;
@@ -50,32 +50,54 @@ public final class SnapshotArchive {
     this.names = Pattern.compile(Pattern.quote(groupId) + "-(\\d{1,19})" + Pattern.quote(SUFFIX));
   }
 
-  /** A snapshot in the archive. */
-  public record Archived(Path file, long bytes, SnapshotMetadata info) {}
+  /**
+   * A snapshot in the archive.
+   *
+   * @param path its file or its directory
+   * @param files its files, the manifest first if it has one
+   * @param bytes the total size of these files
+   */
+  public record Archived(Path path, List<Path> files, long bytes, SnapshotMetadata info) {}
 
-  /** Adds a finished snapshot by a hard link, and deletes the oldest beyond the limit. */
+  /**
+   * Adds a finished snapshot by hard links, and deletes the oldest beyond the limit. It replaces a
+   * snapshot with the same applied index.
+   */
   public synchronized Archived add(Path snapshot) throws IOException {
-    Archived added = describe(snapshot);
     Files.createDirectories(directory);
-    Path link = directory.resolve(groupId + "-" + added.info.position().appliedIndex() + SUFFIX);
-    try {
-      Files.createLink(link, snapshot);
-    } catch (FileAlreadyExistsException e) {
-      // Same applied index: the newer file replaces the older.
-      Path temporary = directory.resolve(link.getFileName() + ".tmp");
-      Files.deleteIfExists(temporary);
-      Files.createLink(temporary, snapshot);
-      Files.move(temporary, link, StandardCopyOption.ATOMIC_MOVE);
+    Path temporary = directory.resolve("new.tmp");
+    DurableFiles.deleteTree(temporary);
+    Path target;
+    try (SnapshotParts parts = SnapshotParts.open(snapshot)) {
+      target = directory.resolve(groupId + "-" + parts.position().appliedIndex() + SUFFIX);
+      if (parts.isFull()) {
+        Files.createLink(temporary, parts.files().get(0));
+      } else {
+        parts.linkInto(Files.createDirectory(temporary));
+      }
     }
+    delete(target);
+    Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
+    Archived added = describe(target);
     deleteAllBut(retained);
-    return new Archived(link, added.bytes, added.info);
+    return added;
+  }
+
+  /** Renames a snapshot before it deletes the files, so that no partial one is ever listed. */
+  private void delete(Path snapshot) throws IOException {
+    Path temporary = directory.resolve("old.tmp");
+    DurableFiles.deleteTree(temporary);
+    if (Files.exists(snapshot)) {
+      Files.move(snapshot, temporary, StandardCopyOption.ATOMIC_MOVE);
+      DurableFiles.deleteTree(temporary);
+    }
   }
 
   /** Deletes all but the newest snapshots. Raft's own copy is not affected. */
   public synchronized void deleteAllBut(int newest) throws IOException {
     List<Archived> all = list();
     for (Archived old : all.subList(Math.min(newest, all.size()), all.size())) {
-      Files.deleteIfExists(old.file);
+      delete(old.path);
     }
     if (Files.isDirectory(directory)) {
       DurableFiles.syncDirectory(directory);
@@ -93,7 +115,10 @@ public final class SnapshotArchive {
       throw new NoSuchFileException(name);
     }
     Path file = directory.resolve(name + SUFFIX);
-    return new Archived(file, Files.size(file), SnapshotReader.verify(file));
+    try (SnapshotParts parts = SnapshotParts.open(file)) {
+      parts.verify();
+    }
+    return describe(file);
   }
 
   /** Lists the snapshots, newest first, from their headers. Other files are skipped. */
@@ -128,9 +153,17 @@ public final class SnapshotArchive {
     return Optional.empty();
   }
 
-  private static Archived describe(Path file) throws IOException {
-    try (SnapshotReader reader = SnapshotReader.open(file)) {
-      return new Archived(file, Files.size(file), reader.info());
+  private static Archived describe(Path path) throws IOException {
+    try (SnapshotParts parts = SnapshotParts.open(path)) {
+      List<Path> files = new ArrayList<>(parts.files());
+      if (!parts.isFull()) {
+        files.add(0, path.resolve(SnapshotManifest.FILE));
+      }
+      long bytes = 0;
+      for (Path file : files) {
+        bytes += Files.size(file);
+      }
+      return new Archived(path, List.copyOf(files), bytes, parts.info());
     }
   }
 }

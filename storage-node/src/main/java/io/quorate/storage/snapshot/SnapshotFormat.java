@@ -30,10 +30,17 @@ import io.quorate.storage.mvcc.Version;
  *
  * XXH64 with seed 0. The whole-file checksum decides whether a file is accepted; block checksums
  * locate damage, and protect a reader that starts at a block.
+ *
+ * <p>An increment has the same layout under a magic number of its own, so that no reader takes it
+ * for a whole state. Its rows are the versions that were written after the previous part of its
+ * {@link SnapshotManifest}, so a row may be a tombstone alone. A large row is alone in its block.
  */
 final class SnapshotFormat {
   /** "QSNAP" and the format. */
   static final long MAGIC = 0x5153_4E41_5000_0001L;
+
+  /** "QSINC" and the format. */
+  static final long INCREMENT_MAGIC = 0x5153_494E_4300_0001L;
 
   static final long END_MAGIC = 0x5153_4E41_5045_4E44L;
 
@@ -46,6 +53,9 @@ final class SnapshotFormat {
 
   /** A row is closed at this size; the key's remaining versions start a new row. */
   static final int ROW_BYTES = 4 << 20;
+
+  /** The same limit in an increment, where it is lower because many are read at once. */
+  static final int INCREMENT_ROW_BYTES = 256 << 10;
 
   /** No block is larger, in older files either. */
   static final int MAX_BLOCK_BYTES = 1 << 30;

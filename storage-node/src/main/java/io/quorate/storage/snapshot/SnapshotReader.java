@@ -6,23 +6,16 @@ import io.quorate.proto.key.XxHash64;
 import io.quorate.storage.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.mvcc.MvccStores.Row;
 import io.quorate.storage.mvcc.Position;
-import io.quorate.storage.mvcc.Version;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NoSuchElementException;
-import net.jpountz.lz4.LZ4Exception;
-import net.jpountz.lz4.LZ4Factory;
-import net.jpountz.lz4.LZ4SafeDecompressor;
+import java.util.function.IntConsumer;
 import net.jpountz.xxhash.StreamingXXHash64;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a snapshot file ({@link SnapshotFormat}). Opening checks the header and the trailer;
@@ -31,12 +24,6 @@ import org.jspecify.annotations.Nullable;
  * allocations are bounded by the file's size. Not thread-safe.
  */
 public final class SnapshotReader implements AutoCloseable {
-  private static final LZ4SafeDecompressor LZ4 =
-      LZ4Factory.fastestJavaInstance().safeDecompressor();
-
-  /** LZ4's maximum compression ratio. */
-  private static final long LZ4_MOST = 255;
-
   private final SeekableByteChannel channel;
   private final long size;
   private final SnapshotMetadata info;
@@ -45,11 +32,13 @@ public final class SnapshotReader implements AutoCloseable {
   private final long rowCount;
   private final long versionCount;
 
-  private SnapshotReader(SeekableByteChannel channel) throws IOException {
+  private SnapshotReader(SeekableByteChannel channel, boolean mayBeIncrement) throws IOException {
     this.channel = channel;
     this.size = channel.size();
     ByteReader head = new ByteReader(bytes(0, SnapshotFormat.META_HEAD_BYTES));
-    if (head.i64() != SnapshotFormat.MAGIC) {
+    long magic = head.i64();
+    if (magic != SnapshotFormat.MAGIC
+        && !(mayBeIncrement && magic == SnapshotFormat.INCREMENT_MAGIC)) {
       throw new SnapshotDamagedException("not a snapshot of format 1");
     }
     int metaLength = head.i32();
@@ -82,8 +71,18 @@ public final class SnapshotReader implements AutoCloseable {
 
   /** Opens a snapshot. The channel is closed with the reader, or at once if opening fails. */
   public static SnapshotReader open(SeekableByteChannel channel) throws IOException {
+    return open(channel, false);
+  }
+
+  /** Opens a part of a snapshot, which is a whole state or an increment. */
+  static SnapshotReader openPart(Path file) throws IOException {
+    return open(Files.newByteChannel(file), true);
+  }
+
+  private static SnapshotReader open(SeekableByteChannel channel, boolean mayBeIncrement)
+      throws IOException {
     try {
-      return new SnapshotReader(channel);
+      return new SnapshotReader(channel, mayBeIncrement);
     } catch (MalformedException | IllegalArgumentException e) {
       channel.close();
       throw new SnapshotDamagedException("damaged: " + e.getMessage(), e);
@@ -135,7 +134,11 @@ public final class SnapshotReader implements AutoCloseable {
 
   /** All rows, ascending. The iterator throws {@link SnapshotDamagedException}. */
   public Iterator<Row> rows() {
-    return new Rows(null);
+    return cursor();
+  }
+
+  RowCursor cursor() {
+    return new RowCursor(this, firstBlock, indexOffset, null);
   }
 
   /**
@@ -149,8 +152,9 @@ public final class SnapshotReader implements AutoCloseable {
       int length = new ByteReader(bytes(indexOffset + 1, Integer.BYTES)).i32();
       int end = Math.addExact(SnapshotFormat.INDEX_HEAD_BYTES, Math.max(0, length));
       byte[] index = checked(indexOffset, end, "the index");
-      return new Rows(
-          new Blocks(new ByteReader(index, SnapshotFormat.INDEX_HEAD_BYTES, length), ranges));
+      Blocks wanted =
+          new Blocks(new ByteReader(index, SnapshotFormat.INDEX_HEAD_BYTES, length), ranges);
+      return new RowCursor(this, firstBlock, indexOffset, wanted::next);
     } catch (MalformedException | ArithmeticException e) {
       throw new SnapshotDamagedException("damaged: " + e.getMessage(), e);
     }
@@ -203,6 +207,15 @@ public final class SnapshotReader implements AutoCloseable {
 
   /** Verifies the checksum of the whole file, without decoding its rows. */
   public void verifyChecksum() throws IOException {
+    verifyChecksum(bytes -> {});
+  }
+
+  /**
+   * Verifies the checksum of the whole file.
+   *
+   * @param pace called with the number of bytes after each read
+   */
+  void verifyChecksum(IntConsumer pace) throws IOException {
     long hashed = size - 2 * SnapshotFormat.HASH_BYTES;
     byte[] buffer = new byte[256 << 10];
     try (StreamingXXHash64 hash = XxHash64.streaming()) {
@@ -214,6 +227,7 @@ public final class SnapshotReader implements AutoCloseable {
         }
         hash.update(buffer, 0, read);
         at += read;
+        pace.accept(read);
       }
       long written = new ByteReader(bytes(hashed, SnapshotFormat.HASH_BYTES)).i64();
       if (hash.getValue() != written) {
@@ -223,7 +237,7 @@ public final class SnapshotReader implements AutoCloseable {
   }
 
   /** Reads a range and the checksum that follows it, and verifies it. */
-  private byte[] checked(long offset, int length, String what) throws IOException {
+  byte[] checked(long offset, int length, String what) throws IOException {
     byte[] bytes = bytes(offset, Math.addExact(length, SnapshotFormat.HASH_BYTES));
     long written = new ByteReader(bytes, length, SnapshotFormat.HASH_BYTES).i64();
     if (XxHash64.hash(bytes, 0, length) != written) {
@@ -232,7 +246,7 @@ public final class SnapshotReader implements AutoCloseable {
     return bytes;
   }
 
-  private byte[] bytes(long offset, int length) throws IOException {
+  byte[] bytes(long offset, int length) throws IOException {
     if (offset < 0 || length < 0 || offset > size - length) {
       throw new SnapshotDamagedException(
           length + " bytes at " + offset + " of a file of " + size + " bytes");
@@ -245,125 +259,5 @@ public final class SnapshotReader implements AutoCloseable {
       }
     }
     return bytes;
-  }
-
-  /** Walks the blocks up to the index. */
-  private final class Rows implements Iterator<Row> {
-    private long offset = firstBlock;
-    private int left;
-    private ByteReader in = new ByteReader(new byte[0]);
-    private byte @Nullable [] lastKey;
-    private long lastRevision;
-    private @Nullable Row next;
-    private final @Nullable Blocks wanted;
-
-    /**
-     * @param wanted null: all blocks
-     */
-    Rows(@Nullable Blocks wanted) {
-      this.wanted = wanted;
-      advance();
-    }
-
-    @Override
-    public boolean hasNext() {
-      return next != null;
-    }
-
-    @Override
-    public Row next() {
-      Row row = next;
-      if (row == null) {
-        throw new NoSuchElementException();
-      }
-      advance();
-      return row;
-    }
-
-    private void advance() {
-      try {
-        next = read();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      } catch (MalformedException | LZ4Exception | IllegalArgumentException e) {
-        throw new SnapshotDamagedException("damaged: " + e.getMessage(), e);
-      }
-    }
-
-    private @Nullable Row read() throws IOException {
-      boolean isFirst = left == 0;
-      if (isFirst) {
-        in.end();
-        if (wanted != null) {
-          offset = wanted.next();
-        }
-        if (offset == indexOffset) {
-          return null;
-        }
-        openBlock();
-      }
-      byte[] previous = isFirst || lastKey == null ? new byte[0] : lastKey;
-      int shared = in.boundedVarint("shared bytes", previous.length);
-      byte[] suffix = in.bytes("key", SnapshotFormat.MAX_KEY_BYTES - shared);
-      byte[] key = Arrays.copyOf(previous, shared + suffix.length);
-      System.arraycopy(suffix, 0, key, shared, suffix.length);
-      int order = lastKey == null ? -1 : Arrays.compareUnsigned(lastKey, key);
-      if (order > 0 || (order == 0 && !isFirst)) {
-        throw new SnapshotDamagedException("keys do not ascend");
-      }
-      lastKey = key;
-      left--;
-      return new Row(key, versions(order == 0 ? lastRevision : Long.MAX_VALUE));
-    }
-
-    private List<Version> versions(long newest) {
-      int count = in.boundedVarint("versions", in.remaining());
-      if (count == 0) {
-        throw new SnapshotDamagedException("a key without a version");
-      }
-      List<Version> versions = new ArrayList<>(Math.min(count, 16));
-      long newer = newest;
-      for (int i = 0; i < count; i++) {
-        Version version = SnapshotFormat.readVersion(in);
-        if (version.modRevision() >= newer) {
-          throw new SnapshotDamagedException("versions do not descend");
-        }
-        newer = version.modRevision();
-        versions.add(version);
-      }
-      lastRevision = newer;
-      return versions;
-    }
-
-    private void openBlock() throws IOException {
-      ByteReader head = new ByteReader(bytes(offset, SnapshotFormat.BLOCK_HEAD_BYTES));
-      int packing = head.u8();
-      int packedLength = head.i32();
-      int length = head.i32();
-      int rows = head.i32();
-      if (packing > SnapshotFormat.LZ4
-          || packedLength < 0
-          || packedLength > indexOffset - offset
-          || length > SnapshotFormat.MAX_BLOCK_BYTES
-          || length < (packing == SnapshotFormat.PLAIN ? packedLength : 1)
-          || length > (packing == SnapshotFormat.PLAIN ? packedLength : LZ4_MOST * packedLength)
-          || rows < 1) {
-        throw new SnapshotDamagedException("a block of " + packedLength + " bytes at " + offset);
-      }
-      int end = SnapshotFormat.BLOCK_HEAD_BYTES + packedLength;
-      byte[] block = checked(offset, end, "the block at " + offset);
-      if (packing == SnapshotFormat.PLAIN) {
-        in = new ByteReader(block, SnapshotFormat.BLOCK_HEAD_BYTES, packedLength);
-      } else {
-        byte[] body = new byte[length];
-        int made = LZ4.decompress(block, SnapshotFormat.BLOCK_HEAD_BYTES, packedLength, body, 0);
-        in = new ByteReader(body, 0, made);
-        if (made != length) {
-          throw new SnapshotDamagedException("the block at " + offset + " unpacks to " + made);
-        }
-      }
-      left = rows;
-      offset += end + SnapshotFormat.HASH_BYTES;
-    }
   }
 }

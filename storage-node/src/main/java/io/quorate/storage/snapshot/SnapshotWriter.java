@@ -4,7 +4,9 @@ import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.key.XxHash64;
 import io.quorate.storage.file.DurableFiles;
 import io.quorate.storage.file.NewFile;
+import io.quorate.storage.mvcc.MvccStore.KeySink;
 import io.quorate.storage.mvcc.MvccStore.PinnedView;
+import io.quorate.storage.mvcc.MvccStores.Row;
 import io.quorate.storage.mvcc.Version;
 import io.quorate.storage.throttle.BackgroundThrottle;
 import java.io.IOException;
@@ -31,6 +33,7 @@ public final class SnapshotWriter implements AutoCloseable {
 
   private final NewFile file;
   private final boolean compress;
+  private final boolean isIncrement;
   private final BackgroundThrottle throttle;
   private final BooleanSupplier cancelled;
   private final StreamingXXHash64 fileHash = XxHash64.streaming();
@@ -52,10 +55,16 @@ public final class SnapshotWriter implements AutoCloseable {
   private long offset;
   private long rows;
   private long versions;
+  private long rawBytes;
 
   private SnapshotWriter(
-      NewFile file, boolean compress, BackgroundThrottle throttle, BooleanSupplier cancelled) {
+      NewFile file,
+      boolean compress,
+      boolean isIncrement,
+      BackgroundThrottle throttle,
+      BooleanSupplier cancelled) {
     this.file = file;
+    this.isIncrement = isIncrement;
     this.compress = compress;
     this.throttle = throttle;
     this.cancelled = cancelled;
@@ -76,12 +85,22 @@ public final class SnapshotWriter implements AutoCloseable {
       BackgroundThrottle throttle,
       BooleanSupplier cancelled)
       throws IOException {
-    SnapshotWriter writer = new SnapshotWriter(file, compress, throttle, cancelled);
+    return new SnapshotWriter(file, compress, false, throttle, cancelled).start(info);
+  }
+
+  /** Starts an increment; see {@link #create}. */
+  static SnapshotWriter createIncrement(
+      NewFile file, SnapshotMetadata info, BackgroundThrottle throttle, BooleanSupplier cancelled)
+      throws IOException {
+    return new SnapshotWriter(file, true, true, throttle, cancelled).start(info);
+  }
+
+  private SnapshotWriter start(SnapshotMetadata info) throws IOException {
     try {
-      writer.writeMeta(info);
-      return writer;
+      writeMeta(info);
+      return this;
     } catch (Throwable e) {
-      writer.close();
+      close();
       throw e;
     }
   }
@@ -99,19 +118,28 @@ public final class SnapshotWriter implements AutoCloseable {
     SnapshotMetadata info = new SnapshotMetadata(clusterId, groupId, createdAtMs, view.position());
     try (SnapshotWriter writer =
         create(DurableFiles.create(file), info, true, throttle, cancelled)) {
-      view.forEach(
-          (key, versions) -> {
-            try {
-              writer.add(key, versions);
-            } catch (IOException e) {
-              throw new UncheckedIOException(e);
-            }
-            return true;
-          });
+      view.forEach(writer.sink());
       return writer.finish();
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
+  }
+
+  /** Adds each key that it receives; throws {@link UncheckedIOException}. */
+  KeySink sink() {
+    return (key, keyVersions) -> {
+      try {
+        add(key, keyVersions);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      return true;
+    };
+  }
+
+  /** The size of the finished blocks before compression. */
+  long rawBytes() {
+    return rawBytes;
   }
 
   /** The totals of a finished file. */
@@ -119,7 +147,7 @@ public final class SnapshotWriter implements AutoCloseable {
 
   private void writeMeta(SnapshotMetadata info) throws IOException {
     ByteWriter meta = new ByteWriter(256);
-    meta.i64(SnapshotFormat.MAGIC).i32(0);
+    meta.i64(isIncrement ? SnapshotFormat.INCREMENT_MAGIC : SnapshotFormat.MAGIC).i32(0);
     SnapshotFormat.writeMeta(meta, info);
     meta.i32At(8, meta.size() - SnapshotFormat.META_HEAD_BYTES);
     meta.i64(XxHash64.hash(meta.array(), 0, meta.size()));
@@ -140,13 +168,31 @@ public final class SnapshotWriter implements AutoCloseable {
       throw new IllegalArgumentException(
           "a row with a key of " + key.length + " bytes, " + rowVersions.size() + " versions");
     }
+    addRows(key, rowVersions);
+  }
+
+  /** Adds a row, which may continue the last key with older versions. */
+  void add(Row next) throws IOException {
+    if (Arrays.equals(lastKey, next.key())) {
+      endBlock();
+      addRows(next.key(), next.versions());
+    } else {
+      add(next.key(), next.versions());
+    }
+  }
+
+  private void addRows(byte[] key, List<Version> rowVersions) throws IOException {
+    int rowBytes = isIncrement ? SnapshotFormat.INCREMENT_ROW_BYTES : SnapshotFormat.ROW_BYTES;
     Iterator<Version> left = rowVersions.iterator();
     while (left.hasNext()) {
       row.clear();
       int count = 0;
-      while (left.hasNext() && row.size() < SnapshotFormat.ROW_BYTES) {
+      while (left.hasNext() && row.size() < rowBytes) {
         SnapshotFormat.writeVersion(row, left.next());
         count++;
+      }
+      if (isIncrement && row.size() >= SnapshotFormat.BLOCK_BYTES) {
+        endBlock();
       }
       addRow(key, count);
     }
@@ -176,6 +222,7 @@ public final class SnapshotWriter implements AutoCloseable {
     }
     index.varint(offset).bytes(blockFirstKey);
     blocks++;
+    rawBytes += block.size();
     byte[] body = block.array();
     int length = block.size();
     int packing = SnapshotFormat.PLAIN;

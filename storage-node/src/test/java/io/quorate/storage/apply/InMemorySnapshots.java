@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Snapshots by directory name. Tests can put damaged ones there. */
+/** Full snapshots by directory name, and no increments. Tests can put damaged snapshots there. */
 public final class InMemorySnapshots implements SnapshotFiles {
   public record Snapshot(Position position, List<Row> rows) {}
 
@@ -26,6 +26,21 @@ public final class InMemorySnapshots implements SnapshotFiles {
     List<Row> rows = new ArrayList<>();
     view.forEach((key, versions) -> rows.add(new Row(key, List.copyOf(versions))));
     return new Snapshot(view.position(), rows);
+  }
+
+  @Override
+  public Position position(Path directory) {
+    return open(directory).position();
+  }
+
+  @Override
+  public void scrub(Path directory) {
+    open(directory).close();
+  }
+
+  @Override
+  public Increments increments() {
+    return new NoIncrements();
   }
 
   @Override

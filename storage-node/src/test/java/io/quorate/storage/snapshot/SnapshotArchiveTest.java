@@ -39,7 +39,7 @@ final class SnapshotArchiveTest {
   }
 
   private static List<String> names(List<Archived> listing) {
-    return listing.stream().map(one -> one.file().getFileName().toString()).toList();
+    return listing.stream().map(one -> one.path().getFileName().toString()).toList();
   }
 
   @Test
@@ -54,8 +54,8 @@ final class SnapshotArchiveTest {
     assertThat(names(listing)).containsExactly("g1-1000.qsnap", "g1-100.qsnap", "g1-90.qsnap");
     Archived newest = listing.get(0);
     assertThat(newest.info().createdAtMs()).isEqualTo(2_000);
-    assertThat(SnapshotReader.verify(newest.file())).isEqualTo(newest.info());
-    assertThat(newest.bytes()).isEqualTo(Files.size(newest.file()));
+    assertThat(SnapshotReader.verify(newest.path())).isEqualTo(newest.info());
+    assertThat(newest.bytes()).isEqualTo(Files.size(newest.path()));
   }
 
   @Test

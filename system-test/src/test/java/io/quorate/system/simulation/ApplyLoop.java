@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class ApplyLoop {
   private static final int MAX_RUN = 12;
 
+  /** A batch that ends at a multiple of this index is followed by an increment. */
+  private static final int INCREMENT_EVERY = 23;
+
   private final ReplicaSite site;
   private final ReplicaDisk disk;
   private final SimulatedRaft raft;
@@ -46,8 +49,11 @@ final class ApplyLoop {
     this.machine = machine;
     this.reference = reference;
     this.home = home;
-    this.appliedIndex = machine.appliedIndex();
     ReplicaDisk.Snapshot snapshot = disk.snapshot();
+    long first = snapshot == null ? 1 : snapshot.index();
+    machine.recover(
+        (index, term) -> index >= first && index <= disk.lastIndex() && disk.termAt(index) == term);
+    this.appliedIndex = machine.appliedIndex();
     if (snapshot != null && snapshot.index() > appliedIndex) {
       load(snapshot);
     }
@@ -112,6 +118,9 @@ final class ApplyLoop {
     }
     appliedIndex = to;
     site.note("applied", "", to);
+    if (to % INCREMENT_EVERY == 0) {
+      machine.saver().saveIncrement();
+    }
     reference.stands(site.name(), machine.position());
     afterwards();
     runSoon();

@@ -42,15 +42,17 @@ final class Engine {
   }
 
   SnapshotFiles snapshots(ReplicaSite site, Path groupHome) {
+    boolean losesRows = site.mistake() == Mistake.SNAPSHOT_WITHOUT_A_ROW;
+    boolean losesHistory = site.mistake() == Mistake.SNAPSHOT_WITHOUT_HISTORY;
     SnapshotFiles files =
         new GroupSnapshots(
             site.groupId(),
+            groupHome,
             () -> "simulated",
             new SnapshotArchive(groupHome, site.groupId(), 1),
+            storeBytes -> !losesRows && !losesHistory,
             BackgroundThrottle.unlimited(),
             () -> false);
-    boolean losesRows = site.mistake() == Mistake.SNAPSHOT_WITHOUT_A_ROW;
-    boolean losesHistory = site.mistake() == Mistake.SNAPSHOT_WITHOUT_HISTORY;
     return losesRows || losesHistory ? new LossyFiles(files, losesRows) : files;
   }
 
@@ -86,6 +88,21 @@ final class Engine {
     @Override
     public void write(PinnedView view, Path directory) {
       files.write(new LossyView(view, losesRows), directory);
+    }
+
+    @Override
+    public Position position(Path directory) {
+      return files.position(directory);
+    }
+
+    @Override
+    public void scrub(Path directory) {
+      files.scrub(directory);
+    }
+
+    @Override
+    public Increments increments() {
+      return files.increments();
     }
 
     @Override

@@ -169,6 +169,7 @@ public final class JRaftEngine implements AutoCloseable {
     GroupLog log = sharedLog.openGroup(groupId);
     JRaftLogStorage logStorage = new JRaftLogStorage(log);
     SnapshotBase snapshots = new SnapshotBase(groupId, directory);
+    machine.recover((index, term) -> logStorage.term(index) == term);
     snapshots.prepare(log.firstIndex(), machine);
     checkSnapshot(groupId, log.firstIndex(), snapshots.snapshots());
     FollowerProgress progress = new FollowerProgress();

@@ -1,5 +1,6 @@
 package io.quorate.storage.raft.jraft;
 
+import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.State;
@@ -12,6 +13,11 @@ import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.google.protobuf.ByteString;
 import io.quorate.storage.raft.RaftReplica;
+import io.quorate.storage.raft.RaftReplica.Member;
+import io.quorate.storage.raft.RaftReplica.Proposal;
+import io.quorate.storage.raft.RaftReplica.ReadCallback;
+import io.quorate.storage.raft.RaftReplica.Rejection;
+import io.quorate.storage.raft.RaftReplica.Replay;
 import io.quorate.storage.raft.log.GroupLog;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -346,6 +352,11 @@ final class JRaftReplica implements RaftReplica {
     } catch (IllegalStateException | RejectedExecutionException stopped) {
       request.run(new com.alipay.sofa.jraft.Status(RaftError.ESHUTDOWN, "%s", stopped));
     }
+  }
+
+  @Override
+  public boolean isSnapshotIntact() {
+    return machine.isSnapshotIntact();
   }
 
   /** Periodic upkeep, called by the engine's timer. */

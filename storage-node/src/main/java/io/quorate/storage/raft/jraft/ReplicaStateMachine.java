@@ -126,6 +126,10 @@ final class ReplicaStateMachine extends StateMachineAdapter {
     return snapshotIndex;
   }
 
+  boolean isSnapshotIntact() {
+    return snapshots.isNewestIntact(machine);
+  }
+
   long snapshotTerm() {
     return snapshotTerm;
   }

@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,8 +19,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>JRaft fails a replica whose newest snapshot is damaged, although no acknowledged data is lost:
  * its log and vote are stored elsewhere. JRaft deletes the previous snapshot, but keeps the log
- * back to it. So this class keeps the previous one, by hard links to files that no later snapshot
- * shares, and substitutes it for a damaged one. A log that starts at index 1 needs no snapshot.
+ * back to it. So this class keeps the previous one, by hard links, and substitutes it for a damaged
+ * one. That helps unless the damage is in a file that both snapshots share. A log that starts at
+ * index 1 needs no snapshot.
  *
  * <p>Blocks; called before the replica's node starts, and by its snapshot thread.
  */
@@ -55,7 +57,7 @@ final class SnapshotBase {
       long newest = SnapshotDirectories.newestIndex(snapshots);
       Path aside = snapshots.resolveSibling("snapshot-damaged");
       if (newest > 0) {
-        if (isWhole(SnapshotDirectories.of(snapshots, newest), newest, machine)) {
+        if (isWhole(SnapshotDirectories.of(snapshots, newest), newest, machine::canStartFrom)) {
           return;
         }
         DurableFiles.deleteTree(aside);
@@ -96,10 +98,25 @@ final class SnapshotBase {
       throws IOException {
     return index > 0
         && index >= firstLogIndex - 1
-        && isWhole(SnapshotDirectories.of(directory, index), index, machine);
+        && isWhole(SnapshotDirectories.of(directory, index), index, machine::canStartFrom);
   }
 
-  private boolean isWhole(Path snapshot, long index, StateMachine machine) throws IOException {
+  /** Whether the newest snapshot is intact, or was replaced while it was read; for any thread. */
+  boolean isNewestIntact(StateMachine machine) {
+    long newest = SnapshotDirectories.newestIndex(snapshots);
+    try {
+      if (newest == 0
+          || isWhole(SnapshotDirectories.of(snapshots, newest), newest, machine::verifySnapshot)) {
+        return true;
+      }
+    } catch (IOException e) {
+      LOG.warn("group {}: the snapshot at {} can't be read", groupId, newest, e);
+    }
+    return SnapshotDirectories.newestIndex(snapshots) != newest;
+  }
+
+  private boolean isWhole(Path snapshot, long index, Predicate<Path> isStateIntact)
+      throws IOException {
     SnapshotMeta sealed = SnapshotSeal.read(snapshot);
     LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
     Path meta = snapshot.resolve(META);
@@ -110,7 +127,7 @@ final class SnapshotBase {
             && load(table, meta)
             && sealed.equals(table.getMeta())
             && hasFiles(table, snapshot);
-    return isSealed && machine.verifySnapshot(snapshot);
+    return isSealed && isStateIntact.test(snapshot);
   }
 
   private static boolean load(LocalSnapshotMetaTable table, Path meta) {

@@ -1,0 +1,136 @@
+package io.quorate.storage.replica;
+
+import io.quorate.storage.apply.GroupStateMachine;
+import io.quorate.storage.apply.StateSaver;
+import io.quorate.storage.group.Group;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides when the replicas of a node write increments. It bounds the log that all of them together
+ * replay after a crash. For one thread, which writes the increments itself.
+ */
+public final class IncrementSchedule {
+  private static final Logger LOG = LoggerFactory.getLogger(IncrementSchedule.class);
+
+  /** A group whose writes have ended for this long saves them, unless they are very few. */
+  static final long IDLE_MS = 2_000;
+
+  /** These few writes are this fraction of the node's limit. */
+  private static final int FEW_WRITES_DIVISOR = 64;
+
+  /** The pause after a failure, and between increments that only serve a compaction. */
+  static final long RETRY_MS = 60_000;
+
+  private final long maxUnsavedBytes;
+  private final LongSupplier monotonicMs;
+  private final Map<GroupStateMachine, Activity> activities = new HashMap<>();
+
+  /** What was seen of a replica; times are monotonic. */
+  private static final class Activity {
+    long unsavedBytes;
+    long changedMs;
+    long attemptedMs;
+    boolean hasFailed;
+
+    Activity(long nowMs) {
+      changedMs = nowMs;
+      attemptedMs = nowMs - RETRY_MS;
+    }
+  }
+
+  /**
+   * Creates a schedule.
+   *
+   * @param maxUnsavedBytes the size of the log entries of all groups that may be in no increment
+   */
+  public IncrementSchedule(long maxUnsavedBytes, LongSupplier monotonicMs) {
+    this.maxUnsavedBytes = maxUnsavedBytes;
+    this.monotonicMs = monotonicMs;
+  }
+
+  /** Writes the increments that are due, the largest first; blocks. */
+  public void tick(List<Group> groups, boolean isDiskFull) {
+    activities.keySet().retainAll(groups.stream().map(Group::machine).collect(Collectors.toSet()));
+    long nowMs = monotonicMs.getAsLong();
+    long unsavedBytes = 0;
+    for (Group group : groups) {
+      Activity activity = activities.computeIfAbsent(group.machine(), any -> new Activity(nowMs));
+      long bytes = group.machine().saver().unsavedBytes();
+      activity.changedMs = bytes == activity.unsavedBytes ? activity.changedMs : nowMs;
+      activity.unsavedBytes = bytes;
+      unsavedBytes += bytes;
+    }
+    Comparator<Group> bySize = Comparator.comparingLong(group -> activity(group).unsavedBytes);
+    for (Group group : groups.stream().sorted(bySize.reversed()).toList()) {
+      StateSaver saver = group.machine().saver();
+      long bytes = activity(group).unsavedBytes;
+      if (isDiskFull) {
+        saver.stopKeepingChanges();
+      } else if (saver.needsFullSnapshot()) {
+        requestFullSnapshot(group, nowMs);
+      } else if (isDue(group, unsavedBytes > maxUnsavedBytes, nowMs)) {
+        save(group, nowMs);
+      } else {
+        continue;
+      }
+      // A group that can't save now must not make all others save after each write.
+      unsavedBytes -= bytes;
+    }
+  }
+
+  private Activity activity(Group group) {
+    return Objects.requireNonNull(activities.get(group.machine()));
+  }
+
+  private boolean isDue(Group group, boolean isOverLimit, long nowMs) {
+    Activity activity = activity(group);
+    boolean hasRested = nowMs - activity.attemptedMs >= RETRY_MS;
+    boolean isIdle =
+        nowMs - activity.changedMs >= IDLE_MS
+            && activity.unsavedBytes >= maxUnsavedBytes / FEW_WRITES_DIVISOR;
+    // The store keeps compacted history until it is in an increment.
+    boolean holdsHistory =
+        group.machine().position().compactRevision()
+            > group.machine().saver().savedPosition().revision();
+    return ((isOverLimit || isIdle) && (hasRested || !activity.hasFailed))
+        || (holdsHistory && hasRested);
+  }
+
+  private void save(Group group, long nowMs) {
+    Activity activity = activity(group);
+    activity.attemptedMs = nowMs;
+    try {
+      group.machine().saver().saveIncrement();
+      activity.hasFailed = false;
+    } catch (RuntimeException e) {
+      LOG.warn("group {}: an increment was not written", group.groupId(), e);
+      activity.hasFailed = true;
+    }
+  }
+
+  private void requestFullSnapshot(Group group, long nowMs) {
+    Activity activity = activity(group);
+    if (activity.hasFailed && nowMs - activity.attemptedMs < RETRY_MS) {
+      return;
+    }
+    activity.attemptedMs = nowMs;
+    activity.hasFailed = true;
+    var unused =
+        group
+            .replica()
+            .snapshot()
+            .exceptionally(
+                error -> {
+                  LOG.warn("group {}: no full snapshot: {}", group.groupId(), error.getMessage());
+                  return null;
+                });
+  }
+}
