@@ -10,12 +10,14 @@ import { bytes, count, dateTime } from './format.js';
 import { icon } from './icons.js';
 import { Page } from './page.js';
 import { skeleton, table } from './parts.js';
+import { progressBar } from './progress.js';
 import './restored.js';
 
 /** @typedef {{backup_id: string, tenant: string, group: string | null, created_at: string, keys: number, size_bytes: number}} Backup */
 /**
  * @typedef {{tenant: string, cron: string, time_zone: string, keep: number, keep_within: string | null, keep_days: number,
- *   keep_weeks: number, keep_months: number, trial: boolean, next_at: string, retention: string}} Schedule
+ *   keep_weeks: number, keep_months: number, trial: boolean, next_at: string, retention: string,
+ *   priority?: string}} Schedule
  */
 
 const FOLLOW_MS = 500;
@@ -76,7 +78,7 @@ class BackupsPage extends Page {
         ${this.session.maySnapshot() || this.session.mayOwn() ? html`<button @click=${() => this.open(backUpAction(owned))}>${icon('camera')}Back up ${owned ?? 'a tenant'}…</button>` : nothing}
       </div>
       ${this.notices()}
-      <div role="status">${running.map((job) => html`<p class="notice off">${icon('clock')}<span>Job ${job.job_id}: ${job.target}, ${job.progress}</span></p>`)}</div>
+      <div role="status">${running.map((job) => html`<p class="notice off">${icon('clock')}<span>Job ${job.job_id}: ${job.target}, ${job.progress}${progressBar(job)}</span></p>`)}</div>
       ${this.list()}
       ${this.schedule(owned)}
       ${repeat(this.restored, (tenant) => tenant.name, (tenant) => html`<q-restored .tenant=${tenant} .session=${this.session}></q-restored>`)}
@@ -88,15 +90,16 @@ class BackupsPage extends Page {
     const mayChange = this.session.mayOperate() || this.session.mayOwn();
     return html`<div class="section-head">
         <h2 id="schedules">Schedules</h2>
-        ${mayChange ? html`<button @click=${() => this.open(scheduleAction(this.schedules, owned))}>${icon('clock')}Schedule…</button>` : nothing}
+        ${mayChange ? html`<button @click=${() => this.open(scheduleAction(this.schedules, this.session.isOwner(), owned))}>${icon('clock')}Schedule…</button>` : nothing}
       </div>
       ${this.schedules.length === 0 ? html`<p class="empty">No tenant is backed up regularly.</p>` : table('schedules', [
         ['Tenant', (one) => one.tenant],
         ['When', (one) => html`<code>${one.cron}</code> ${one.time_zone}`],
         ['Next', (one) => dateTime(one.next_at)],
         ['Keep', (one) => one.retention + (one.trial ? '; each backup is test-restored' : ''), 'whole'],
+        ['Priority', (one) => one.priority ?? 'normal'],
         ['Actions', (one) => (mayChange ? html`<button class="small" aria-label="Change the schedule of ${one.tenant}"
-            @click=${() => this.open(scheduleAction(this.schedules, one.tenant))}>Change…</button>
+            @click=${() => this.open(scheduleAction(this.schedules, this.session.isOwner(), one.tenant))}>Change…</button>
           <button class="small" aria-label="End the schedule of ${one.tenant}"
             @click=${() => this.open(unscheduleAction(one.tenant))}>End…</button>` : nothing), 'actions'],
       ], this.schedules)}`;

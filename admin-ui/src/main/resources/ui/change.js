@@ -24,8 +24,8 @@ import { asApiError } from './session.js';
  * @typedef {{path: string, body: (members: Record<string, any>, typed: string) => object | null}} Preview the request for the
  *   plan of what the form says now; null while the form lacks something
  * @typedef {{label: string, member: string, value?: string, hint?: string, kind?: 'text' | 'number' | 'list' | 'password' | 'check',
- *   required?: boolean}} Field a member of the body, left out when it is empty; a path such as `quota.max_bytes` is one of an
- *   object
+ *   required?: boolean, choices?: string[][]}} Field a member of the body, left out when it is empty; a path such as
+ *   `quota.max_bytes` is one of an object; choices are pairs of a value and its words
  */
 
 /** A plan counts keys, so it is requested only after a pause in typing. */
@@ -167,7 +167,7 @@ class ChangeDialog extends LitElement {
           <input name="word" autocomplete="off" autocapitalize="none" spellcheck="false" .value=${this.typed}
             @input=${(/** @type {Event & {currentTarget: HTMLInputElement}} */ event) => (this.typed = event.currentTarget.value)}>
         </label>` : nothing}
-        ${(fields ?? []).map((field) => html`<label>${field.label}
+        ${(fields ?? []).map((field) => field.choices ? select(field, field.choices) : html`<label>${field.label}
           <input name=${field.member} type=${TYPES[field.kind ?? 'text']} min="0" step="1"
             autocomplete=${field.kind === 'password' ? 'new-password' : 'off'} autocapitalize="none" spellcheck="false"
             .defaultValue=${field.value ?? (field.kind === 'check' ? 'true' : '')} placeholder=${field.hint ?? nothing}
@@ -194,6 +194,14 @@ class ChangeDialog extends LitElement {
       </ul>
     </div>`);
   }
+}
+
+/** @param {Field} field @param {string[][]} choices */
+function select(field, choices) {
+  return html`<label>${field.label}
+    <select name=${field.member}>
+      ${choices.map(([value, words]) => html`<option value=${value} ?selected=${value === (field.value ?? '')}>${words}</option>`)}
+    </select></label>`;
 }
 
 /** @param {RestorePlan} plan */

@@ -37,6 +37,36 @@ export function membersOf(fields, text) {
   return members;
 }
 
+/**
+ * The choice of a job's priority. Normal is the API's default, so it is left out of the body.
+ * @param {boolean} owned whether a tenant's owner acts, who can't choose high @param {string} [present]
+ * @returns {import('./change.js').Field}
+ */
+function priorityField(owned, present = 'normal') {
+  const choices = [['low', 'Low: spares requests, takes longer'], ['', 'Normal'], ['high', 'High: never pauses for requests']];
+  return {
+    label: 'Priority',
+    member: 'priority',
+    value: present === 'normal' ? '' : present,
+    choices: choices.filter(([value]) => value !== 'high' || !owned || present === 'high'),
+  };
+}
+
+/** @param {import('./live.js').Job} job @returns {import('./change.js').Action} */
+export function priorityAction(job) {
+  const path = `/admin/v1/jobs/${job.job_id}`;
+  return {
+    title: `Change the priority of job ${job.job_id}`,
+    act: 'Change the priority',
+    method: 'PATCH',
+    path,
+    effect: 'All nodes follow it within seconds. On a cluster without requests, a job runs at full speed at any priority.',
+    body: { priority: 'normal' },
+    fields: [priorityField(false, job.priority)],
+    commands: ({ priority = 'normal' }) => ({ cli: `quorate job priority ${job.job_id} ${priority}`, curl: curl('PATCH', path, { priority }) }),
+  };
+}
+
 /** @param {string} group @param {string} target */
 export function transferCommands(group, target) {
   return {
@@ -66,17 +96,17 @@ export function memberAction(kind, group, node, spare) {
     case 'add':
     case 'learner': {
       const learner = kind === 'learner';
-      return action(`Add ${node} to ${group}`, 'POST', members, { node, learner }, `add ${group} ${node}${learner ? ' --learner' : ''}`);
+      return copyAction(`Add ${node} to ${group}`, 'POST', members, { node, learner }, `add ${group} ${node}${learner ? ' --learner' : ''}`);
     }
     case 'replace': {
       const cli = spare ? `replace ${node} ${spare} --group ${group}` : `drain ${node} --group ${group}`;
       const body = spare ? { with: spare } : {};
-      return { ...action(`Replace ${node} in ${group}`, 'POST', `${member}:replace`, body, cli), word: node };
+      return { ...copyAction(`Replace ${node} in ${group}`, 'POST', `${member}:replace`, body, cli), word: node };
     }
     case 'remove':
       return { ...action(`Remove ${node} from ${group}`, 'DELETE', member, undefined, `remove ${group} ${node}`), word: node };
     case 'repair':
-      return { ...action(`Repair the replica of ${group} on ${node}`, 'POST', `${member}:repair`, {}, `repair ${node} ${group}`), word: node };
+      return { ...copyAction(`Repair the replica of ${group} on ${node}`, 'POST', `${member}:repair`, {}, `repair ${node} ${group}`), word: node };
     case 'promote':
       return action(`Promote ${node} to a voter of ${group}`, 'POST', `${member}:promote`, {}, `promote ${group} ${node}`);
     case 'demote':
@@ -100,7 +130,7 @@ export function restartAction() {
 
 /** @param {string} node @returns {import('./change.js').Action} */
 export function drainAction(node) {
-  return { ...action(`Move the replicas of ${node}`, 'POST', `${nodePath(node)}:drain`, {}, `drain ${node}`), word: node };
+  return { ...copyAction(`Move the replicas of ${node}`, 'POST', `${nodePath(node)}:drain`, {}, `drain ${node}`), word: node };
 }
 
 /** @param {string} node @returns {import('./change.js').Action} */
@@ -147,16 +177,21 @@ export function backUpAction(tenant) {
     effect: `The tenant is served meanwhile. The backup is listed once it is complete.${
       tenant ? '' : ' The tenant system stands for the whole cluster.'}`,
     ...(tenant ? {} : { input: { label: 'Tenant' } }),
-    commands: { cli: `quorate backup create --tenant ${tenant ?? 'TENANT'}`, curl: curl('POST', path + (tenant ?? 'TENANT')) },
+    fields: [priorityField(tenant !== undefined)],
+    commands: (members) => ({
+      cli: `quorate backup create --tenant ${tenant ?? 'TENANT'}${options(members)}`,
+      curl: curl('POST', path + (tenant ?? 'TENANT'), members.priority && members),
+    }),
   };
 }
 
 /**
  * Makes a schedule, or changes some of its rules.
  * @param {import('./backups.js').Schedule[]} schedules the present ones
+ * @param {boolean} owned whether a tenant's owner acts
  * @param {string} [tenant] the only one that it can be @returns {import('./change.js').Action}
  */
-export function scheduleAction(schedules, tenant) {
+export function scheduleAction(schedules, owned, tenant) {
   const present = schedules.find((one) => one.tenant === tenant);
   const path = '/admin/v1/backup-schedules/';
   return {
@@ -170,11 +205,12 @@ export function scheduleAction(schedules, tenant) {
       { label: 'Minute, hour, day of month, month, day of week', member: 'cron', value: present?.cron ?? '0 3 * * *' },
       { label: 'Time zone', member: 'time_zone', value: present?.time_zone, hint: 'UTC' },
       { label: 'Backups to keep', member: 'keep', value: present && String(present.keep), hint: '7', kind: 'number' },
+      priorityField(owned, present?.priority),
     ],
     shape: (members, typed) => {
       const { tenant: _, next_at: __, retention: ___, keep_within, ...rules } = schedules.find((one) => one.tenant === (tenant ?? typed)) ?? {};
       // A field that was cleared gets the default that its hint shows.
-      const cleared = present ? { time_zone: undefined, keep: undefined } : {};
+      const cleared = present ? { time_zone: undefined, keep: undefined, priority: undefined } : {};
       return { ...rules, ...cleared, ...(keep_within ? { keep_within } : {}), ...members };
     },
     commands: {
@@ -214,7 +250,7 @@ export function backupAction(kind, backup, of, owned) {
         method: 'POST',
         path: '/admin/v1/restores',
         body: { backup },
-        preview: { path: `${path}:plan-restore`, body: (members) => (of !== 'system' || members.source ? members : null) },
+        preview: { path: `${path}:plan-restore`, body: ({ priority: _, ...members }) => (of !== 'system' || members.source ? members : null) },
         effect: owned
           ? 'A new tenant gets the keys, with you as its owner. Your tenant stays as it is: compare the two, and copy over what you miss. The new one is deleted after a week.'
           : 'The new tenant is suspended until it has all keys. It has no users: create one afterwards.',
@@ -223,6 +259,7 @@ export function backupAction(kind, backup, of, owned) {
           ...(of === 'system' ? [{ label: 'Tenant in the backup', member: 'source', value: 'default' }] : []),
           { label: 'As of (a later moment, if changes are archived)', member: 'at', hint: '2026-12-31T14:05:00Z, or latest' },
           { label: 'Only keys that begin with', member: 'prefix' },
+          priorityField(owned),
         ],
         commands: (members) => ({
           cli: `quorate restore start ${backup}${owned ? '' : ' --into TENANT'}${options(members)}`,
@@ -238,13 +275,14 @@ export function backupAction(kind, backup, of, owned) {
         body: of === 'system' ? {} : { target: of },
         preview: {
           path: `${path}:plan-restore`,
-          body: (members, typed) => (of !== 'system' || typed ? { ...members, target: of === 'system' ? typed : of } : null),
+          body: ({ priority: _, ...members }, typed) => (of !== 'system' || typed ? { ...members, target: of === 'system' ? typed : of } : null),
         },
         effect: 'The present keys are backed up first, so that this can be undone. Then keys that differ are written, and those that the backup lacks are deleted, while the tenant is served.',
         ...(of === 'system' ? { input: { label: 'Tenant whose keys are replaced', member: 'target' } } : { word: of }),
         fields: [
           { label: 'As of (a later moment, if changes are archived)', member: 'at', hint: '2026-12-31T14:05:00Z, or latest' },
           { label: 'Only keys that begin with', member: 'prefix' },
+          priorityField(owned),
         ],
         commands: (members) => ({
           cli: `quorate restore in-place ${backup} ${of === 'system' ? 'TENANT' : of}${options(members)}`,
@@ -269,7 +307,11 @@ export function backupAction(kind, backup, of, owned) {
         path: `${path}:try`,
         body: {},
         effect: 'It is restored into a tenant that nobody can use, compared, and deleted.',
-        commands: { cli: `quorate backup try ${backup}`, curl: curl('POST', `${path}:try`) },
+        fields: [priorityField(owned)],
+        commands: (members) => ({
+          cli: `quorate backup try ${backup}${options(members)}`,
+          curl: curl('POST', `${path}:try`, members.priority && members),
+        }),
       };
     case 'delete':
       return {
@@ -306,4 +348,17 @@ function nodePath(node) {
 /** @param {string} title @param {string} method @param {string} path @param {object | undefined} body @param {string} cli */
 function action(title, method, path, body, cli) {
   return { title, act: title, method, path, body, commands: { cli: `quorate cluster ${cli}`, curl: curl(method, path, body) } };
+}
+
+/**
+ * A membership change that copies replicas, and so has a priority.
+ * @param {string} title @param {string} method @param {string} path @param {object} body @param {string} cli
+ * @returns {import('./change.js').Action}
+ */
+function copyAction(title, method, path, body, cli) {
+  return {
+    ...action(title, method, path, body, cli),
+    fields: [priorityField(false)],
+    commands: (members) => ({ cli: `quorate cluster ${cli}${options(members)}`, curl: curl(method, path, { ...body, ...members }) }),
+  };
 }

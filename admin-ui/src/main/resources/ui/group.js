@@ -6,6 +6,7 @@ import { bytes, clock, count, plural } from './format.js';
 import { icon } from './icons.js';
 import { memberTable } from './lanes.js';
 import { badge, crumbs, face, findingList } from './parts.js';
+import { progressBar } from './progress.js';
 import './members.js';
 import './snapshots.js';
 import './transfer.js';
@@ -76,7 +77,7 @@ class GroupPage extends LitElement {
       ${facts(group)}
       <div role="status">
         ${this.outcome ? html`<p class="notice ok">${icon('check')}<span>${this.outcome}</span></p>` : nothing}
-        ${job ? html`<p class="notice off">${icon('clock')}<span>Job ${job.job_id}: ${job.progress}</span></p>` : nothing}
+        ${job ? html`<p class="notice off">${icon('clock')}<span>Job ${job.job_id}: ${job.progress}${progressBar(job)}</span></p>` : nothing}
       </div>
       ${group.findings.length > 0 ? html`<section aria-labelledby="findings">
         <h2 id="findings">Needs attention <span class="number">${group.findings.length}</span></h2>

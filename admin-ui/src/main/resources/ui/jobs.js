@@ -3,15 +3,25 @@
 
 import { html, nothing } from './vendor/lit/index.js';
 import { request } from './api.js';
-import { cancelAction, restartAction } from './commands.js';
+import { cancelAction, priorityAction, restartAction } from './commands.js';
 import { dateTime, restoredState } from './format.js';
 import { Page } from './page.js';
 import { badge, skeleton, table } from './parts.js';
+import { progressBar } from './progress.js';
 
 /** @typedef {import('./live.js').Job} Job */
 
-/** @param {Job[]} jobs @param {((job: Job) => void) | null} cancel */
-export function jobTable(jobs, cancel) {
+/** The kinds of jobs that copy data, and so have a priority. */
+const COPYING = /^(backup\.|member\.(add|replace|repair)|node\.drain)/;
+
+/** @param {Job} job */
+function progress(job) {
+  if (job.ended_at) return job.error ?? `ended ${dateTime(job.ended_at)}${restoredState(job) && `.${restoredState(job)}`}`;
+  return html`${job.error ?? job.progress ?? '–'}${progressBar(job)}`;
+}
+
+/** @param {Job[]} jobs @param {((action: import('./change.js').Action) => void) | null} open null: the user can't act on jobs */
+export function jobTable(jobs, open) {
   /** @type {Parameters<typeof table<Job>>[1]} */
   const columns = [
     ['Job', (job) => job.job_id],
@@ -19,11 +29,13 @@ export function jobTable(jobs, cancel) {
     ['State', (job) => badge(job.state)],
     ['By', (job) => job.subject],
     ['Started', (job) => dateTime(job.started_at)],
-    ['Progress', (job) => job.error ?? job.progress ?? (job.ended_at ? `ended ${dateTime(job.ended_at)}${restoredState(job) && `.${restoredState(job)}`}` : '–'), 'whole'],
+    ['Priority', (job) => (COPYING.test(job.kind) && job.priority) || '–'],
+    ['Progress', progress, 'whole'],
   ];
-  if (cancel) {
-    columns.push(['Actions', (job) => (job.state === 'running'
-      ? html`<button class="small" @click=${() => cancel(job)}>Cancel job ${job.job_id}…</button>` : nothing), 'actions']);
+  if (open) {
+    columns.push(['Actions', (job) => (job.state === 'running' ? html`
+      ${COPYING.test(job.kind) ? html`<button class="small" @click=${() => open(priorityAction(job))}>Prioritize job ${job.job_id}…</button>` : nothing}
+      <button class="small" @click=${() => open(cancelAction(job.job_id))}>Cancel job ${job.job_id}…</button>` : nothing), 'actions']);
   }
   return table('jobs', columns, jobs);
 }
@@ -66,12 +78,12 @@ class JobsPage extends Page {
   render() {
     const live = new Map(this.running().map((job) => [job.job_id, job]));
     const jobs = this.jobs?.map((job) => live.get(job.job_id) ?? job);
-    const cancel = this.session.mayOperate() ? (/** @type {Job} */ job) => this.open(cancelAction(job.job_id)) : null;
+    const open = this.session.mayOperate() ? this.open.bind(this) : null;
     return html`<div class="section-head"><h1 id="jobs">Jobs</h1>
         ${this.session.mayOperate() ? html`<button @click=${() => this.open(restartAction())}>Restart nodes…</button>` : nothing}</div>
       ${this.notices()}
       ${!jobs ? this.problem ? nothing : skeleton('Loading the jobs')
-        : jobs.length === 0 ? html`<p class="empty">No job has run yet.</p>` : jobTable(jobs, cancel)}
+        : jobs.length === 0 ? html`<p class="empty">No job has run yet.</p>` : jobTable(jobs, open)}
       ${this.dialog()}`;
   }
 }

@@ -18,7 +18,8 @@ import { ApiError, UI_HEADERS, errorOf } from './api.js';
  *   maintenance: boolean, certificate_expires_at?: string | null, findings: Finding[]}} Node
  * @typedef {{job_id: string, kind: string, target: string, state: string, subject: string, started_at: string,
  *   ended_at: string | null, progress: string | null, restart: string | null, error: string | null, tenant: string | null,
- *   reached_at?: string | null, warning?: string | null}} Job
+ *   reached_at?: string | null, warning?: string | null, priority?: string, transfer?: Transfer | null}} Job
+ * @typedef {{bytes_done: number, bytes_total: number, bytes_per_second: number, seconds_left: number | null}} Transfer
  * @typedef {{cluster_id: string, name: string, state: string, version: string, epoch: number, nodes: number,
  *   nodes_up: number, groups: number, groups_healthy: number, groups_serving: number, failures_tolerated: number}} Cluster
  * @typedef {{checked_at: string, cluster: Cluster, health: {state: string, findings: Finding[]}, nodes: Node[],

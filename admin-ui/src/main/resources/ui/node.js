@@ -7,6 +7,7 @@ import { bytes, count, duration } from './format.js';
 import { icon } from './icons.js';
 import { Page } from './page.js';
 import { badge, crumbs, face, findingList, table } from './parts.js';
+import { progressBar } from './progress.js';
 
 /** @typedef {import('./live.js').Node} Node */
 /** @typedef {import('./live.js').Group} Group */
@@ -39,7 +40,7 @@ class NodePage extends Page {
       <div class="title"><h1>${node.node_id}</h1>${badge(node.state)}${node.maintenance ? html`<span class="badge off">${icon('pause')}Maintenance</span>` : nothing}</div>
       ${facts(node)}
       ${this.notices()}
-      <div role="status">${job ? html`<p class="notice off">${icon('clock')}<span>Job ${job.job_id}: ${job.progress}</span></p>` : nothing}</div>
+      <div role="status">${job ? html`<p class="notice off">${icon('clock')}<span>Job ${job.job_id}: ${job.progress}${progressBar(job)}</span></p>` : nothing}</div>
       ${node.findings.length > 0 ? html`<section aria-labelledby="findings">
         <h2 id="findings">Needs attention <span class="number">${node.findings.length}</span></h2>
         ${findingList(node.findings)}

@@ -7,6 +7,7 @@ import { isPassing, request } from './api.js';
 import { restoredState } from './format.js';
 import { icon } from './icons.js';
 import { copyButton, refusal } from './parts.js';
+import { progressBar } from './progress.js';
 import { asApiError } from './session.js';
 import './change.js';
 
@@ -21,6 +22,7 @@ export class Page extends LitElement {
     problem: { state: true },
     action: { state: true },
     outcome: { state: true },
+    followed: { state: true },
     failures: { state: true },
     secret: { state: true },
   };
@@ -36,6 +38,8 @@ export class Page extends LitElement {
     /** @type {Action | null} */
     this.action = null;
     this.outcome = '';
+    /** The running job that the outcome is about; staff see its progress in the overview. @type {import('./live.js').Job | null} */
+    this.followed = null;
     /** Of jobs, until the next action. @type {string[]} */
     this.failures = [];
     /** What the gateway tells once: a password or a key. @type {{what: string, text: string} | null} */
@@ -110,13 +114,16 @@ export class Page extends LitElement {
     if (text) this.secret = { what: title ?? '', text };
     while (answer.job_id && !answer.ended_at && this.isConnected) {
       this.outcome = `${title}: job ${answer.job_id} is running.`;
+      this.followed = answer;
       await new Promise((resolve) => setTimeout(resolve, FOLLOW_MS));
       answer = (await this.attempt(() => request('GET', `/admin/v1/jobs/${answer.job_id}`))) ?? answer;
       if (this.problem && !isPassing(this.problem)) {
         this.outcome = `${title}: job ${answer.job_id} may still be running.`;
+        this.followed = null;
         return answer;
       }
     }
+    this.followed = null;
     if (answer.error) this.failures = [...this.failures, `${title}: ${answer.error}`];
     this.outcome = answer.error ? '' : `${title}: ${answer.state === 'cancelled' ? 'cancelled' : 'done'}.${restoredState(answer)}`;
     await this.load();
@@ -132,7 +139,7 @@ export class Page extends LitElement {
   /** What the page has to say about what was done last. */
   notices() {
     return html`<div role="status">
-        ${this.outcome ? html`<p class="notice ok">${icon('check')}<span>${this.outcome}</span></p>` : nothing}
+        ${this.outcome ? html`<p class="notice ok">${icon('check')}<span>${this.outcome}${this.followed && !this.overview ? progressBar(this.followed) : nothing}</span></p>` : nothing}
         ${this.secret ? html`<p class="notice warn">${icon('warn')}<span>Copy this now, it is not shown again:
           <code class="secret">${this.secret.text}</code></span>${copyButton(this.secret.what, this.secret.text)}</p>` : nothing}
       </div>

@@ -213,6 +213,29 @@ class ClusterCommandsTest {
     assertThat(cli.run("cluster", "raise-revisions", "--yes").out()).contains("cluster  ok");
   }
 
+  @Test
+  void aJobShowsItsBytesAndTakesAPriority() {
+    String job =
+        """
+        {"job_id":"7","kind":"backup.restore","target":"backup/b","state":"running",
+         "subject":"admin","started_at":"2026-01-01T00:00:00Z","progress":"copying","priority":"low",
+         "transfer":{"bytes_done":1048576,"bytes_total":4194304,"bytes_per_second":2048,"seconds_left":90}}""";
+    gateway.staff("PATCH /admin/v1/jobs/7", job);
+    gateway.staff("POST /admin/v1/restores", job);
+
+    assertThat(cli.run("job", "priority", "7", "low").out())
+        .contains("copying; 1.0 MiB of 4.0 MiB (25%), 2.0 KiB/s, 1m30s left; low priority");
+    assertThat(gateway.lastBody()).isEqualTo("{\"priority\":\"low\"}");
+    assertThat(cli.run("job", "priority", "7", "urgent").code()).isEqualTo(ExitCode.USAGE);
+
+    String[] restore = {"restore", "start", "b", "--into", "copy", "--no-wait"};
+    assertThat(cli.run(with(restore, "--priority", "high")).code()).isZero();
+    assertThat(gateway.lastBody()).contains("\"priority\":\"high\"");
+    assertThat(cli.run(restore).code()).isZero();
+    // An older gateway rejects members that it does not know.
+    assertThat(gateway.lastBody()).doesNotContain("priority");
+  }
+
   private static String[] with(String[] command, String... more) {
     return Stream.concat(Arrays.stream(command), Arrays.stream(more)).toArray(String[]::new);
   }

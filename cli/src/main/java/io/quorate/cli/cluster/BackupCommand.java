@@ -75,10 +75,10 @@ public final class BackupCommand extends CommandGroup {
         description = "Back up the keys that all tenants have in one Raft group.")
     private @Nullable String group;
 
-    AdminRequest<JobInfo> request() {
+    AdminRequest<JobInfo> request(@Nullable String priority) {
       return group == null
-          ? new CreateBackup(tenant == null ? Principal.SYSTEM_TENANT : tenant)
-          : new CreateGroupBackup(group);
+          ? new CreateBackup(tenant == null ? Principal.SYSTEM_TENANT : tenant, null, priority)
+          : new CreateGroupBackup(group, priority);
     }
   }
 
@@ -108,9 +108,10 @@ public final class BackupCommand extends CommandGroup {
   int create(
       @Mixin ResultOptions options,
       @ArgGroup(multiplicity = "1") Scope scope,
-      @Mixin WaitOption waitOption) {
+      @Mixin WaitOption waitOption,
+      @Mixin PriorityOption priority) {
     Admin admin = options.admin();
-    JobInfo job = admin.call(scope.request());
+    JobInfo job = admin.call(scope.request(priority.name));
     String backupId = job.target().substring(job.target().indexOf('/') + 1);
     if (waitOption.waits) {
       job = new JobWait(shell, admin).untilEnded(job);
@@ -256,9 +257,10 @@ public final class BackupCommand extends CommandGroup {
       footer = "  quorate backup try acme-20261231-3f9a1c-12")
   int tryRestore(
       @Mixin ResultOptions options,
+      @Mixin PriorityOption priority,
       @Parameters(paramLabel = "BACKUP", description = ID) String backup) {
     Admin admin = options.admin();
-    JobInfo job = admin.call(new TryBackup(backup));
+    JobInfo job = admin.call(new TryBackup(backup, priority.name));
     return new JobWait(shell, admin).report(options, JobCommand.table(), job, true);
   }
 
@@ -321,13 +323,15 @@ public final class BackupCommand extends CommandGroup {
               names = "--try",
               negatable = true,
               description = "Test-restore each backup; --no-try disables it.")
-          @Nullable Boolean trial) {
+          @Nullable Boolean trial,
+      @Mixin PriorityOption priority) {
     Admin admin = options.admin();
     BackupScheduleInfo present =
         admin.call(new ListBackupSchedules()).stream()
             .filter(schedule -> schedule.tenant().equals(tenant))
             .findFirst()
             .orElse(null);
+    String chosen = or(priority.name, present, BackupScheduleInfo::priority);
     ScheduleBackups schedule =
         new ScheduleBackups(
             tenant,
@@ -338,7 +342,9 @@ public final class BackupCommand extends CommandGroup {
             or(keepWeeks, present, BackupScheduleInfo::keepWeeks),
             or(keepMonths, present, BackupScheduleInfo::keepMonths),
             Boolean.TRUE.equals(or(trial, present, BackupScheduleInfo::trial)),
-            or(keepWithin, present, BackupScheduleInfo::keepWithin));
+            or(keepWithin, present, BackupScheduleInfo::keepWithin),
+            // An older gateway rejects the member, and normal is the default.
+            JobInfo.NORMAL.equals(chosen) ? null : chosen);
     options.print(schedules(), List.of(admin.call(schedule)));
   }
 
@@ -376,7 +382,8 @@ public final class BackupCommand extends CommandGroup {
         .number("KEEP", BackupScheduleInfo::keep)
         .text("NEXT", BackupScheduleInfo::nextAt)
         .text("TEST RESTORE", schedule -> schedule.trial() ? "yes" : "no")
-        .text("RETENTION", BackupScheduleInfo::retention);
+        .text("RETENTION", BackupScheduleInfo::retention)
+        .text("PRIORITY", BackupScheduleInfo::priority);
   }
 
   @Command(

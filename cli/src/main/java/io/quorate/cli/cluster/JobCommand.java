@@ -8,6 +8,7 @@ import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MemberRequests.CancelJob;
 import io.quorate.client.admin.MemberRequests.GetJob;
 import io.quorate.client.admin.MemberRequests.ListJobs;
+import io.quorate.client.admin.MemberRequests.UpdateJob;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,8 +17,13 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate job}: long-running cluster operations. */
 @Command(
     name = "job",
-    header = "List, follow and cancel long operations, as staff (tenant \"system\").",
-    footer = {"  quorate job list", "  quorate job follow 12", "  quorate job cancel 12"})
+    header = "Follow, prioritize and cancel long operations, as staff (tenant \"system\").",
+    footer = {
+      "  quorate job list",
+      "  quorate job follow 12",
+      "  quorate job priority 12 high",
+      "  quorate job cancel 12"
+    })
 public final class JobCommand extends CommandGroup {
   static Table<JobInfo> table() {
     return Table.of(JobInfo.class)
@@ -28,7 +34,7 @@ public final class JobCommand extends CommandGroup {
         .text("BY", JobInfo::subject)
         .text("STARTED", JobInfo::startedAt)
         .text("ENDED", JobInfo::endedAt)
-        .text("PROGRESS", job -> job.error() == null ? job.progress() : job.error());
+        .text("PROGRESS", job -> job.error() == null ? JobProgressText.of(job) : job.error());
   }
 
   @Command(
@@ -56,6 +62,25 @@ public final class JobCommand extends CommandGroup {
       @Parameters(paramLabel = "JOB", description = "Its number.") String job) {
     Admin admin = options.admin();
     return new JobWait(shell, admin).report(options, table(), admin.call(new GetJob(job)), true);
+  }
+
+  @Command(
+      name = "priority",
+      header = "Change the priority of a running backup, restore or membership change.",
+      description = {
+        "While nodes serve requests, a job of low priority works a fifth of the time. A job of",
+        "normal priority pauses only briefly, and one of high priority never pauses."
+      },
+      footer = "  quorate job priority 12 high")
+  void priority(
+      @Mixin ResultOptions options,
+      @Parameters(paramLabel = "JOB", description = "Its number.") String job,
+      @Parameters(
+              paramLabel = "PRIORITY",
+              converter = PriorityOption.Name.class,
+              description = "low, normal or high.")
+          String priority) {
+    options.print(table(), List.of(options.admin().call(new UpdateJob(job, priority))));
   }
 
   @Command(

@@ -17,12 +17,14 @@ import java.util.regex.Pattern;
 
 /**
  * Polls a job until it ends, and retries after retryable errors. Progress is a status line on a
- * terminal, and otherwise one line per phase.
+ * terminal, and otherwise one line per phase, repeated while data is being copied.
  *
  * @param restart called once for each node that the job needs restarted
  */
 record JobWait(Shell shell, Admin admin, Consumer<String> restart) {
   private static final long INTERVAL_MS = 300;
+
+  private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /** Matches the counters that change within a phase, but not names such as n1. */
   private static final Pattern COUNTS = Pattern.compile("\\b\\d+\\b");
@@ -47,6 +49,7 @@ record JobWait(Shell shell, Admin admin, Consumer<String> restart) {
     JobInfo now = job;
     String restarting = null;
     String phase = "";
+    long saidNanos = System.nanoTime();
     while (!now.hasEnded()) {
       String node = now.restart();
       if (node != null && !node.equals(restarting)) {
@@ -55,12 +58,19 @@ record JobWait(Shell shell, Admin admin, Consumer<String> restart) {
         restart.accept(node);
       }
       String progress = Objects.requireNonNullElse(now.progress(), "");
-      String text = "job %s, %s: %s".formatted(now.jobId(), now.target(), progress);
+      String text =
+          "job %s, %s: %s"
+              .formatted(
+                  now.jobId(),
+                  now.target(),
+                  Objects.requireNonNullElse(JobProgressText.of(now), ""));
       String next = COUNTS.matcher(progress).replaceAll("");
       if (line.isSeen()) {
         line.show(text);
-      } else if (!next.equals(phase)) {
+      } else if (!next.equals(phase)
+          || (now.transfer() != null && System.nanoTime() - saidNanos > REPEAT_NANOS)) {
         shell.say(text);
+        saidNanos = System.nanoTime();
       }
       phase = next;
       try {

@@ -133,9 +133,11 @@ abstract class MembershipCommand extends ResultCommand {
     @Option(names = "--learner", description = "Add it without a vote.")
     boolean learner;
 
+    @Mixin PriorityOption priority = new PriorityOption();
+
     @Override
     AdminRequest<MembershipPlan> request(boolean planOnly, @Nullable String planId) {
-      return new AddMember(group, node, learner, planOnly, planId);
+      return new AddMember(group, node, learner, planOnly, planId, priority.name);
     }
   }
 
@@ -179,6 +181,8 @@ abstract class MembershipCommand extends ResultCommand {
       description = "The node leaves the group, deletes its replica, and joins the group again.",
       footer = "  quorate cluster repair n2 g1")
   static final class Repair extends MembershipCommand {
+    @Mixin PriorityOption priority = new PriorityOption();
+
     @Parameters(paramLabel = "NODE", description = "The node of the replica.")
     String node;
 
@@ -187,7 +191,7 @@ abstract class MembershipCommand extends ResultCommand {
 
     @Override
     AdminRequest<MembershipPlan> request(boolean planOnly, @Nullable String planId) {
-      return new RepairMember(group, node, planOnly, planId);
+      return new RepairMember(group, node, planOnly, planId, priority.name);
     }
 
     @Override
@@ -241,6 +245,8 @@ abstract class MembershipCommand extends ResultCommand {
         description = "Only in this group; can be repeated.")
     @Nullable List<String> groups;
 
+    @Mixin PriorityOption priority = new PriorityOption();
+
     /** Null: the gateway chooses a node for each group. */
     @Nullable String replacement() {
       return null;
@@ -249,7 +255,12 @@ abstract class MembershipCommand extends ResultCommand {
     @Override
     AdminRequest<MembershipPlan> request(boolean planOnly, @Nullable String planId) {
       return new DrainNode(
-          node, replacement(), groups == null ? List.of() : groups, planOnly, planId);
+          node,
+          replacement(),
+          groups == null ? List.of() : groups,
+          planOnly,
+          planId,
+          priority.name);
     }
 
     @Override

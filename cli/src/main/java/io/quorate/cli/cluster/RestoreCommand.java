@@ -47,6 +47,8 @@ public final class RestoreCommand extends CommandGroup {
 
     @Option(names = "--no-wait", description = "Return when the job has started.")
     boolean noWait;
+
+    @Mixin PriorityOption priority = new PriorityOption();
   }
 
   @Command(
@@ -231,7 +233,9 @@ public final class RestoreCommand extends CommandGroup {
     if (source != null) {
       BackupCommand.warnIfOfAnother(shell, admin.call(new GetBackup(backup)), "--source", source);
     }
-    JobInfo begun = admin.call(new RestoreBackup(backup, into, shards, source, run.at, prefix));
+    JobInfo begun =
+        admin.call(
+            new RestoreBackup(backup, into, shards, source, run.at, prefix, run.priority.name));
     return new JobWait(shell, admin).report(options, table(), begun, !run.noWait);
   }
 
@@ -271,7 +275,8 @@ public final class RestoreCommand extends CommandGroup {
                 prefix == null ? "" : " that begin with " + prefix,
                 run.at == null ? found.createdAt() : run.at),
         target);
-    JobInfo begun = admin.call(new RestoreInPlace(backup, target, run.at, prefix));
+    JobInfo begun =
+        admin.call(new RestoreInPlace(backup, target, run.at, prefix, run.priority.name));
     shell.say("The present keys will be saved as backup " + begun.savedAs());
     return new JobWait(shell, admin).report(options, table(), begun, !run.noWait);
   }
@@ -292,7 +297,7 @@ public final class RestoreCommand extends CommandGroup {
       @Mixin RunOptions run) {
     Admin admin = options.admin();
     confirmation.ask(shell, "This replaces all users of this cluster.", backup);
-    JobInfo begun = admin.call(new RestoreCluster(backup, run.at));
+    JobInfo begun = admin.call(new RestoreCluster(backup, run.at, run.priority.name));
     return new JobWait(shell, admin).report(options, table(), begun, !run.noWait);
   }
 }

@@ -23,9 +23,11 @@ import io.quorate.internal.v1.BackupSchedule;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.CreateBackupRequest;
+import io.quorate.internal.v1.JobPriority;
 import io.quorate.internal.v1.ScheduleBackupsRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.auth.Principal;
+import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.Methods;
@@ -33,6 +35,7 @@ import io.quorate.proto.time.TimeSpan;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Actions on backups, which nodes keep in their backup store, and on their schedules. */
@@ -44,7 +47,9 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
 
   void mount(ActionRoutes routes) {
     routes.serve(CreateBackup.class, this::create);
-    routes.serve(CreateGroupBackup.class, call -> createOfGroup(call, call.request().group()));
+    routes.serve(
+        CreateGroupBackup.class,
+        call -> createOfGroup(call, call.request().group(), call.request().priority()));
     routes.serve(ListBackups.class, call -> list(call.caller()));
     routes.serve(GetBackup.class, call -> find(call, call.request().backup()));
     routes.serve(
@@ -109,6 +114,11 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
           "owners can set each keep count to at most %s; only staff can set keep_within"
               .formatted(MAX_OWNED));
     }
+    // An owner may keep a priority that staff have set.
+    if (current(call.request().tenant())
+        .noneMatch(set -> set.getPriority() == schedule.getPriority())) {
+      var unused = priority(call, call.request().priority());
+    }
     return schedule(call, call.request().tenant(), schedule);
   }
 
@@ -142,6 +152,7 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
   private static BackupSchedule schedule(ScheduleBackups request) {
     return BackupSchedule.newBuilder()
         .setCron(request.cron())
+        .setPriority(JobPriorities.parse(request.priority()))
         .setTimeZone(Objects.requireNonNullElse(request.timeZone(), "UTC"))
         .setKeep(Objects.requireNonNullElse(request.keep(), DEFAULT_KEEP))
         .setKeepDays(Objects.requireNonNullElse(request.keepDays(), 0))
@@ -178,7 +189,9 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
         schedule.getKeepMonths(),
         schedule.getTrial(),
         Timestamps.of(schedule.getNextAtMs()),
-        schedule.getKeepWithinMs() == 0 ? null : TimeSpan.text(schedule.getKeepWithinMs()));
+        schedule.getKeepWithinMs() == 0 ? null : TimeSpan.text(schedule.getKeepWithinMs()),
+        "",
+        JobPriorities.name(schedule.getPriority()));
   }
 
   private Future<JobInfo> create(Call<CreateBackup> call) {
@@ -189,11 +202,17 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
         throw QuorateException.invalid(
             "invalid group: a group backup covers all tenants; set tenant to 'system'");
       }
-      return createOfGroup(call, group);
+      return createOfGroup(call, group, call.request().priority());
     }
+    JobPriority priority = priority(call, call.request().priority());
     return requireBelowLimit(call.caller())
         .compose(
-            isBelow -> backUp(call, CreateBackupRequest.newBuilder().setTenant(tenant.getName())));
+            isBelow ->
+                backUp(
+                    call,
+                    CreateBackupRequest.newBuilder()
+                        .setTenant(tenant.getName())
+                        .setPriority(priority)));
   }
 
   private Future<JobInfo> backUp(Call<?> call, CreateBackupRequest.Builder create) {
@@ -201,8 +220,19 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
   }
 
   /** Backs up a group. An older node ignores the group field, and fails to find a tenant. */
-  private Future<JobInfo> createOfGroup(Call<?> call, String group) {
-    return backUp(call, CreateBackupRequest.newBuilder().setGroup(group));
+  private Future<JobInfo> createOfGroup(Call<?> call, String group, @Nullable String priority) {
+    return backUp(
+        call,
+        CreateBackupRequest.newBuilder().setGroup(group).setPriority(priority(call, priority)));
+  }
+
+  /** Parses a requested priority. Owners can't choose high, which slows down other tenants. */
+  static JobPriority priority(Call<?> call, @Nullable String name) {
+    JobPriority priority = JobPriorities.parse(name);
+    if (priority == JobPriority.JOB_PRIORITY_HIGH && !call.caller().isStaff()) {
+      throw QuorateException.invalid("invalid priority: only staff can choose high");
+    }
+    return priority;
   }
 
   /** Fails for an owner whose tenant has reached the limit on manual backups. */
@@ -223,11 +253,15 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
             });
   }
 
-  /** Whether the tenant already has these retention rules, which staff may have set. */
-  private boolean isKept(String tenant, BackupSchedule schedule) {
+  private Stream<BackupSchedule> current(String tenant) {
     return catalogs.current().getTenantsList().stream()
         .filter(known -> known.getName().equals(tenant))
-        .map(TenantRecord::getBackupSchedule)
+        .map(TenantRecord::getBackupSchedule);
+  }
+
+  /** Whether the tenant already has these retention rules, which staff may have set. */
+  private boolean isKept(String tenant, BackupSchedule schedule) {
+    return current(tenant)
         .anyMatch(
             present ->
                 present.getKeep() == schedule.getKeep()

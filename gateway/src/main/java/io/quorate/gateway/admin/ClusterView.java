@@ -107,6 +107,14 @@ record ClusterView(
     return jobs.stream().filter(job -> job.jobId().equals(id)).findFirst();
   }
 
+  /** Adds the bytes that a job has copied, if it is running. They name no groups or nodes. */
+  JobInfo withTransfer(JobInfo job) {
+    return job.hasEnded()
+        ? job
+        : job.withTransfer(
+            jobs.stream().filter(job::isSame).findFirst().map(JobInfo::transfer).orElse(null));
+  }
+
   Optional<GroupInfo> group(String groupId) {
     return groups.stream().filter(group -> group.groupId().equals(groupId)).findFirst();
   }

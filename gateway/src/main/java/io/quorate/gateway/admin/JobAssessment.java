@@ -9,6 +9,7 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.proto.catalog.BackupWorks;
+import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.catalog.Memberships;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -69,7 +70,9 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
         work.getRestore() && work.hasCut() ? Timestamps.of(work.getCut().getAtMs()) : null,
         work.getByClocks()
             ? "an earlier version wrote these files, so each group is restored to a time of its own"
-            : null);
+            : null,
+        JobPriorities.name(job.getPriority()),
+        null);
   }
 
   /** Whether the job failed. A successful backup may still carry an error from its test restore. */
@@ -89,6 +92,11 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
   }
 
   JobInfo running(JobRecord job) {
+    return described(job)
+        .withTransfer(new TransferAssessment(observation, groups).of(job).orElse(null));
+  }
+
+  private JobInfo described(JobRecord job) {
     if (job.getRestartsCount() > 0) {
       return restarting(job, job.getRestarts(0));
     }

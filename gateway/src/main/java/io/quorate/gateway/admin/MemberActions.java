@@ -21,6 +21,7 @@ import io.quorate.client.admin.MemberRequests.RemoveNode;
 import io.quorate.client.admin.MemberRequests.RepairMember;
 import io.quorate.client.admin.MemberRequests.ReplaceMember;
 import io.quorate.client.admin.MemberRequests.RestartNodes;
+import io.quorate.client.admin.MemberRequests.UpdateJob;
 import io.quorate.client.admin.MemberRequests.UpdateNode;
 import io.quorate.client.admin.MembershipPlan;
 import io.quorate.gateway.admin.ActionRoutes.Call;
@@ -38,11 +39,13 @@ import io.quorate.internal.v1.PlanReply;
 import io.quorate.internal.v1.RaiseRevisionsRequest;
 import io.quorate.internal.v1.RemoveNodeRequest;
 import io.quorate.internal.v1.RestartNodesRequest;
+import io.quorate.internal.v1.UpdateJobRequest;
 import io.quorate.internal.v1.UpdateNodeRequest;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.time.TimeSpan;
@@ -89,6 +92,7 @@ record MemberActions(
     routes.serve(RestartNodes.class, this::restart);
     routes.serve(ListJobs.class, call -> jobs());
     routes.serve(GetJob.class, call -> job(call.caller(), call.request().job()));
+    routes.serve(UpdateJob.class, this::updateJob);
     routes.serve(CancelJob.class, this::cancel);
   }
 
@@ -98,14 +102,18 @@ record MemberActions(
         type,
         call -> {
           Q change = call.request();
-          return change(call, toRequest.apply(change).addGroupIds(change.group()), change.planId());
+          return change(
+              call,
+              toRequest.apply(change).addGroupIds(change.group()),
+              change.planId(),
+              change.priority());
         });
   }
 
   private Future<MembershipPlan> drain(Call<DrainNode> call) {
     DrainNode drain = call.request();
     var request = request("node.drain", drain.node(), drain.with()).addAllGroupIds(drain.groups());
-    return change(call, request, drain.planId());
+    return change(call, request, drain.planId(), drain.priority());
   }
 
   private static MembersPlanRequest.Builder request(
@@ -123,7 +131,10 @@ record MemberActions(
   }
 
   private Future<MembershipPlan> change(
-      Call<?> call, MembersPlanRequest.Builder request, @Nullable String planId) {
+      Call<?> call,
+      MembersPlanRequest.Builder request,
+      @Nullable String planId,
+      @Nullable String priority) {
     return plan(request)
         .compose(
             reply -> {
@@ -133,9 +144,14 @@ record MemberActions(
                 throw ErrorCode.CONFLICT.error(
                     "invalid plan_id: members or nodes have changed since the plan was shown, and nothing was done; repeat the command");
               }
+              CatalogChange.Builder change = reply.getChange().toBuilder();
+              change
+                  .getChangeMembersBuilder()
+                  .setPriority(JobPriorities.parse(priority))
+                  .setCopyBytes(plans.stream().mapToLong(GroupPlan::copyBytes).sum());
               return plans.isEmpty()
                   ? Future.succeededFuture(new MembershipPlan(plans, null, current))
-                  : decided(call, reply.getChange().toBuilder())
+                  : decided(call, change)
                       .map(job -> new MembershipPlan(plans, job.orElse(null), current));
             });
   }
@@ -265,12 +281,23 @@ record MemberActions(
               if (job.getEndedAtMs() > 0) {
                 return client.hasEnded(jobId).map(shown -> JobAssessment.info(job));
               }
-              return !caller.isStaff()
-                  ? Future.succeededFuture(JobAssessment.info(job))
-                  : views
-                      .get()
-                      .map(view -> view.job(jobId).orElseGet(() -> JobAssessment.info(job)));
+              JobInfo info = JobAssessment.info(job);
+              return views
+                  .get()
+                  .map(
+                      view ->
+                          caller.isStaff()
+                              ? view.job(jobId).orElse(info)
+                              : view.withTransfer(info));
             });
+  }
+
+  private Future<JobInfo> updateJob(Call<UpdateJob> call) {
+    var update =
+        UpdateJobRequest.newBuilder()
+            .setJobId(number(call.request().job()))
+            .setPriority(JobPriorities.parse(call.request().priority()));
+    return begin(call, CatalogChange.newBuilder().setUpdateJob(update));
   }
 
   private Future<JobInfo> cancel(Call<CancelJob> call) {

@@ -37,7 +37,7 @@ record RestoreActions(
     BackupActions backups, CatalogClient client, Supplier<Future<ClusterView>> views) {
 
   void mount(ActionRoutes routes) {
-    routes.serve(ListRestores.class, call -> restores(call.caller()));
+    routes.serve(ListRestores.class, call -> restores(call.caller()).compose(this::withTransfers));
     routes.serve(CancelRestore.class, this::cancelRestore);
     routes.serve(RestoreBackup.class, this::restore);
     routes.serve(RestoreInPlace.class, this::restoreInPlace);
@@ -51,6 +51,7 @@ record RestoreActions(
     RestoreBackup request = call.request();
     RestoreBackupRequest.Builder restore =
         RestoreBackupRequest.newBuilder()
+            .setPriority(BackupActions.priority(call, request.priority()))
             .setUntilMs(RestoreChecks.moment(request.at()))
             .setPrefix(ByteString.copyFromUtf8(Objects.requireNonNullElse(request.prefix(), "")));
     boolean isStaff = call.caller().isStaff();
@@ -76,7 +77,7 @@ record RestoreActions(
             });
   }
 
-  private Future<JobInfo> trial(Call<?> call, BackupInfo backup) {
+  private Future<JobInfo> trial(Call<TryBackup> call, BackupInfo backup) {
     if (backup.shards() == 0) {
       throw QuorateException.invalid(
           "backup %s is not a tenant backup and can't be test-restored: verify it, or restore"
@@ -88,6 +89,7 @@ record RestoreActions(
             .setBackupId(backup.backupId())
             .setSource(backup.tenant())
             .setByOwner(!call.caller().isStaff())
+            .setPriority(BackupActions.priority(call, call.request().priority()))
             .setTrial(true);
     trial.getTenantBuilder().setShards(backup.shards());
     return backups.begin(call, CatalogChange.newBuilder().setRestoreBackup(trial));
@@ -97,6 +99,7 @@ record RestoreActions(
     RestoreInPlace request = call.request();
     RestoreInPlaceRequest.Builder restore =
         RestoreInPlaceRequest.newBuilder()
+            .setPriority(BackupActions.priority(call, request.priority()))
             .setUntilMs(RestoreChecks.moment(request.at()))
             .setPrefix(ByteString.copyFromUtf8(Objects.requireNonNullElse(request.prefix(), "")));
     return backups
@@ -118,7 +121,9 @@ record RestoreActions(
   /** Restores a whole cluster. It may replace the records created at bootstrap, but never keys. */
   private Future<JobInfo> restoreCluster(Call<RestoreCluster> call) {
     RestoreBackupRequest.Builder restore =
-        RestoreBackupRequest.newBuilder().setUntilMs(RestoreChecks.moment(call.request().at()));
+        RestoreBackupRequest.newBuilder()
+            .setPriority(BackupActions.priority(call, call.request().priority()))
+            .setUntilMs(RestoreChecks.moment(call.request().at()));
     return views
         .get()
         .compose(
@@ -158,6 +163,12 @@ record RestoreActions(
             running ->
                 restores(caller, CatalogKeys.ENDED_JOBS)
                     .map(ended -> JobAssessment.newestFirst(running, ended)));
+  }
+
+  private Future<List<JobInfo>> withTransfers(List<JobInfo> jobs) {
+    return jobs.stream().allMatch(JobInfo::hasEnded)
+        ? Future.succeededFuture(jobs)
+        : views.get().map(view -> jobs.stream().map(view::withTransfer).toList());
   }
 
   private Future<List<JobInfo>> restores(Principal caller, String prefix) {

@@ -10,11 +10,13 @@ import io.quorate.gateway.openapi.ContractClient;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.CreateTenantRequest;
+import io.quorate.internal.v1.JobPriority;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.ListCatalogResponse;
 import io.quorate.internal.v1.PlanReply;
 import io.quorate.internal.v1.SnapshotInfo;
 import io.quorate.internal.v1.StorageQuota;
+import io.quorate.internal.v1.UpdateJobRequest;
 import io.quorate.internal.v1.UpdateTenantRequest;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.audit.KeyEvents;
@@ -580,6 +582,35 @@ final class AdminRoutesTest {
   }
 
   /** A gateway of an earlier version has no such route, and so makes no backup of the cluster. */
+  @Test
+  void aPriorityIsChosenAtTheStartAndChangedLater() {
+    String low = "{\"priority\":\"low\"}";
+    assertThat(post("/admin/v1/backups?tenant=default", "backup", low).statusCode()).isEqualTo(201);
+    assertThat(nodes.changes.get(0).getCreateBackup().getPriority())
+        .isEqualTo(JobPriority.JOB_PRIORITY_LOW);
+
+    var patch = request("/admin/v1/jobs/7", "operator");
+    assertThat(send(patch.method("PATCH", HttpRequest.BodyPublishers.ofString(low))).statusCode())
+        .isEqualTo(200);
+    assertThat(nodes.changes.get(1).getUpdateJob())
+        .isEqualTo(
+            UpdateJobRequest.newBuilder()
+                .setJobId(7)
+                .setPriority(JobPriority.JOB_PRIORITY_LOW)
+                .build());
+  }
+
+  @Test
+  void ownersCanNotChooseHighPriority() {
+    String high = "{\"priority\":\"high\",\"cron\":\"@daily\"}";
+    var schedule = request("/admin/v1/backup-schedules/default", "owner");
+    assertThat(send(schedule.PUT(HttpRequest.BodyPublishers.ofString(high))).body())
+        .contains("only staff can choose high");
+    assertThat(post("/admin/v1/backups?tenant=default", "owner", "{\"priority\":\"high\"}").body())
+        .contains("only staff can choose high");
+    assertThat(nodes.changes).isEmpty();
+  }
+
   @Test
   void aBackupOfAGroupHasARouteOfItsOwn() {
     assertThat(post("/admin/v1/groups/g1/backups", "backup", "").statusCode()).isEqualTo(201);

@@ -20,8 +20,18 @@ public interface BackupRequests {
   record CreateBackup(
       @Schema(example = "default") String tenant,
       @Schema("With the tenant `system`: only the keys in this Raft group, of all tenants")
-          @Nullable String group)
+          @Nullable String group,
+      @Schema(
+              value = JobInfo.PRIORITY,
+              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
+          @Nullable String priority)
       implements AdminRequest<JobInfo> {
+
+    /** Creates a request with normal priority. */
+    public CreateBackup(String tenant, @Nullable String group) {
+      this(tenant, group, null);
+    }
+
     /** Creates a request that covers all groups. */
     public CreateBackup(String tenant) {
       this(tenant, null);
@@ -36,7 +46,19 @@ public interface BackupRequests {
           "The backup has the keys of all tenants in this Raft group, and can only be"
               + " restored in place.",
       status = 201)
-  record CreateGroupBackup(@Schema(example = "g1") String group) implements AdminRequest<JobInfo> {}
+  record CreateGroupBackup(
+      @Schema(example = "g1") String group,
+      @Schema(
+              value = JobInfo.PRIORITY,
+              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
+          @Nullable String priority)
+      implements AdminRequest<JobInfo> {
+
+    /** Creates a request with normal priority. */
+    public CreateGroupBackup(String group) {
+      this(group, null);
+    }
+  }
 
   @RequiredPermission(Permission.BACKUP_VIEW)
   @AdminRoute(
@@ -108,8 +130,27 @@ public interface BackupRequests {
       @Schema(
               value = "Also keep all backups younger than this, such as `30d`; staff only",
               format = Schema.TIME_SPAN)
-          @Nullable String keepWithin)
+          @Nullable String keepWithin,
+      @Schema(
+              value = JobInfo.PRIORITY,
+              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
+          @Nullable String priority)
       implements AdminRequest<BackupScheduleInfo> {
+
+    /** Creates a request with normal priority. */
+    public ScheduleBackups(
+        String tenant,
+        String cron,
+        @Nullable String timeZone,
+        @Nullable Integer keep,
+        @Nullable Integer keepDays,
+        @Nullable Integer keepWeeks,
+        @Nullable Integer keepMonths,
+        boolean trial,
+        @Nullable String keepWithin) {
+      this(tenant, cron, timeZone, keep, keepDays, keepWeeks, keepMonths, trial, keepWithin, null);
+    }
+
     /** Creates a request without age-based retention. */
     public ScheduleBackups(
         String tenant,
@@ -202,8 +243,24 @@ public interface BackupRequests {
                       + " replayed up to then; absent: the time of the backup",
               example = "latest")
           @Nullable String at,
-      @Schema("Restore only keys with this prefix") @Nullable String prefix)
+      @Schema("Restore only keys with this prefix") @Nullable String prefix,
+      @Schema(
+              value = JobInfo.PRIORITY,
+              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
+          @Nullable String priority)
       implements AdminRequest<JobInfo> {
+
+    /** Creates a request with normal priority. */
+    public RestoreBackup(
+        String backup,
+        @Nullable String into,
+        @Nullable Integer shards,
+        @Nullable String source,
+        @Nullable String at,
+        @Nullable String prefix) {
+      this(backup, into, shards, source, at, prefix, null);
+    }
+
     /** Creates a request that restores all keys as of the time of the backup. */
     public RestoreBackup(String backup, @Nullable String into, @Nullable Integer shards) {
       this(backup, into, shards, null, null, null);
@@ -227,8 +284,19 @@ public interface BackupRequests {
               example = "default")
           String target,
       @Schema("Point in time, as in `POST /admin/v1/restores`") @Nullable String at,
-      @Schema("Replace only keys with this prefix") @Nullable String prefix)
-      implements AdminRequest<JobInfo> {}
+      @Schema("Replace only keys with this prefix") @Nullable String prefix,
+      @Schema(
+              value = JobInfo.PRIORITY,
+              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
+          @Nullable String priority)
+      implements AdminRequest<JobInfo> {
+
+    /** Creates a request with normal priority. */
+    public RestoreInPlace(
+        String backup, String target, @Nullable String at, @Nullable String prefix) {
+      this(backup, target, at, prefix, null);
+    }
+  }
 
   @RequiredPermission(Permission.BACKUP_CREATE)
   @AdminRoute(
@@ -238,8 +306,19 @@ public interface BackupRequests {
           "Restores into a temporary tenant that nobody can use, compares it with the"
               + " backup, and deletes it.",
       status = 201)
-  record TryBackup(@Schema(example = "default-20261231-0-1") String backup)
-      implements AdminRequest<JobInfo> {}
+  record TryBackup(
+      @Schema(example = "default-20261231-0-1") String backup,
+      @Schema(
+              value = JobInfo.PRIORITY,
+              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
+          @Nullable String priority)
+      implements AdminRequest<JobInfo> {
+
+    /** Creates a request with normal priority. */
+    public TryBackup(String backup) {
+      this(backup, null);
+    }
+  }
 
   @RequiredPermission(Permission.TENANT_MANAGE)
   @AdminRoute(
@@ -251,6 +330,16 @@ public interface BackupRequests {
       status = 201)
   record RestoreCluster(
       @Schema(example = "system-20261231-0-1") String backup,
-      @Schema("Point in time, as in `POST /admin/v1/restores`") @Nullable String at)
-      implements AdminRequest<JobInfo> {}
+      @Schema("Point in time, as in `POST /admin/v1/restores`") @Nullable String at,
+      @Schema(
+              value = JobInfo.PRIORITY,
+              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
+          @Nullable String priority)
+      implements AdminRequest<JobInfo> {
+
+    /** Creates a request with normal priority. */
+    public RestoreCluster(String backup, @Nullable String at) {
+      this(backup, at, null);
+    }
+  }
 }

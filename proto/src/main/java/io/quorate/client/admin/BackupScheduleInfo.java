@@ -3,6 +3,7 @@ package io.quorate.client.admin;
 import io.quorate.proto.time.TimeSpan;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A tenant's schedule of automatic backups, and their retention. */
@@ -17,9 +18,14 @@ public record BackupScheduleInfo(
     boolean trial,
     @Schema(format = "date-time") String nextAt,
     @Schema("Backups younger than this are also kept") @Nullable String keepWithin,
-    @Schema("All rules of retention in words") String retention) {
+    @Schema("All rules of retention in words") String retention,
+    @Schema(
+            value = "Of its backups and test restores",
+            values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
+        String priority) {
   /** Derives the words from the rules if they are missing, as they are from an older gateway. */
   public BackupScheduleInfo {
+    priority = Objects.requireNonNullElse(priority, JobInfo.NORMAL);
     if (retention == null || retention.isEmpty()) {
       List<String> rules = new ArrayList<>(List.of("the last " + keep));
       if (keepWithin != null) {
@@ -31,6 +37,34 @@ public record BackupScheduleInfo(
       addPeriodic(rules, keepMonths, "month");
       retention = String.join(", ", rules);
     }
+  }
+
+  /** Creates a schedule with normal priority. */
+  public BackupScheduleInfo(
+      String tenant,
+      String cron,
+      String timeZone,
+      int keep,
+      int keepDays,
+      int keepWeeks,
+      int keepMonths,
+      boolean trial,
+      String nextAt,
+      @Nullable String keepWithin,
+      String retention) {
+    this(
+        tenant,
+        cron,
+        timeZone,
+        keep,
+        keepDays,
+        keepWeeks,
+        keepMonths,
+        trial,
+        nextAt,
+        keepWithin,
+        retention,
+        JobInfo.NORMAL);
   }
 
   private static void addPeriodic(List<String> rules, int count, String period) {

@@ -11,4 +11,9 @@ public interface GroupChangeRequest extends AdminRequest<MembershipPlan> {
 
   /** The id of the dry run's plan to execute; null executes the current plan. */
   @Nullable String planId();
+
+  /** The job's priority; null is normal. Only changes that copy a replica have one. */
+  default @Nullable String priority() {
+    return null;
+  }
 }

@@ -1,6 +1,8 @@
 package io.quorate.client.admin;
 
 import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A long-running cluster operation. It survives restarts: the next catalog leader resumes it. */
@@ -25,10 +27,52 @@ public record JobInfo(
             value = "The instant whose state a restore writes, once it is found",
             format = "date-time")
         @Nullable String reachedAt,
-    @Schema("A limit of the result") @Nullable String warning) {
+    @Schema("A limit of the result") @Nullable String warning,
+    @Schema(
+            value = "How far it gives way to requests",
+            values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
+        String priority,
+    @Schema("The bytes that a running job copies, once they are known")
+        @Nullable JobTransfer transfer) {
+  public static final String LOW = "low";
+  public static final String NORMAL = "normal";
+  public static final String HIGH = "high";
+  public static final List<String> PRIORITIES = List.of(LOW, NORMAL, HIGH);
+
+  /** The description of {@code priority} in requests. */
+  static final String PRIORITY =
+      "`low` spares requests and takes longer; `high` never pauses for them, and is for staff"
+          + " only; absent: `normal`";
+
   /** Orders jobs by descending id. */
   public static final Comparator<JobInfo> NEWEST_FIRST =
       Comparator.comparingLong((JobInfo job) -> Long.parseUnsignedLong(job.jobId())).reversed();
+
+  /** An older gateway sends no priority. */
+  public JobInfo {
+    priority = Objects.requireNonNullElse(priority, NORMAL);
+  }
+
+  /** Creates a job with normal priority, whose bytes are not known. */
+  public JobInfo(
+      String jobId,
+      String kind,
+      String target,
+      String state,
+      String subject,
+      String startedAt,
+      @Nullable String endedAt,
+      @Nullable String progress,
+      @Nullable String restart,
+      @Nullable String error,
+      @Nullable String tenant,
+      @Nullable String savedAs,
+      @Nullable String reachedAt,
+      @Nullable String warning) {
+    this(
+        jobId, kind, target, state, subject, startedAt, endedAt, progress, restart, error, tenant,
+        savedAs, reachedAt, warning, NORMAL, null);
+  }
 
   /** Creates a job without a safety backup, which only in-place restores have. */
   public JobInfo(
@@ -65,6 +109,13 @@ public record JobInfo(
     this(
         jobId, kind, target, state, subject, startedAt, endedAt, progress, restart, error, tenant,
         savedAs, null, null);
+  }
+
+  /** Returns this job with the given bytes. */
+  public JobInfo withTransfer(@Nullable JobTransfer bytes) {
+    return new JobInfo(
+        jobId, kind, target, state, subject, startedAt, endedAt, progress, restart, error, tenant,
+        savedAs, reachedAt, warning, priority, bytes);
   }
 
   public boolean isSame(JobInfo other) {

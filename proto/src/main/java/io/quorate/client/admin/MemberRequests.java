@@ -33,8 +33,19 @@ public interface MemberRequests {
       @Schema(value = "A node without a replica of the group", example = "n1") String node,
       @Schema("Add it as a learner, which replicates the log but does not vote") boolean learner,
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
-      @Schema(PLAN_ID) @Nullable String planId)
+      @Schema(PLAN_ID) @Nullable String planId,
+      @Schema(
+              value = JobInfo.PRIORITY,
+              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
+          @Nullable String priority)
       implements GroupChangeRequest {
+
+    /** Creates a request with normal priority. */
+    public AddMember(
+        String group, String node, boolean learner, boolean dryRun, @Nullable String planId) {
+      this(group, node, learner, dryRun, planId, null);
+    }
+
     /** Creates a request without a plan id, so the current plan is used. */
     public AddMember(String group, String node, boolean learner, boolean dryRun) {
       this(group, node, learner, dryRun, null);
@@ -100,8 +111,19 @@ public interface MemberRequests {
       @Schema(example = "n1") String node,
       @Schema(WITH) @Nullable String with,
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
-      @Schema(PLAN_ID) @Nullable String planId)
+      @Schema(PLAN_ID) @Nullable String planId,
+      @Schema(
+              value = JobInfo.PRIORITY,
+              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
+          @Nullable String priority)
       implements GroupChangeRequest {
+
+    /** Creates a request with normal priority. */
+    public ReplaceMember(
+        String group, String node, @Nullable String with, boolean dryRun, @Nullable String planId) {
+      this(group, node, with, dryRun, planId, null);
+    }
+
     /** Creates a request without a plan id, so the current plan is used. */
     public ReplaceMember(String group, String node, @Nullable String with, boolean dryRun) {
       this(group, node, with, dryRun, null);
@@ -117,8 +139,18 @@ public interface MemberRequests {
       @Schema(example = "g1") String group,
       @Schema(example = "n1") String node,
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
-      @Schema(PLAN_ID) @Nullable String planId)
+      @Schema(PLAN_ID) @Nullable String planId,
+      @Schema(
+              value = JobInfo.PRIORITY,
+              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
+          @Nullable String priority)
       implements GroupChangeRequest {
+
+    /** Creates a request with normal priority. */
+    public RepairMember(String group, String node, boolean dryRun, @Nullable String planId) {
+      this(group, node, dryRun, planId, null);
+    }
+
     /** Creates a request without a plan id, so the current plan is used. */
     public RepairMember(String group, String node, boolean dryRun) {
       this(group, node, dryRun, null);
@@ -184,10 +216,24 @@ public interface MemberRequests {
       @Schema(WITH) @Nullable String with,
       @Schema("Move only the replicas of these groups") List<String> groups,
       @Schema(value = DRY_RUN, example = "true") boolean dryRun,
-      @Schema(PLAN_ID) @Nullable String planId)
+      @Schema(PLAN_ID) @Nullable String planId,
+      @Schema(
+              value = JobInfo.PRIORITY,
+              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
+          @Nullable String priority)
       implements AdminRequest<MembershipPlan> {
     public DrainNode {
       groups = Lists.copyOrEmpty(groups).stream().distinct().toList();
+    }
+
+    /** Creates a request with normal priority. */
+    public DrainNode(
+        String node,
+        @Nullable String with,
+        List<String> groups,
+        boolean dryRun,
+        @Nullable String planId) {
+      this(node, with, groups, dryRun, planId, null);
     }
 
     /** Creates a request without a plan id, so the current plan is used. */
@@ -265,6 +311,22 @@ public interface MemberRequests {
   @RequiredPermission(Permission.BACKUP_VIEW)
   @AdminRoute(value = "GET /admin/v1/jobs/{job}", summary = "Show a job")
   record GetJob(@Schema(example = "1") String job) implements AdminRequest<JobInfo> {}
+
+  @RequiredPermission(Permission.CLUSTER_OPERATE)
+  @AdminRoute(
+      value = "PATCH /admin/v1/jobs/{job}",
+      summary = "Change the priority of a running job",
+      description =
+          "For backups, restores and membership changes. All nodes follow the new priority within"
+              + " seconds. 409 if the job has ended.")
+  record UpdateJob(
+      @Schema(example = "1") String job,
+      @Schema(
+              value = "`low` spares requests and takes longer; `high` never pauses for them",
+              values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH},
+              example = JobInfo.NORMAL)
+          String priority)
+      implements AdminRequest<JobInfo> {}
 
   @RequiredPermission(Permission.CLUSTER_OPERATE)
   @AdminRoute(

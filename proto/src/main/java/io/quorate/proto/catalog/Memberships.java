@@ -1,6 +1,7 @@
 package io.quorate.proto.catalog;
 
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.WantedMembers;
@@ -37,6 +38,12 @@ public final class Memberships {
   public static List<String> all(WantedMembers members) {
     return Stream.concat(members.getVotersList().stream(), members.getLearnersList().stream())
         .toList();
+  }
+
+  /** The nodes that a change gives a new replica. */
+  public static List<String> added(GroupChange change) {
+    List<String> before = all(change.getBefore());
+    return all(change.getWanted()).stream().filter(nodeId -> !before.contains(nodeId)).toList();
   }
 
   /** The ids of all nodes, in the catalog's order. */

@@ -123,6 +123,7 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
         JobRecord job = Jobs.advance(change.getAdvanceJob(), catalog);
         answer.setJob(BackupSchedules.tryScheduled(job, catalog, this));
       }
+      case UPDATE_JOB -> answer.setJob(Jobs.update(change.getUpdateJob(), catalog));
       case CANCEL_JOB -> answer.setJob(Jobs.cancel(change.getCancelJob().getJobId(), catalog));
       case CREATE_JOIN_TOKEN ->
           answer.setJoinToken(NodeChanges.token(change.getCreateJoinToken(), catalog));

@@ -129,6 +129,7 @@ final class BackupSchedules {
         RestoreBackupRequest.newBuilder()
             .setBackupId(work.getBackupId())
             .setSource(tenant.getName())
+            .setPriorityValue(ended.getPriorityValue())
             .setTrial(true);
     trial
         .getTenantBuilder()

@@ -43,7 +43,12 @@ final class Backups {
           BackupSchedules.next(tenant.getBackupSchedule(), catalog).toBuilder();
       catalog.put(tenant.toBuilder().setBackupSchedule(next.setLastAtMs(catalog.nowMs())).build());
     }
-    JobRecord.Builder job = Jobs.create(catalog);
+    JobRecord.Builder job =
+        Jobs.create(
+            request.getScheduled()
+                ? tenant.getBackupSchedule().getPriority()
+                : request.getPriority(),
+            catalog);
     BackupWork.Builder work =
         backup(
                 tenant,
@@ -100,7 +105,7 @@ final class Backups {
     String group = request.getGroup();
     TenantRecord tenant =
         idleTenant("backup.restore_in_place", request.getTenant(), group, catalog);
-    JobRecord.Builder job = Jobs.create(catalog);
+    JobRecord.Builder job = Jobs.create(request.getPriority(), catalog);
     Optional<Cut> cut = request.hasCut() ? Optional.of(request.getCut()) : Optional.empty();
     job.setBackup(backup(tenant, group, job.getJobId(), cut, catalog).addGroups(BackupWorks.NEWER))
         .setOverwrite(
@@ -126,7 +131,7 @@ final class Backups {
   static JobRecord restore(
       RestoreBackupRequest request, CatalogTransaction catalog, Administration rules) {
     TenantRecord tenant;
-    JobRecord.Builder job = Jobs.create(catalog);
+    JobRecord.Builder job = Jobs.create(request.getPriority(), catalog);
     if (request.hasTenant()) {
       CreateTenantRequest.Builder create = request.getTenant().toBuilder();
       if (request.getTrial()) {
@@ -311,6 +316,10 @@ final class Backups {
     work.clearGroups().addAllGroups(isOver ? List.of() : others);
     if (step.hasPart()) {
       work.addParts(step.getPart());
+    }
+    work.setBytesDone(work.getBytesDone() + step.getBytes());
+    if (step.hasSize()) {
+      work.setSize(step.getSize());
     }
     work.putAllRevisions(step.getRevisionsMap());
     if (step.hasCut()) {

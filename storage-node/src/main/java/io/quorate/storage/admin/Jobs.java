@@ -4,10 +4,13 @@ import static io.quorate.storage.admin.AdminErrors.conflict;
 import static io.quorate.storage.admin.AdminErrors.notFound;
 
 import io.quorate.internal.v1.AdvanceJobRequest;
+import io.quorate.internal.v1.JobPriority;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.UpdateJobRequest;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.JobPriorities;
 import java.util.List;
 
 /**
@@ -38,6 +41,15 @@ final class Jobs {
         .setTarget(catalog.audit().getTarget())
         .setActor(catalog.actor())
         .setStartedAtMs(catalog.nowMs());
+  }
+
+  /** Builds a job that copies data. The audit line names a priority other than normal. */
+  static JobRecord.Builder create(JobPriority priority, CatalogTransaction catalog) {
+    if (priority == JobPriority.JOB_PRIORITY_LOW || priority == JobPriority.JOB_PRIORITY_HIGH) {
+      catalog.detail("priority", JobPriorities.name(priority));
+      return create(catalog).setPriority(priority);
+    }
+    return create(catalog);
   }
 
   /** Makes room for a job. Ids have gaps after a recovery; only then are the jobs counted. */
@@ -99,6 +111,26 @@ final class Jobs {
     return next;
   }
 
+  private static JobRecord find(long jobId, CatalogTransaction catalog) {
+    return catalog
+        .get(CatalogKeys.runningJob(jobId), JobRecord.parser())
+        .or(() -> catalog.get(CatalogKeys.endedJob(jobId), JobRecord.parser()))
+        .orElseThrow(() -> notFound("there is no such job"));
+  }
+
+  /** Changes the priority of a running job. */
+  static JobRecord update(UpdateJobRequest request, CatalogTransaction catalog) {
+    catalog.describe("job.update", "job/" + request.getJobId());
+    catalog.detail("priority", JobPriorities.name(request.getPriority()));
+    JobRecord job = find(request.getJobId(), catalog);
+    if (job.getEndedAtMs() > 0) {
+      throw conflict("the job has ended");
+    } else if (job.getRaising() || job.getRestartsCount() > 0) {
+      throw conflict("the job copies no data, so it has no priority to change");
+    }
+    return save(job.toBuilder().setPriorityValue(request.getPriorityValue()), catalog);
+  }
+
   /**
    * Cancels a job. Does nothing if it has ended or is already being cancelled, unless that
    * cancellation is stuck because its groups can't reach the membership that it targets.
@@ -108,11 +140,7 @@ final class Jobs {
     if (!catalog.actor().getTenant().equals(Principal.SYSTEM_TENANT)) {
       catalog.audit().setTenant(catalog.actor().getTenant());
     }
-    JobRecord present =
-        catalog
-            .get(CatalogKeys.runningJob(jobId), JobRecord.parser())
-            .or(() -> catalog.get(CatalogKeys.endedJob(jobId), JobRecord.parser()))
-            .orElseThrow(() -> notFound("there is no such job"));
+    JobRecord present = find(jobId, catalog);
     boolean isStuck =
         present.getChangingCount() > 0
             && catalog.nowMs() - present.getCancelledAtMs() > LONG_CANCELLATION_MS;

@@ -56,7 +56,10 @@ final class MemberChanges {
     request.getPlannedForList().stream()
         .filter(planned -> !lost.contains(planned.getGroupId()))
         .forEach(planned -> requireUnchanged(planned, running, catalog));
-    JobRecord.Builder job = Jobs.create(catalog).addAllSteps(request.getStepsList());
+    JobRecord.Builder job =
+        Jobs.create(request.getPriority(), catalog)
+            .setCopyBytes(request.getCopyBytes())
+            .addAllSteps(request.getStepsList());
     beginSteps(job, catalog);
     return Jobs.save(job, catalog);
   }

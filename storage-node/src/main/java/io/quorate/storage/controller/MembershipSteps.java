@@ -10,7 +10,6 @@ import io.quorate.storage.replica.LeadershipHandover;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -232,9 +231,7 @@ public final class MembershipSteps {
       return Set.of(); // A leader of meta of an older version sends no epochs.
     }
     Map<String, Long> known = epochs == null ? Map.of() : epochs;
-    List<String> before = Memberships.all(change.getBefore());
-    return Memberships.all(change.getWanted()).stream()
-        .filter(id -> !before.contains(id))
+    return Memberships.added(change).stream()
         .filter(id -> known.getOrDefault(id, 0L) < change.getEpoch())
         .collect(Collectors.toSet());
   }

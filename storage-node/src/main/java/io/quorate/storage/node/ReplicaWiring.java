@@ -5,6 +5,7 @@ import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.apply.GroupStateMachine;
 import io.quorate.storage.config.NodeConfig;
+import io.quorate.storage.controller.ReplicaCopyPace;
 import io.quorate.storage.group.Expirer;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.group.GroupClock;
@@ -105,7 +106,7 @@ final class ReplicaWiring implements ReplicaFactory {
             network.transportOptions(),
             log,
             replicaOptions(process.config),
-            bytes -> throttle.pass(bytes, process.stopping::get));
+            new ReplicaCopyPace(throttle, process.feed::current, process.stopping::get));
     this.disk = new DiskSpace(directory.path(), process.scheduler);
     this.archives = new SnapshotArchives(directory.path(), process.nodeId);
     this.replicas = new Replicas(process.nodeId, this);

@@ -15,6 +15,7 @@ import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.CreateTenantRequest;
 import io.quorate.internal.v1.DeleteTenantRequest;
 import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.JobPriority;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RestoreBackupRequest;
 import io.quorate.internal.v1.RestoreCatalogRequest;
@@ -80,6 +81,45 @@ class BackupsTest {
         .extracting(BackupPart::getGroupId)
         .containsExactly("g2", "g1");
     assertThat(backUp().getJobId()).isEqualTo(2);
+  }
+
+  @Test
+  void aJobKeepsItsPriorityAndItsBytesFromStepToStep() {
+    CatalogChange.Builder create = CatalogChange.newBuilder();
+    create.getCreateBackupBuilder().setTenant("acme").setPriority(JobPriority.JOB_PRIORITY_LOW);
+    JobRecord job = change(create);
+    assertThat(job.getPriority()).isEqualTo(JobPriority.JOB_PRIORITY_LOW);
+    var unused = advance(job, BackupStep.newBuilder().setGroupId("g1").setBytes(10));
+
+    CatalogChange.Builder update = CatalogChange.newBuilder();
+    update
+        .getUpdateJobBuilder()
+        .setJobId(job.getJobId())
+        .setPriority(JobPriority.JOB_PRIORITY_HIGH);
+    var unusedUpdate = change(update);
+    JobRecord next = advance(job, BackupStep.newBuilder().setGroupId("g2").setBytes(5));
+    assertThat(next.getPriority()).isEqualTo(JobPriority.JOB_PRIORITY_HIGH);
+    assertThat(next.getBackup().getBytesDone()).isEqualTo(15);
+
+    var unusedEnd = done(job, "meta");
+    rejects(ErrorCode.CONFLICT, "the job has ended", () -> change(update));
+    update.getUpdateJobBuilder().setJobId(99);
+    rejects(ErrorCode.NOT_FOUND, "no such job", () -> change(update));
+  }
+
+  @Test
+  void aScheduledBackupHasThePriorityOfItsSchedule() {
+    var unused =
+        schedule(
+            BackupSchedule.newBuilder()
+                .setCron("0 3 * * *")
+                .setTimeZone("UTC")
+                .setKeep(1)
+                .setPriority(JobPriority.JOB_PRIORITY_LOW)
+                .build());
+    CatalogChange.Builder create = CatalogChange.newBuilder();
+    create.getCreateBackupBuilder().setTenant("acme").setScheduled(true);
+    assertThat(change(create).getPriority()).isEqualTo(JobPriority.JOB_PRIORITY_LOW);
   }
 
   @Test

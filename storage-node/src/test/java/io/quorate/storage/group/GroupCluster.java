@@ -79,7 +79,7 @@ final class GroupCluster implements AutoCloseable {
                   RaftTransportOptions.httpClientOptions()),
               SharedLog.open(directory.resolve(id).resolve("log")),
               options,
-              bytes -> {});
+              (nodeId, bytes) -> {});
       GrpcServer grpc =
           GrpcServer.server(
               vertx,

@@ -5,6 +5,7 @@ import io.quorate.internal.v1.BackupStep;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.HistoryPoint;
+import io.quorate.internal.v1.JobPriority;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.storage.backup.BackupCompletion;
@@ -63,29 +64,32 @@ final class BackupCopier {
   /**
    * Runs the step, and adds its outcome to the result.
    *
+   * @param priority is read again after each piece of work
    * @param copied counts the keys
    */
   void copy(
       Group group,
       JobRecord job,
       Supplier<CatalogView> catalog,
+      Supplier<JobPriority> priority,
       BooleanSupplier cancelled,
       LongAdder copied,
       BackupStep.Builder result) {
     store.requireIdentity();
     CatalogView view = catalog.get();
     BackupWork work = BackupWorks.current(job);
-    BackupWriter writer = new BackupWriter(store, nodeId, throttle, cancelled, copied);
+    BackgroundThrottle paced = (work.getRestore() ? restores : throttle).withPriority(priority);
+    BackupWriter writer = new BackupWriter(store, nodeId, paced, cancelled, copied);
     if (!work.getRestore() && group.isMeta()) {
       result.addAllDeletedBackups(
           new BackupCompletion(writer, witness).complete(job, group, catalog));
     } else if (!work.getRestore()) {
       result.setPart(writer.write(work, group, view));
     } else if (group.isMeta()) {
-      restoreStart.run(group, job, view, cancelled, result);
+      restoreStart.run(group, job, view, paced, cancelled, result);
     } else {
       long saved = savedRevision(job, group.groupId()).orElse(0);
-      new BackupReader(store, group, work, restores, cancelled, copied, saved).restore(view);
+      new BackupReader(store, group, work, paced, cancelled, copied, saved).restore(view);
     }
   }
 

@@ -5,11 +5,14 @@ import io.quorate.internal.v1.BackupStep;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CopyProgress;
+import io.quorate.internal.v1.JobPriority;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.apply.Usage;
 import io.quorate.storage.backup.BackupStore;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.mvcc.RevisionException;
@@ -81,6 +84,8 @@ final class BackupSteps {
   private static final class Step {
     final LongAdder copied = new LongAdder();
     final long startedNanos;
+    final StepProgress progress;
+    volatile JobPriority priority = JobPriority.JOB_PRIORITY_NORMAL;
     // When the next attempt is due, if there is one.
     volatile long dueNanos;
     volatile boolean isDue = true;
@@ -90,7 +95,8 @@ final class BackupSteps {
     private long mostCopied = -1;
     private long progressedNanos;
 
-    Step(long nowNanos) {
+    Step(Usage size, long nowNanos) {
+      progress = new StepProgress(size, nowNanos);
       startedNanos = nowNanos;
       dueNanos = nowNanos;
     }
@@ -144,7 +150,13 @@ final class BackupSteps {
     long nowNanos = nanoTime.getAsLong();
     for (JobRecord job : jobs) {
       Key key = Key.of(job, groupId);
-      Step step = steps.computeIfAbsent(key, unused -> new Step(nowNanos));
+      Step step =
+          steps.computeIfAbsent(
+              key,
+              unused ->
+                  new Step(StepProgress.sizeOf(BackupWorks.current(job), group, view), nowNanos));
+      step.priority = job.getPriority();
+      step.progress.sample(step.copied.sum(), nowNanos);
       if (step.isDue && nowNanos - step.dueNanos >= 0) {
         step.isDue = false;
         thread.execute(() -> run(group, job, key, step));
@@ -226,7 +238,8 @@ final class BackupSteps {
         step.isDue = true;
         return;
       }
-      copier.copy(group, job, () -> catalog, cancelled, step.copied, result);
+      copier.copy(group, job, () -> catalog, this::priority, cancelled, step.copied, result);
+      result.setBytes(step.progress.totalBytes());
       LOG.info("backup step done job={} group={}", key.jobId(), key.groupId());
       end(step, result);
     } catch (CancellationException e) {
@@ -250,6 +263,12 @@ final class BackupSteps {
           key.groupId(),
           failure.detail());
     }
+  }
+
+  /** The highest priority of the unfinished steps, since they all wait for the one that runs. */
+  JobPriority priority() {
+    return JobPriorities.highest(
+        steps.values().stream().filter(step -> step.result == null).map(step -> step.priority));
   }
 
   private void end(Step step, BackupStep.Builder result) {
@@ -297,19 +316,21 @@ final class BackupSteps {
         .toList();
   }
 
-  /** Progress of the unfinished steps. Thread-safe. */
+  /** Progress of the steps whose results the catalog does not have yet. Thread-safe. */
   List<CopyProgress> progress() {
     List<CopyProgress> progress = new ArrayList<>();
     steps.forEach(
         (key, step) -> {
-          if (step.result == null) {
-            progress.add(
-                CopyProgress.newBuilder()
-                    .setJobId(key.jobId())
-                    .setGroupId(key.groupId())
-                    .setKeys(step.copied.sum())
-                    .build());
+          CopyProgress.Builder copy = step.progress.report(step.copied.sum());
+          BackupStep result = step.result;
+          if (result != null) {
+            copy.setBytesDone(result.getBytes()).clearBytesPerSecond();
           }
+          progress.add(
+              copy.setJobId(key.jobId())
+                  .setBackupId(key.backupId())
+                  .setGroupId(key.groupId())
+                  .build());
         });
     return progress;
   }

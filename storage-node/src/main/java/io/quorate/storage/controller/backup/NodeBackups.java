@@ -66,7 +66,7 @@ public final class NodeBackups {
             throttle,
             restores,
             new BackupWitness(nodeId, peers),
-            new RestoreStart(store, catalog, restores, archiver, recordCutSoon));
+            new RestoreStart(store, catalog, archiver, recordCutSoon));
     this.steps = new BackupSteps(copier, stopping, disk::isNearlyFull, System::nanoTime);
     var unused =
         feed.subscribe(view -> store.expect(view.getCluster().getBackupStore().getStoreId()));

@@ -2,6 +2,7 @@ package io.quorate.storage.controller.backup;
 
 import com.google.protobuf.ByteString;
 import io.quorate.client.admin.BackupInfo;
+import io.quorate.internal.v1.BackupSize;
 import io.quorate.internal.v1.BackupStep;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogChange;
@@ -44,7 +45,6 @@ final class RestoreStart {
 
   private final BackupStore store;
   private final CatalogService catalog;
-  private final BackgroundThrottle throttle;
   private final Archiver archiver;
   private final Runnable recordCutSoon;
 
@@ -52,14 +52,9 @@ final class RestoreStart {
    * @param recordCutSoon triggers the next periodic cut
    */
   RestoreStart(
-      BackupStore store,
-      CatalogService catalog,
-      BackgroundThrottle throttle,
-      Archiver archiver,
-      Runnable recordCutSoon) {
+      BackupStore store, CatalogService catalog, Archiver archiver, Runnable recordCutSoon) {
     this.store = store;
     this.catalog = catalog;
-    this.throttle = throttle;
     this.archiver = archiver;
     this.recordCutSoon = recordCutSoon;
   }
@@ -97,6 +92,7 @@ final class RestoreStart {
       Group meta,
       JobRecord job,
       CatalogView view,
+      BackgroundThrottle throttle,
       BooleanSupplier cancelled,
       BackupStep.Builder result) {
     BackupWork work = BackupWorks.current(job);
@@ -106,7 +102,7 @@ final class RestoreStart {
       throw QuorateException.invalid("a group's backup can only be restored in place");
     }
     PointInTime.Target target = target(work, backup, view, cancelled);
-    result.setCut(target.cut()).setByClocks(!target.isConsistent());
+    result.setSize(size(work, backup)).setCut(target.cut()).setByClocks(!target.isConsistent());
     target
         .cut()
         .getGroupsMap()
@@ -139,6 +135,17 @@ final class RestoreStart {
               }
             });
     write(meta, job, batch);
+  }
+
+  /** What the groups will read. For one tenant of a cluster backup, that is an upper bound. */
+  private static BackupSize size(BackupWork work, BackupInfo backup) {
+    int shards = work.getTenant().getShards();
+    return BackupSize.newBuilder()
+        .setKeys(backup.keys())
+        .setBytes(backup.sizeBytes())
+        .setReadByEachGroup(
+            shards > 0 && shards != BackupReader.source(backup, work.getSource()).shards())
+        .build();
   }
 
   /** The state to restore. It names no groups if it is the backup's, so no changes are applied. */

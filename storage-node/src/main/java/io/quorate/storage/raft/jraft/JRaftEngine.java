@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.util.NamedThreadFactory;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
 import io.quorate.proto.time.RepeatedTask;
+import io.quorate.storage.raft.CopyPace;
 import io.quorate.storage.raft.RaftReplica;
 import io.quorate.storage.raft.RaftReplica.Member;
 import io.quorate.storage.raft.StateMachine;
@@ -31,7 +32,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.function.IntConsumer;
 
 /**
  * A node's multi-Raft engine: the replicas of all its groups, and the transport and log they share.
@@ -84,7 +84,7 @@ public final class JRaftEngine implements AutoCloseable {
   private final ReplicaOptions options;
   private final FixedThreadsExecutorGroup senders;
   private final ScheduledExecutorService scheduler;
-  private final IntConsumer pace;
+  private final CopyPace pace;
   private final ExecutorService copier =
       Executors.newSingleThreadExecutor(new NamedThreadFactory("raft-copier-", true));
   private final ConcurrentMap<String, JRaftReplica> replicas = new ConcurrentHashMap<>();
@@ -95,13 +95,13 @@ public final class JRaftEngine implements AutoCloseable {
   /**
    * Takes ownership of the log and closes it with the engine.
    *
-   * @param pace throttle that blocks until the given bytes may be sent to a new replica
+   * @param pace throttles what is sent to new replicas
    */
   public JRaftEngine(
       RaftTransportOptions transportOptions,
       SharedLog sharedLog,
       ReplicaOptions options,
-      IntConsumer pace) {
+      CopyPace pace) {
     this.pace = pace;
     this.selfId = transportOptions.self().get().getNodeId();
     this.self = PeerIds.of(selfId);
@@ -117,7 +117,9 @@ public final class JRaftEngine implements AutoCloseable {
     sharedLog.onFailure(e -> scheduler.execute(() -> replicas.values().forEach(r -> r.fail(e))));
     this.processors =
         new RequestProcessors(
-            nodeId -> scheduler.execute(() -> replicas.values().forEach(r -> r.peerGone(nodeId))));
+            nodeId -> scheduler.execute(() -> replicas.values().forEach(r -> r.peerGone(nodeId))),
+            pace,
+            this::copy);
     this.transport = new RaftTransport(transportOptions, processors);
     var unused =
         scheduler.scheduleWithFixedDelay(
@@ -285,13 +287,13 @@ public final class JRaftEngine implements AutoCloseable {
     return raft;
   }
 
-  /** Throttles replication to learners; one thread serves all of them. */
-  private void copy(Runnable next, int bytes) {
+  /** Throttles what is sent to new replicas; one thread serves all of them. */
+  private void copy(String nodeId, Runnable next, int bytes) {
     copier.execute(
         () -> {
           try {
             if (bytes > 0) {
-              pace.accept(bytes);
+              pace.pass(nodeId, bytes);
             }
           } catch (CancellationException e) {
             return; // The node is stopping.

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
+import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
 import com.alipay.sofa.jraft.rpc.impl.ConnectionClosedEventListener;
 import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.AppendEntriesRequestProcessor;
@@ -14,6 +15,7 @@ import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.alipay.sofa.jraft.util.NamedThreadFactory;
 import com.google.protobuf.Message;
+import io.quorate.storage.raft.CopyPace;
 import io.quorate.storage.raft.transport.PeerListener;
 import io.quorate.storage.raft.transport.RequestHandler;
 import io.quorate.storage.raft.transport.ServerStream;
@@ -51,11 +53,15 @@ final class RequestProcessors implements PeerListener, AutoCloseable {
   private final ThreadPoolExecutor installers = pool("raft-installs-");
   private final Set<ReplicatorGroup> groups = ConcurrentHashMap.newKeySet();
   private final Consumer<String> gone;
+  private final CopyPace pace;
+  private final Copier copier;
 
   /**
    * @param gone receives the id of a node whose process ended; must not block
    */
-  RequestProcessors(Consumer<String> gone) {
+  RequestProcessors(Consumer<String> gone, CopyPace pace, Copier copier) {
+    this.pace = pace;
+    this.copier = copier;
     this.gone = gone;
     AppendEntriesRequestProcessor appendEntries = new AppendEntriesRequestProcessor(workers);
     closedListener = appendEntries;
@@ -125,6 +131,11 @@ final class RequestProcessors implements PeerListener, AutoCloseable {
     }
     if (type == RaftMessage.APPEND_ENTRIES) {
       processor.handleRequest(context, request);
+    } else if (request instanceof GetFileRequest file
+        && pace.throttlesSnapshotsFor(context.getRemoteAddress())) {
+      int bytes = (int) Math.min(file.getCount(), Integer.MAX_VALUE);
+      copier.execute(
+          context.getRemoteAddress(), () -> processor.handleRequest(context, request), bytes);
     } else {
       (type == RaftMessage.INSTALL_SNAPSHOT ? installers : workers)
           .execute(() -> processor.handleRequest(context, request));

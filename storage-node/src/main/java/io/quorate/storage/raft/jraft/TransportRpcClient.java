@@ -22,7 +22,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +34,7 @@ final class TransportRpcClient implements RpcClient {
   private final RequestProcessors processors;
   private final FollowerProgress progress;
   private final Predicate<String> learners;
-  private final ObjIntConsumer<Runnable> copier;
+  private final Copier copier;
   private final ConcurrentMap<String, ReplyOrder> orders = new ConcurrentHashMap<>();
   private final ConcurrentMap<String, CommitBatching> commits = new ConcurrentHashMap<>();
   private volatile @Nullable ReplicatorGroup group;
@@ -51,7 +50,7 @@ final class TransportRpcClient implements RpcClient {
       RequestProcessors processors,
       FollowerProgress progress,
       Predicate<String> learners,
-      ObjIntConsumer<Runnable> copier) {
+      Copier copier) {
     this.learners = learners;
     this.copier = copier;
     this.transport = transport;
@@ -165,7 +164,7 @@ final class TransportRpcClient implements RpcClient {
       // Heartbeat replies may wait for JRaft's replicator lock, but are never throttled.
       boolean isCopied = !isUrgent && learners.test(nodeId);
       Executor thread = Objects.requireNonNull(callback.executor());
-      order.handle(isBrief, reply, isCopied ? next -> copier.accept(next, bytes) : thread);
+      order.handle(isBrief, reply, isCopied ? next -> copier.execute(nodeId, next, bytes) : thread);
     };
   }
 

@@ -6,6 +6,7 @@ import io.quorate.internal.v1.BackupStep;
 import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.HistoryPoint;
+import io.quorate.internal.v1.JobPriority;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.secret.MasterKeySource;
@@ -137,6 +138,23 @@ class BackupStepsTest {
     catalog.clearJobs();
     tick();
     assertThat(isHistoryKept()).isFalse();
+  }
+
+  @Test
+  void aRunningStepFollowsItsPriorityAndThatOfStepsThatWaitForIt() throws InterruptedException {
+    tickUntilItHangs();
+    catalog.getJobsBuilder(0).setPriority(JobPriority.JOB_PRIORITY_LOW);
+    tick();
+    assertThat(steps.priority()).isEqualTo(JobPriority.JOB_PRIORITY_LOW);
+
+    catalog.addJobs(
+        catalog.getJobs(0).toBuilder().setJobId(2).setPriority(JobPriority.JOB_PRIORITY_HIGH));
+    tick();
+    assertThat(steps.priority()).isEqualTo(JobPriority.JOB_PRIORITY_HIGH);
+
+    catalog.removeJobs(1);
+    tick();
+    assertThat(steps.priority()).isEqualTo(JobPriority.JOB_PRIORITY_LOW);
   }
 
   @Test

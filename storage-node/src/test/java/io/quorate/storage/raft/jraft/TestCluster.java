@@ -86,7 +86,7 @@ final class TestCluster implements AutoCloseable {
                   RaftTransportOptions.httpClientOptions()),
               SharedLog.open(directory.resolve(id).resolve("log")),
               options,
-              bytes -> {});
+              (to, bytes) -> {});
       GrpcServer grpc =
           GrpcServer.server(
               vertx,

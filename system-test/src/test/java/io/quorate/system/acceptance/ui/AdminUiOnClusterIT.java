@@ -119,8 +119,10 @@ final class AdminUiOnClusterIT {
     screen.page.getByRole(AriaRole.LINK, named("Backups")).click();
     screen.button("Back up a tenant…").click();
     screen.page.getByRole(AriaRole.TEXTBOX, named("Tenant")).fill("default");
+    screen.page.getByLabel("Priority").selectOption("low");
     screen.button("Back up").click();
     screen.waitForJob("Back up a tenant: done.");
+    assertThat(cluster.admin().get("/admin/v1/jobs").findValuesAsText("priority")).contains("low");
     assertThatThePlanFollowsTheForm();
     screen.page.getByText("Restore…").first().click();
     screen.page.getByRole(AriaRole.TEXTBOX, named("New tenant")).fill("restored-by-ui");
