@@ -4,6 +4,8 @@ import io.quorate.client.BulkAdvice;
 import io.quorate.proto.key.Shards;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -25,11 +27,18 @@ final class ImportWindow {
   private static final long MAX_HEAP_BYTES =
       Math.min(40 << 20, Runtime.getRuntime().maxMemory() / 6);
 
+  private static final Comparator<NumberedRecord> BY_KEY =
+      (one, other) -> Arrays.compareUnsigned(one.key(), other.key());
+
   private final BulkAdvice advice;
   private final int connections;
   private final long maxRecords;
   private final long maxBytes;
   private final List<List<NumberedRecord>> shards = new ArrayList<>();
+
+  /** The shards whose keys did not arrive in strictly ascending order, as those of an export do. */
+  private final BitSet unsorted = new BitSet();
+
   private int size;
   private long bytes;
 
@@ -46,7 +55,12 @@ final class ImportWindow {
   }
 
   void add(NumberedRecord record) {
-    shards.get(Shards.shardOf(record.key(), shards.size())).add(record);
+    int shard = Shards.shardOf(record.key(), shards.size());
+    List<NumberedRecord> records = shards.get(shard);
+    if (!records.isEmpty() && BY_KEY.compare(records.get(records.size() - 1), record) >= 0) {
+      unsorted.set(shard);
+    }
+    records.add(record);
     size++;
     bytes += record.bytes();
   }
@@ -67,22 +81,31 @@ final class ImportWindow {
    * record in the second round, and so on. A round must be written before the next one is sent.
    */
   List<List<ImportRequest>> rounds() {
-    List<List<NumberedRecord>> rounds = new ArrayList<>();
-    for (List<NumberedRecord> shard : shards) {
-      // The sort is stable, so the records of one key stay in file order.
-      shard.sort((one, other) -> Arrays.compareUnsigned(one.key(), other.key()));
-      byte[] previous = {};
-      int round = 0;
-      for (NumberedRecord record : shard) {
-        round = Arrays.equals(previous, record.key()) ? round + 1 : 0;
-        if (round == rounds.size()) {
-          rounds.add(new ArrayList<>());
-        }
-        rounds.get(round).add(record);
-        previous = record.key();
+    List<NumberedRecord> first = new ArrayList<>(size);
+    List<List<NumberedRecord>> rounds = new ArrayList<>(List.of(first));
+    for (int shard = 0; shard < shards.size(); shard++) {
+      if (unsorted.get(shard)) {
+        sortInto(rounds, shards.get(shard));
+      } else {
+        first.addAll(shards.get(shard));
       }
     }
     return rounds.stream().map(round -> interleaved(requests(round))).toList();
+  }
+
+  private static void sortInto(List<List<NumberedRecord>> rounds, List<NumberedRecord> records) {
+    // The sort is stable, so the records of one key stay in file order.
+    records.sort(BY_KEY);
+    byte[] previous = {};
+    int round = 0;
+    for (NumberedRecord record : records) {
+      round = Arrays.equals(previous, record.key()) ? round + 1 : 0;
+      if (round == rounds.size()) {
+        rounds.add(new ArrayList<>());
+      }
+      rounds.get(round).add(record);
+      previous = record.key();
+    }
   }
 
   private List<ImportRequest> requests(List<NumberedRecord> records) {

@@ -35,6 +35,14 @@ final class RecordParser {
 
   /** Parses one line. */
   ParsedRecord parse(byte[] buffer, int offset, int length) throws IOException {
+    PlainLine plain = PlainLine.parse(buffer, offset, length);
+    return plain == null
+        ? parseJson(buffer, offset, length)
+        : checked(plain.key(), plain.value(), -1, false);
+  }
+
+  /** Parses one line of any form. */
+  ParsedRecord parseJson(byte[] buffer, int offset, int length) throws IOException {
     byte @Nullable [] key = null;
     byte @Nullable [] value = null;
     long expiresInMs = -1;
