@@ -1,6 +1,7 @@
 package io.quorate.storage.mvcc.mapdb;
 
 import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.storage.file.WriteBehind;
 import io.quorate.storage.mvcc.StoreDamagedException;
 import io.quorate.storage.mvcc.Version;
 import java.io.IOException;
@@ -61,6 +62,7 @@ final class HistoryLog {
 
   final Path file;
   private final MappedByteBuffer map;
+  private final WriteBehind writeBehind;
   private final ByteWriter head = new ByteWriter(128);
 
   /** Null once the file is sealed. */
@@ -78,6 +80,7 @@ final class HistoryLog {
     this.file = file;
     this.channel = channel;
     this.map = map;
+    this.writeBehind = new WriteBehind(file);
     this.used = used;
   }
 
@@ -147,6 +150,10 @@ final class HistoryLog {
       claimed = Math.max(claimed, end);
       claimStep = FIRST_STEP_BYTES;
     }
+    // Small values add up slowly, and their files are often dropped before they reach the disk.
+    if (value.length > LargeValues.THRESHOLD_BYTES) {
+      writeBehind.wrote(value.length);
+    }
     used = end;
     return offset;
   }
@@ -196,7 +203,8 @@ final class HistoryLog {
     if (keyLength < 0 || keyLength > MAX_KEY_BYTES) {
       throw damaged("a record's length is out of bounds", offset);
     }
-    byte[] bytes = new byte[HEADER_BYTES + keyLength + (map.get(offset + VERSION_LENGTH_AT) & 0xFF)];
+    byte[] bytes =
+        new byte[HEADER_BYTES + keyLength + (map.get(offset + VERSION_LENGTH_AT) & 0xFF)];
     copy(offset, bytes);
     int expected = checksum(bytes, Integer.BYTES, bytes.length - Integer.BYTES) ^ offset;
     if ((int) INT.get(bytes, 0) != expected) {
