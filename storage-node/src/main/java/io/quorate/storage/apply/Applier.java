@@ -98,6 +98,10 @@ final class Applier {
     return leases.count(tenantId);
   }
 
+  int leases() {
+    return leases.count();
+  }
+
   @Nullable Checkpoint lastCheckpoint() {
     return checkpoints.last();
   }

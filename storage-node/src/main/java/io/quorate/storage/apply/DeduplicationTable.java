@@ -7,26 +7,25 @@ import io.quorate.proto.op.RequestId;
 import io.quorate.storage.apply.RequestRow.AppliedRequest;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.Version;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Deduplication table: outcomes of idempotent writes by request id, returned on retries.
  *
  * <p>It is part of the replicated state: each log entry writes one record per tenant to the store,
- * covered by checksums and snapshots, and an index in memory is rebuilt from the records at start.
- * Records expire after ten minutes. Above its capacity the table evicts the oldest record of the
- * tenant with the most bytes, so that no tenant shortens the retention of others.
+ * covered by checksums and snapshots, and the {@link RequestIndex} is rebuilt from the records at
+ * start. The heap holds only each tenant's oldest and newest record; the store has the others in
+ * order. Records expire after ten minutes. Above its capacity the table evicts the oldest record of
+ * the tenant with the most bytes, so that no tenant shortens the retention of others.
  *
  * <p>The table keeps its own time, so that a jump in group time cannot expire everything at once.
  * That time advances by at most a second from one entry with requests to the next: it may run
@@ -36,6 +35,9 @@ final class DeduplicationTable {
   /** Size at which an entry's requests are split into another record. */
   private static final int ROW_BYTES = 256 << 10;
 
+  /** More rows than one tenant can have from one entry. */
+  private static final int MAX_PARTS = Limits.MAX_FRAME_OPERATIONS;
+
   private static final long MAX_STEP_MS = 1_000;
 
   /** Rows that one entry expires at most, in addition to as many as it adds. */
@@ -44,15 +46,18 @@ final class DeduplicationTable {
   private final MvccStore store;
   private final KeyWriter writer;
   private final int capacityBytes;
-  private final Map<RequestId, RowSlot> places = new ConcurrentHashMap<>();
+  private final RequestIndex ids = new RequestIndex();
   private final Map<Integer, Tenant> tenants = new HashMap<>();
   private final TreeSet<Tenant> byBytes =
       new TreeSet<>(
           Comparator.comparingLong((Tenant tenant) -> -tenant.bytes)
               .thenComparingInt(tenant -> tenant.id));
 
-  /** All rows, oldest first. */
-  private final Map<RequestRow.Key, Row> rows = new LinkedHashMap<>();
+  /** Tenants by their oldest row, in write order. */
+  private final TreeSet<Tenant> byAge =
+      new TreeSet<>(
+          Comparator.comparingLong((Tenant tenant) -> tenant.oldest.key().index())
+              .thenComparingInt(tenant -> tenant.id));
 
   /** Requests of the entry that is being applied, by tenant. */
   private final Map<Integer, List<AppliedRequest>> added = new TreeMap<>();
@@ -61,19 +66,24 @@ final class DeduplicationTable {
   private @Nullable Row newest;
   private long bytes;
 
-  /** A request's row and its index in that row. */
-  private record RowSlot(RequestRow.Key row, int number) {}
+  /** A row without its requests. */
+  private record Row(RequestRow.Key key, long stampMs, long steadyMs) {
+    static Row of(RequestRow row) {
+      return new Row(row.key(), row.stampMs(), row.steadyMs());
+    }
+  }
 
-  private record Row(
-      RequestRow.Key key, long stampMs, long steadyMs, int bytes, List<RequestId> requestIds) {}
-
+  /** A tenant that has rows. */
   private static final class Tenant {
     final int id;
-    final Deque<Row> rows = new ArrayDeque<>();
+    Row oldest;
+    Row newest;
     long bytes;
 
-    Tenant(int id) {
-      this.id = id;
+    Tenant(Row first) {
+      this.id = first.key().tenantId();
+      this.oldest = first;
+      this.newest = first;
     }
   }
 
@@ -85,39 +95,22 @@ final class DeduplicationTable {
     this.store = store;
     this.writer = writer;
     this.capacityBytes = capacityBytes;
-    load();
-  }
-
-  /** Indexes the records in write order; the store sorts them by tenant. */
-  private void load() {
-    List<Row> found = new ArrayList<>();
     StoreKeys.forEachOwn(
         store,
         StoreKeys.REQUESTS,
-        record -> found.add(row(RequestRow.read(record.key(), record.version().value()))));
-    found.sort(
-        Comparator.comparingLong((Row row) -> row.key().index())
-            .thenComparingInt(row -> row.key().tenantId())
-            .thenComparingInt(row -> row.key().part()));
-    found.forEach(this::index);
-  }
-
-  private static Row row(RequestRow row) {
-    return new Row(
-        row.key(),
-        row.stampMs(),
-        row.steadyMs(),
-        row.bytes(),
-        row.requests().stream().map(AppliedRequest::requestId).toList());
+        record -> index(RequestRow.read(record.key(), record.version().value())));
   }
 
   int count() {
-    return places.size();
+    return ids.size();
   }
 
-  /** Whether a request of an earlier entry was applied. For any thread. */
+  /**
+   * Whether a request of an earlier entry was applied. It compares 64-bit hashes, which is exact
+   * enough for admission control; the state depends on {@link #find} only. For any thread.
+   */
   boolean has(RequestId requestId) {
-    return places.containsKey(requestId);
+    return ids.contains(requestId);
   }
 
   /** The applied request with this id; null when the table does not have it. */
@@ -126,18 +119,35 @@ final class DeduplicationTable {
     if (fresh != null) {
       return fresh;
     }
-    RowSlot place = places.get(requestId);
-    if (place == null || place.row().tenantId() != tenantId) {
-      return null;
-    }
-    RequestRow row = RequestRow.read(place.row().storeKey(), stored(place.row()).value());
-    return row.requests().get(place.number());
+    Tenant tenant = tenants.get(tenantId);
+    return tenant == null ? null : ids.find(requestId, bits -> find(tenant, bits, requestId));
   }
 
-  private Version stored(RequestRow.Key key) {
-    Version version = writer.present(key.storeKey());
+  /** Searches a tenant's rows of the log entries whose index has these low 32 bits. */
+  private @Nullable AppliedRequest find(Tenant tenant, int indexBits, RequestId requestId) {
+    long last = tenant.newest.key().index();
+    for (long index = last - Integer.toUnsignedLong((int) last - indexBits);
+        index >= tenant.oldest.key().index();
+        index -= 1L << Integer.SIZE) {
+      byte[] start = new RequestRow.Key(tenant.id, index, 0).storeKey();
+      byte[] end = new RequestRow.Key(tenant.id, index + 1, 0).storeKey();
+      for (byte[] storeKey : store.latestKeys(start, end, MAX_PARTS)) {
+        for (AppliedRequest request :
+            RequestRow.read(storeKey, stored(storeKey).value()).requests()) {
+          if (request.requestId().equals(requestId)) {
+            return request;
+          }
+        }
+      }
+    }
+    return null;
+  }
+
+  private Version stored(byte[] storeKey) {
+    Version version = writer.present(storeKey);
     if (version == null) {
-      throw new IllegalStateException("no deduplication record at " + key);
+      throw new IllegalStateException(
+          "no deduplication record at " + HexFormat.of().formatHex(storeKey));
     }
     return version;
   }
@@ -164,7 +174,7 @@ final class DeduplicationTable {
         RequestRow.Key key = new RequestRow.Key(entry.getKey(), index, part++);
         RequestRow row = new RequestRow(key, stampMs, steadyMs, requests);
         writer.write(key.storeKey(), null, KeyWriter.next(null, 0, 0, row.value(), revision));
-        index(row(row));
+        index(row);
         written++;
       }
     }
@@ -200,19 +210,30 @@ final class DeduplicationTable {
     return parts;
   }
 
-  private void index(Row row) {
-    Tenant tenant = tenants.computeIfAbsent(row.key().tenantId(), Tenant::new);
-    int number = 0;
-    for (RequestId requestId : row.requestIds()) {
-      places.put(requestId, new RowSlot(row.key(), number++));
+  /** Adds a row that is newer than the other rows of its tenant. */
+  private void index(RequestRow stored) {
+    for (AppliedRequest request : stored.requests()) {
+      ids.add(request.requestId(), stored.key().index());
     }
+    Row row = Row.of(stored);
+    Tenant tenant = tenants.get(row.key().tenantId());
+    if (tenant == null) {
+      tenant = new Tenant(row);
+      tenants.put(tenant.id, tenant);
+      byAge.add(tenant);
+    }
+    tenant.newest = row;
+    addBytes(tenant, stored.bytes());
+    if (newest == null || row.key().index() >= newest.key().index()) {
+      newest = row;
+    }
+  }
+
+  private void addBytes(Tenant tenant, long more) {
     byBytes.remove(tenant);
-    tenant.rows.addLast(row);
-    tenant.bytes += row.bytes();
+    tenant.bytes += more;
     byBytes.add(tenant);
-    rows.put(row.key(), row);
-    newest = row;
-    bytes += row.bytes();
+    bytes += more;
   }
 
   /**
@@ -220,43 +241,43 @@ final class DeduplicationTable {
    * requests stay, so that a retry is not applied again.
    */
   void forgetOutcomesAfter(long certainUpTo, long revision) {
-    List<Row> kept =
-        rows.values().stream().map(row -> withCertainOutcomes(row, certainUpTo, revision)).toList();
-    // The sizes have changed, and eviction must go by the same ones as after a restart.
-    rows.clear();
-    tenants.clear();
-    byBytes.clear();
-    bytes = 0;
-    kept.forEach(this::index);
+    StoreKeys.forEachOwn(
+        store,
+        StoreKeys.REQUESTS,
+        record -> {
+          if (record.version().modRevision() > certainUpTo) {
+            forgetOutcomes(record.key(), record.version(), revision);
+          }
+        });
   }
 
-  private Row withCertainOutcomes(Row row, long certainUpTo, long revision) {
-    byte[] storeKey = row.key().storeKey();
-    Version version = stored(row.key());
-    if (version.modRevision() <= certainUpTo) {
-      return row;
-    }
+  private void forgetOutcomes(byte[] storeKey, Version version, long revision) {
+    RequestRow row = RequestRow.read(storeKey, version.value());
     Outcome unknown = new Outcome.Refused(ErrorCode.OUTCOME_UNKNOWN);
     List<AppliedRequest> requests =
-        RequestRow.read(storeKey, version.value()).requests().stream()
+        row.requests().stream()
             .map(request -> AppliedRequest.of(request.requestId(), request.fingerprint(), unknown))
             .toList();
     RequestRow next = new RequestRow(row.key(), row.stampMs(), row.steadyMs(), requests);
     writer.write(storeKey, version, KeyWriter.next(version, 0, 0, next.value(), revision));
-    return row(next);
+    // The size has changed, and eviction must go by the same one as after a restart.
+    addBytes(Objects.requireNonNull(tenants.get(row.key().tenantId())), next.bytes() - row.bytes());
   }
 
   /** Removes rows of one tenant; returns how many. */
   int removeTenant(int tenantId, int most, long revision) {
     int count = 0;
     for (Tenant tenant = tenants.get(tenantId); tenant != null && count < most; count++) {
-      remove(tenant.rows.getFirst(), revision);
+      removeOldest(tenant, revision);
       tenant = tenants.get(tenantId);
     }
     if (count > 0) {
       // The newest row holds the table's time, and a restart sees only the remaining rows.
-      newest = null;
-      rows.values().forEach(row -> newest = row);
+      newest =
+          byAge.stream()
+              .map(tenant -> tenant.newest)
+              .max(Comparator.comparingLong(row -> row.key().index()))
+              .orElse(null);
     }
     return count;
   }
@@ -267,12 +288,12 @@ final class DeduplicationTable {
   }
 
   private void expire(int most, long steadyMs, long revision) {
-    for (int i = 0; i < most && !rows.isEmpty(); i++) {
-      Row oldest = rows.values().iterator().next();
-      if (oldest.steadyMs() + Limits.DEDUPLICATION_RETENTION_MS > steadyMs) {
+    for (int i = 0; i < most && !byAge.isEmpty(); i++) {
+      Tenant tenant = byAge.first();
+      if (tenant.oldest.steadyMs() + Limits.DEDUPLICATION_RETENTION_MS > steadyMs) {
         return;
       }
-      remove(oldest, revision);
+      removeOldest(tenant, revision);
     }
   }
 
@@ -282,30 +303,33 @@ final class DeduplicationTable {
    */
   private void evict(long index, long revision) {
     while (bytes > capacityBytes) {
-      Row oldestOfMost = byBytes.first().rows.getFirst();
-      if (oldestOfMost.key().index() == index) {
+      Tenant largest = byBytes.first();
+      if (largest.oldest.key().index() == index) {
         return;
       }
-      remove(oldestOfMost, revision);
+      removeOldest(largest, revision);
     }
   }
 
-  /** Removes its tenant's oldest row. */
-  private void remove(Row row, long revision) {
-    Tenant tenant = tenants.get(row.key().tenantId());
-    if (tenant == null || !tenant.rows.removeFirst().key().equals(row.key())) {
-      throw new IllegalStateException("not the oldest of its tenant: " + row.key());
+  private void removeOldest(Tenant tenant, long revision) {
+    RequestRow.Key key = tenant.oldest.key();
+    byte[] storeKey = key.storeKey();
+    Version version = stored(storeKey);
+    RequestRow row = RequestRow.read(storeKey, version.value());
+    for (AppliedRequest request : row.requests()) {
+      ids.remove(request.requestId(), key.index());
     }
-    rows.remove(row.key());
-    byBytes.remove(tenant);
-    tenant.bytes -= row.bytes();
-    if (tenant.rows.isEmpty()) {
+    writer.delete(storeKey, version, revision);
+    addBytes(tenant, -row.bytes());
+    byAge.remove(tenant);
+    if (key.equals(tenant.newest.key())) {
+      byBytes.remove(tenant);
       tenants.remove(tenant.id);
     } else {
-      byBytes.add(tenant);
+      byte[] end = new RequestRow.Key(tenant.id, Long.MAX_VALUE, 0).storeKey();
+      MvccStore.KeyVersion next = store.latest(storeKey, end, 1).get(0);
+      tenant.oldest = Row.of(RequestRow.read(next.key(), next.version().value()));
+      byAge.add(tenant);
     }
-    bytes -= row.bytes();
-    row.requestIds().forEach(places::remove);
-    writer.delete(row.key().storeKey(), revision);
   }
 }

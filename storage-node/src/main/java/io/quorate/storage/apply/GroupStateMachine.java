@@ -174,6 +174,11 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     return applier.leases(tenantId);
   }
 
+  /** The number of leases of all tenants. */
+  public int leases() {
+    return applier.leases();
+  }
+
   /** Whether the operation is a retry of an applied idempotent write. */
   public boolean hasApplied(Operation operation) {
     return applier.hasApplied(operation);

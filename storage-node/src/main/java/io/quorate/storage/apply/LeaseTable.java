@@ -43,6 +43,9 @@ final class LeaseTable {
               .thenComparingInt(LeaseRow::tenantId)
               .thenComparingLong(LeaseRow::leaseId));
 
+  /** The size of {@code leases}; read by any thread. */
+  private volatile int total;
+
   private record Name(int tenantId, long leaseId) {
     static Name of(LeaseRow lease) {
       return new Name(lease.tenantId(), lease.leaseId());
@@ -78,6 +81,11 @@ final class LeaseTable {
   /** The number of leases that a tenant has. For any thread. */
   int count(int tenantId) {
     return counts.getOrDefault(tenantId, 0);
+  }
+
+  /** The number of leases of all tenants. For any thread. */
+  int count() {
+    return total;
   }
 
   /** The time at which the next lease expires, {@link ExpirationIndex#NEVER} when there is none. */
@@ -200,6 +208,7 @@ final class LeaseTable {
     LeaseRow before = leases.put(Name.of(lease), lease);
     if (before == null) {
       counts.merge(lease.tenantId(), 1, Integer::sum);
+      total = leases.size();
     } else {
       byExpiry.remove(before);
     }
@@ -209,6 +218,7 @@ final class LeaseTable {
   private void remove(LeaseRow lease, long revision) {
     writer.delete(lease.storeKey(), revision);
     leases.remove(Name.of(lease));
+    total = leases.size();
     byExpiry.remove(lease);
     counts.computeIfPresent(lease.tenantId(), (id, count) -> count == 1 ? null : count - 1);
   }

@@ -66,13 +66,13 @@ record RequestRow(Key key, long stampMs, long steadyMs, List<AppliedRequest> req
       return outcome;
     }
 
-    /** Approximate size in the row and in the in-memory index. */
+    /** The size that eviction goes by. It must be the same in all releases. */
     int bytes() {
       return OVERHEAD_BYTES + encodedOutcome.length;
     }
   }
 
-  /** Approximate size in the store and in memory. */
+  /** The size that eviction goes by. */
   int bytes() {
     return requests.stream().mapToInt(AppliedRequest::bytes).sum();
   }

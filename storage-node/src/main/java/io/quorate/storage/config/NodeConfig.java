@@ -5,6 +5,7 @@ import io.quorate.proto.config.HostPort;
 import io.quorate.proto.config.Secret;
 import io.quorate.proto.secret.MasterKeySource;
 import io.quorate.proto.tls.TlsFiles;
+import io.quorate.storage.memory.MemoryBudget;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,6 +60,7 @@ public record NodeConfig(
    * @param eventLoops network I/O threads; default: the number of cores
    * @param zone the failure domain, such as a data centre: replicas of a group are spread over
    *     zones; empty: not set
+   * @param memoryBudgetBytes the heap that queues and buffers may take; 0: half of the heap
    */
   public record Node(
       String id,
@@ -67,9 +69,18 @@ public record NodeConfig(
       HostPort advertise,
       HostPort metricsListen,
       int eventLoops,
-      String zone) {
+      String zone,
+      long memoryBudgetBytes) {
     public Node {
       requireName("node.id", id);
+      long most = Runtime.getRuntime().maxMemory() / 4 * 3;
+      if (memoryBudgetBytes != 0
+          && (memoryBudgetBytes < MemoryBudget.MIN_BYTES || memoryBudgetBytes > most)) {
+        throw new ConfigException(
+            ("node.memory_budget_bytes is %s; it must be 0, or from %s to %s, which is three"
+                    + " quarters of the heap. For a larger budget, raise -Xmx in QUORATE_NODE_OPTS")
+                .formatted(memoryBudgetBytes, MemoryBudget.MIN_BYTES, most));
+      }
     }
   }
 

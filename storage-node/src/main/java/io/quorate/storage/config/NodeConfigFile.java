@@ -39,6 +39,8 @@ public final class NodeConfigFile {
               "node.metrics_listen",
               "Address of `/metrics`, `/livez` and `/readyz`, for operators"),
           Setting.threads("node.event_loops", "Event loop threads for network I/O"),
+          Setting.number("node.memory_budget_bytes", 0, 0, 1L << 40)
+              .means("Heap that the queues and buffers of all groups share; 0: half of the heap"),
           Setting.text(
               "node.zone",
               "Failure domain, such as a data centre; a group's replicas are spread over zones"),
@@ -134,7 +136,8 @@ public final class NodeConfigFile {
                 : peers.getOrDefault(id, listen),
             settings.address("node.metrics_listen"),
             settings.integer("node.event_loops"),
-            settings.text("node.zone").orElse("")),
+            settings.text("node.zone").orElse(""),
+            settings.number("node.memory_budget_bytes")),
         peers,
         settings.text("join.addresses").isEmpty()
             ? Optional.empty()

@@ -38,6 +38,10 @@ final class EntryInFlight implements AppliedProposal {
     this.proposedNanos = clock.nanoTime();
   }
 
+  List<QueuedCommands> requests() {
+    return waiting;
+  }
+
   /** Records the commit time: the apply thread calls this just before it applies the entry. */
   @Override
   public LogEntry entry() {

@@ -19,6 +19,9 @@ import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.TimeMark;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.command.CommandResult;
+import io.quorate.storage.memory.MemoryAccount;
+import io.quorate.storage.memory.MemoryBudget;
+import io.quorate.storage.memory.MemoryUse;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.raft.RaftReplica;
 import io.quorate.storage.watch.ChangePages;
@@ -49,6 +52,12 @@ import org.slf4j.LoggerFactory;
 public final class Group implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Group.class);
 
+  private static final String NO_MEMORY_FOR_LEASES =
+      "the node has no memory for more leases; retry after some have ended";
+
+  /** The heap that a lease takes in the lease table. */
+  private static final int LEASE_BYTES = 160;
+
   private final RaftReplica replica;
   private final GroupStateMachine machine;
   private final BooleanSupplier diskFull;
@@ -59,6 +68,7 @@ public final class Group implements AutoCloseable {
   private final Watches watches;
   private final ChangeReads changeReads;
   private final RevisionHold hold;
+  private final MemoryAccount leaseMemory;
   private volatile Admission admission = Admission.FREE;
   private volatile boolean marksTime;
   private final AtomicBoolean isMarking = new AtomicBoolean();
@@ -77,6 +87,7 @@ public final class Group implements AutoCloseable {
       RaftReplica replica,
       GroupStateMachine machine,
       GroupLimits limits,
+      MemoryBudget memory,
       Executor readExecutor,
       GroupClock clock,
       BooleanSupplier diskFull) {
@@ -84,14 +95,32 @@ public final class Group implements AutoCloseable {
     this.machine = machine;
     this.diskFull = diskFull;
     this.clock = clock;
+    this.leaseMemory = memory.account(MemoryUse.LEASES, replica.groupId());
     this.proposer =
-        new Proposer(replica, limits, clock, () -> marksTime || machine.lastTimeMark() != null);
+        new Proposer(
+            replica,
+            limits,
+            memory.account(MemoryUse.WRITES, replica.groupId()),
+            clock,
+            () -> marksTime || machine.lastTimeMark() != null);
     this.reader = new ReadExecutor(machine, limits, clock);
     this.hold = new RevisionHold(machine);
     this.reads = new ReadService(replica, machine, limits, readExecutor, clock, reader, hold);
-    this.watches = new Watches(machine, readExecutor, clock::nowMs, clock::nanoTime, reads::codeOf);
+    this.watches =
+        new Watches(
+            machine,
+            memory.account(MemoryUse.WATCHES, replica.groupId()),
+            readExecutor,
+            clock::nowMs,
+            clock::nanoTime,
+            reads::codeOf);
     this.changeReads = new ChangeReads(replica, machine, reads, watches);
     machine.listen(new Events());
+    countLeases();
+  }
+
+  private void countLeases() {
+    leaseMemory.resize((long) LEASE_BYTES * machine.leases());
   }
 
   public String groupId() {
@@ -162,7 +191,7 @@ public final class Group implements AutoCloseable {
       return;
     }
     if (write.operations() == 0) {
-      write.allRefused();
+      write.allRefused(diskFull.getAsBoolean() ? "disk full" : NO_MEMORY_FOR_LEASES);
     } else {
       proposer.submit(write);
     }
@@ -193,10 +222,17 @@ public final class Group implements AutoCloseable {
         // A retry only gets its first outcome, even if the first attempt used up a quota.
         return rules.refusalOfRead(operation.tenantId());
       }
-      return isDiskFull && operation.adds()
+      return (isDiskFull && operation.adds())
+              || (grantsLease(operation) && !leaseMemory.admits(LEASE_BYTES, false))
           ? ErrorCode.OVERLOADED
           : rules.refusalOfWrite(groupId(), operation, machine);
     };
+  }
+
+  private static boolean grantsLease(Operation operation) {
+    return operation instanceof Operation.Idempotent idempotent
+        ? grantsLease(idempotent.operation())
+        : operation instanceof Operation.GrantLease;
   }
 
   /** Serves linearizable reads at the leader, and stale reads at any replica. */
@@ -368,6 +404,7 @@ public final class Group implements AutoCloseable {
     end(ErrorCode.UNAVAILABLE, "the node is shutting down");
     replica.close();
     machine.close();
+    leaseMemory.close();
   }
 
   private void end(ErrorCode code, String detail) {
@@ -385,6 +422,7 @@ public final class Group implements AutoCloseable {
     @Override
     public void published(Position position) {
       watches.published(position);
+      countLeases();
       for (Consumer<Position> listener : publishedListeners) {
         try {
           listener.accept(position);

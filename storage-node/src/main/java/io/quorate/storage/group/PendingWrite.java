@@ -134,10 +134,14 @@ final class PendingWrite implements QueuedCommands {
     done.accept(new Reply.Failed<>(code, detail));
   }
 
-  /** Replies when every operation was rejected, so that nothing goes into the log. */
-  void allRefused() {
+  /**
+   * Replies when every operation was rejected, so that nothing goes into the log.
+   *
+   * @param whyOverloaded the detail for operations that were rejected as overloaded
+   */
+  void allRefused(String whyOverloaded) {
     if (Arrays.stream(refusals).allMatch(refusal -> refusal == ErrorCode.OVERLOADED)) {
-      failed(ErrorCode.OVERLOADED, "disk full");
+      failed(ErrorCode.OVERLOADED, whyOverloaded);
     } else {
       done.accept(new Reply.Results<>(outcomes(List.of())));
     }

@@ -2,6 +2,7 @@ package io.quorate.storage.group;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.command.EntryBuilder;
+import io.quorate.storage.memory.MemoryAccount;
 import io.quorate.storage.raft.RaftReplica;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -47,12 +48,16 @@ final class Proposer {
    * @param writesWallTime whether all replicas can read entries with a wall-clock time
    */
   Proposer(
-      RaftReplica replica, GroupLimits limits, GroupClock clock, BooleanSupplier writesWallTime) {
+      RaftReplica replica,
+      GroupLimits limits,
+      MemoryAccount memory,
+      GroupClock clock,
+      BooleanSupplier writesWallTime) {
     this.writesWallTime = writesWallTime;
     this.replica = replica;
     this.limits = limits;
     this.clock = clock;
-    this.queue = new WriteQueue(limits);
+    this.queue = new WriteQueue(limits, memory);
   }
 
   void submit(QueuedCommands pending) {
@@ -169,6 +174,7 @@ final class Proposer {
   }
 
   private void answered(EntryInFlight entry) {
+    queue.completed(entry.requests());
     List<QueuedCommands> next;
     List<Hold> drained;
     synchronized (this) {

@@ -1,7 +1,6 @@
 package io.quorate.storage.group;
 
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.storage.apply.GroupStateMachine;
@@ -64,7 +63,7 @@ final class ReadExecutor {
               ? read(operation, (int) left)
               : refused(ErrorCode.OVERLOADED, "the reply is full");
       results.add(result);
-      bytes += bytesOf(result);
+      bytes += ResultSizes.of(result);
     }
     return results;
   }
@@ -182,24 +181,5 @@ final class ReadExecutor {
 
   private static ReadResult refused(ErrorCode code, String detail) {
     return new ReadResult.Refused(code, detail);
-  }
-
-  private static long bytesOf(ReadResult result) {
-    if (result instanceof ReadResult.Found found) {
-      return sizeOf(found.entry());
-    } else if (result instanceof ReadResult.Page page) {
-      long bytes = 0;
-      for (Entry entry : page.entries()) {
-        bytes += sizeOf(entry);
-      }
-      return bytes;
-    } else if (result instanceof ReadResult.LeaseFound found) {
-      return found.keys().stream().mapToLong(key -> key.key().length).sum();
-    }
-    return 0;
-  }
-
-  private static long sizeOf(Entry entry) {
-    return (long) entry.key().length + entry.value().length;
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.storage.group;
 
+import io.quorate.storage.memory.MemoryAccount;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,7 +18,8 @@ import java.util.TreeSet;
  * Cheng, 1996). Virtual time counts served cost. A tenant's start tag is the later of its last
  * finish tag and the virtual time; a frame has the earliest start tag of its tenants. So the
  * least-served tenant goes next, and frames with only a busy tenant's operations wait for all
- * others. When the queue is full, the last frame in this order is shed.
+ * others. When the queue is full, or the group has used up its share of the node's memory budget,
+ * the last frames in this order are shed.
  *
  * <p>While everything queued fits into the next entry, the order is FIFO and no cost is charged.
  * Not thread-safe.
@@ -29,7 +31,14 @@ final class WriteQueue {
   /** The fixed cost of each further row of a sorted block, in bytes. */
   static final int ROW_COST = OPERATION_COST / 8;
 
+  /** A write is on the heap three times: as it arrived, decoded, and in its log entry. */
+  private static final int COPIES = 3;
+
+  /** The heap that an operation's objects and its outcome take. */
+  private static final int OPERATION_HEAP_BYTES = 256;
+
   private final GroupLimits limits;
+  private final MemoryAccount memory;
 
   /** Requests without a start tag yet, in arrival order. */
   private final Deque<QueuedCommands> arrivals = new ArrayDeque<>();
@@ -47,8 +56,29 @@ final class WriteQueue {
 
   private record Ticket(long start, long number, QueuedCommands pending) {}
 
-  WriteQueue(GroupLimits limits) {
+  /**
+   * @param memory is charged for each request, until it is shed or {@link #completed}
+   */
+  WriteQueue(GroupLimits limits, MemoryAccount memory) {
     this.limits = limits;
+    this.memory = memory;
+  }
+
+  private static long heapBytes(int operations, long bytes) {
+    return COPIES * bytes + (long) OPERATION_HEAP_BYTES * operations;
+  }
+
+  private static long heapBytes(QueuedCommands pending) {
+    return heapBytes(pending.operations(), pending.bytes());
+  }
+
+  /** Releases the memory of a batch from {@link #take}. For any thread. */
+  void completed(List<QueuedCommands> batch) {
+    long heapBytes = 0;
+    for (QueuedCommands pending : batch) {
+      heapBytes += heapBytes(pending);
+    }
+    memory.release(heapBytes);
   }
 
   boolean isEmpty() {
@@ -69,24 +99,36 @@ final class WriteQueue {
     arrivals.addLast(pending);
     operations += pending.operations();
     bytes += pending.bytes();
-    if (operations <= limits.queuedOperations() && (bytes <= limits.queuedBytes() || isAlone)) {
+    long heapBytes = heapBytes(pending);
+    // A short queue is admitted even if large entries in flight hold the group's whole share.
+    boolean isShort = heapBytes(operations, bytes) <= MemoryAccount.GUARANTEED_BYTES;
+    boolean hasMemory = memory.admits(heapBytes, isShort);
+    memory.reserve(heapBytes);
+    if (hasMemory
+        && operations <= limits.queuedOperations()
+        && (bytes <= limits.queuedBytes() || isAlone)) {
       return List.of();
     }
-    return refuseLast();
+    return refuseLast(hasMemory ? 0 : heapBytes);
   }
 
-  private List<QueuedCommands> refuseLast() {
+  /** Sheds requests until the queue is within its limits and this much memory is released. */
+  private List<QueuedCommands> refuseLast(long missingBytes) {
+    long releasedBytes = 0;
     arrivals.forEach(this::place);
     arrivals.clear();
     List<QueuedCommands> refused = new ArrayList<>();
-    while (operations > limits.queuedOperations()
+    while (releasedBytes < missingBytes
+        || operations > limits.queuedOperations()
         || (bytes > limits.queuedBytes() && places.size() > 1)) {
       QueuedCommands last = places.pollLast().pending();
       left(last);
       // Refund the cost, since the request was not served.
       last.costs((tenantId, cost) -> finishTags.merge(tenantId, -cost, Long::sum));
       refused.add(last);
+      releasedBytes += heapBytes(last);
     }
+    memory.release(releasedBytes);
     return refused;
   }
 
@@ -130,6 +172,7 @@ final class WriteQueue {
     arrivals.clear();
     places.clear();
     finishTags.clear();
+    memory.release(heapBytes(operations, bytes));
     operations = 0;
     bytes = 0;
     return all;

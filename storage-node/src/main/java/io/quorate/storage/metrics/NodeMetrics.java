@@ -1,5 +1,6 @@
 package io.quorate.storage.metrics;
 
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
@@ -12,6 +13,9 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.tls.LiveCredentials;
+import io.quorate.storage.memory.MemoryBudget;
+import io.quorate.storage.memory.MemoryUse;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -68,6 +72,25 @@ public final class NodeMetrics implements AutoCloseable {
         "quorate_backup_failed_schedules",
         "Tenants whose last scheduled backup, or its trial, failed",
         () -> catalog.get().map(NodeMetrics::failed).orElse(0L));
+  }
+
+  /** Adds the meters of the memory budget. */
+  public void bindMemory(MemoryBudget budget) {
+    gauge(
+        "quorate_memory_budget_bytes",
+        "Heap that the queues and buffers of all groups share",
+        budget::limitBytes);
+    for (MemoryUse use : MemoryUse.values()) {
+      String label = use.name().toLowerCase(Locale.ROOT);
+      Gauge.builder("quorate_memory_used_bytes", () -> budget.usedBytes(use))
+          .description("Part of the memory budget that is in use")
+          .tag("use", label)
+          .register(registry);
+      FunctionCounter.builder("quorate_memory_rejections", budget, b -> b.rejections(use))
+          .description("Requests and Raft messages that the memory budget had no room for")
+          .tag("use", label)
+          .register(registry);
+    }
   }
 
   private void gauge(String name, String description, Supplier<Number> value) {

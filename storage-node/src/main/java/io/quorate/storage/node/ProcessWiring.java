@@ -14,6 +14,7 @@ import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.config.NodeConfig;
 import io.quorate.storage.identity.DataDirectory;
 import io.quorate.storage.identity.NodeIdentity;
+import io.quorate.storage.memory.MemoryBudget;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.util.Optional;
@@ -33,6 +34,7 @@ final class ProcessWiring {
   final NodeConfig config;
   final String nodeId;
   final DataDirectory directory;
+  final MemoryBudget memory;
   final Vertx vertx;
   final Optional<LiveCredentials> tls;
   final CatalogFeed feed = new CatalogFeed();
@@ -47,6 +49,8 @@ final class ProcessWiring {
     this.config = config;
     this.nodeId = config.node().id();
     this.directory = directory;
+    long budgetBytes = config.node().memoryBudgetBytes();
+    this.memory = budgetBytes == 0 ? MemoryBudget.ofHeap() : new MemoryBudget(budgetBytes);
     this.vertx =
         Vertx.vertx(
             new VertxOptions()

@@ -72,15 +72,8 @@ final class ReplicaWiring implements ReplicaFactory {
   private final Consumer<Group> onOpened;
   private final MvccStores stores;
   private final TenantRules tenantRules = new TenantRules(usage);
-  private final ExecutorService readThreads =
-      new ThreadPoolExecutor(
-          READ_THREADS,
-          READ_THREADS,
-          0,
-          TimeUnit.SECONDS,
-          new ArrayBlockingQueue<>(MAX_QUEUED_READS),
-          new DefaultThreadFactory("reads", true));
-  private final Executor reads = new FairReads(readThreads, MAX_QUEUED_READS);
+  private final ExecutorService readThreads;
+  private final Executor reads;
 
   /** Writes one snapshot at a time, so that a node with many groups keeps capacity for requests. */
   private final ExecutorService snapshotThread =
@@ -99,6 +92,16 @@ final class ReplicaWiring implements ReplicaFactory {
     this.directory = process.directory;
     this.log = log;
     this.onOpened = onOpened;
+    int threads = Math.min(READ_THREADS, process.memory.maxThreads());
+    this.readThreads =
+        new ThreadPoolExecutor(
+            threads,
+            threads,
+            0,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(MAX_QUEUED_READS),
+            new DefaultThreadFactory("reads", true));
+    this.reads = new FairReads(readThreads, MAX_QUEUED_READS);
     this.throttle = newThrottle();
     this.stores = new MapDbStores(throttle::pass);
     this.raft =
@@ -106,6 +109,7 @@ final class ReplicaWiring implements ReplicaFactory {
             network.transportOptions(),
             log,
             replicaOptions(process.config),
+            process.memory,
             new ReplicaCopyPace(throttle, process.feed::current, process.stopping::get));
     this.disk = new DiskSpace(directory.path(), process.scheduler);
     this.archives = new SnapshotArchives(directory.path(), process.nodeId);
@@ -161,7 +165,8 @@ final class ReplicaWiring implements ReplicaFactory {
     List<Member> members =
         voters.stream().map(nodeId -> new Member(nodeId, false, 0, 0, false)).toList();
     RaftReplica replica = openRaft(groupId, members, machine, home);
-    Group group = new Group(replica, machine, GroupLimits.DEFAULT, reads, clock(), disk);
+    Group group =
+        new Group(replica, machine, GroupLimits.DEFAULT, process.memory, reads, clock(), disk);
     group.admitBy(tenantRules);
     onOpened.accept(group);
     Housekeeping housekeeping =

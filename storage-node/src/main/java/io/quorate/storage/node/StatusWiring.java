@@ -44,6 +44,7 @@ final class StatusWiring {
         new NodeMetrics(
             process.registry, local.disk::freeBytes, local.disk::totalBytes, replicas::countFailed);
     process.tls.ifPresent(metrics::bindCertificate);
+    metrics.bindMemory(process.memory);
     metrics.bindBackups(process.feed::current, backups.archiver()::lagSeconds);
 
     MetricsHistory history =

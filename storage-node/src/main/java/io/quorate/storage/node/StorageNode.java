@@ -117,7 +117,7 @@ public final class StorageNode {
     CatalogFeed feed = process.feed;
     Replicas replicas = local.replicas;
     return List.of(
-        new DataService(replicas, process.registry),
+        new DataService(replicas, process.memory, process.registry),
         controller.catalog,
         new UsageService(
             feed, replicas, new ClusterUsage(), controller.states, this::refusalAsDuplicate),
@@ -137,6 +137,7 @@ public final class StorageNode {
             local.replicas,
             controller.deletions,
             controller.cuts.cuts(),
+            process.memory,
             process.registry),
         new HealthService(this::readiness));
   }

@@ -113,12 +113,7 @@ public final class InboundCall<Q, R> extends ServedCall<Q, R> {
   }
 
   public void reply(R response) {
-    context.emit(
-        ignored -> {
-          if (end()) {
-            grpc.response().end(response);
-          }
-        });
+    context.emit(ignored -> respond(response));
   }
 
   @Override

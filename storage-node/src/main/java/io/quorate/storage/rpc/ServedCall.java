@@ -23,6 +23,7 @@ public abstract class ServedCall<Q, R> {
 
   private boolean received;
   private boolean ended;
+  private Runnable whenDone = () -> {};
 
   protected ServedCall(GrpcServerRequest<Q, R> grpc) {
     this.grpc = grpc;
@@ -33,6 +34,20 @@ public abstract class ServedCall<Q, R> {
 
   /** Continues a stream after backpressure: its write queue has drained. */
   protected void proceed() {}
+
+  /** Sets a task for when the call has ended and its unary response, if any, has been sent. */
+  public final void whenDone(Runnable task) {
+    whenDone = task;
+  }
+
+  /** Ends a unary call with its response, unless the call has already ended. */
+  final void respond(R response) {
+    Runnable afterSending = whenDone;
+    whenDone = () -> {};
+    if (end()) {
+      grpc.response().end(response).onComplete(sent -> afterSending.run());
+    }
+  }
 
   /** Starts to read the request of a unary call. */
   final void openUnary() {
@@ -103,6 +118,9 @@ public abstract class ServedCall<Q, R> {
     ended = true;
     if (isFirst && timer >= 0) {
       context.owner().cancelTimer(timer);
+    }
+    if (isFirst) {
+      whenDone.run();
     }
     return isFirst;
   }

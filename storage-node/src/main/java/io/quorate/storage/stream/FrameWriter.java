@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,7 @@ public final class FrameWriter {
   private final WriteStream<Buffer> stream;
   private final long maxQueuedBytes;
   private final Consumer<Throwable> onFailure;
+  private IntConsumer onDequeued = bytes -> {};
   private final Queue<byte[]> urgent = new ConcurrentLinkedQueue<>();
   private final Queue<byte[]> queue = new ConcurrentLinkedQueue<>();
   private final AtomicLong queuedBytes = new AtomicLong();
@@ -52,6 +54,11 @@ public final class FrameWriter {
     this.maxQueuedBytes = maxQueuedBytes;
     this.onFailure = onFailure;
     stream.drainHandler(ignored -> drain());
+  }
+
+  /** Sets the listener for the bytes that leave the queue for the stream. On the event loop. */
+  public void onDequeued(IntConsumer listener) {
+    onDequeued = listener;
   }
 
   /** Queues a frame; false when the stream is closed or the queue is full. For any thread. */
@@ -141,6 +148,7 @@ public final class FrameWriter {
       bytes += length;
     }
     queuedBytes.addAndGet(-bytes);
+    onDequeued.accept(bytes);
     return frames;
   }
 }

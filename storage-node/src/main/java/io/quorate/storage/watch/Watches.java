@@ -6,6 +6,7 @@ import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.storage.apply.GroupStateMachine;
 import io.quorate.storage.apply.StateView;
+import io.quorate.storage.memory.MemoryAccount;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.reads.ReadTask;
 import java.util.ArrayList;
@@ -38,13 +39,14 @@ import org.jspecify.annotations.Nullable;
  * the keys of every later batch are looked up after that batch is published. Thread-safe.
  */
 public final class Watches {
-  /** The maximum number of pending long polls in one group. */
-  static final int MAX_PENDING = 200_000;
+  /** The heap that a long poll takes, apart from its keys and its list of shards. */
+  private static final int POLL_BYTES = 640;
 
   /** The cost of one poll's history read, in gets. */
   private static final int READ_COST = 4;
 
   private final GroupStateMachine machine;
+  private final MemoryAccount memory;
   private final Executor executor;
   private final ToLongFunction<Position> nowMs;
   private final LongSupplier nanoTime;
@@ -67,17 +69,20 @@ public final class Watches {
   /**
    * Creates the watch registry of one group.
    *
+   * @param memory bounds the pending polls: those that it rejects fail as overloaded
    * @param executor reads changes; bounded: polls that it rejects fail as overloaded
    * @param nowMs the group's time at a position
    * @param codeOf maps a read failure to an error code
    */
   public Watches(
       GroupStateMachine machine,
+      MemoryAccount memory,
       Executor executor,
       ToLongFunction<Position> nowMs,
       LongSupplier nanoTime,
       Function<Throwable, ErrorCode> codeOf) {
     this.machine = machine;
+    this.memory = memory;
     this.executor = executor;
     this.nowMs = nowMs;
     this.nanoTime = nanoTime;
@@ -91,7 +96,7 @@ public final class Watches {
    * @param request must name a revision that this replica has; the replica must be the leader
    */
   public void poll(ReadOperation.Changes request, Consumer<Reply<ReadResult>> done) {
-    if (pending.size() >= MAX_PENDING) {
+    if (!memory.tryReserve(heapBytes(request))) {
       done.accept(
           new Reply.Failed<>(
               ErrorCode.OVERLOADED, "too many pending watches at this node; retry later"));
@@ -105,6 +110,13 @@ public final class Watches {
     if (request.waitMs() == 0 || hasNewRevisions || poll.mustReadAgain()) {
       poll.scheduleRead();
     }
+  }
+
+  /** The keys and shards are held twice: in the request and in the watched range. */
+  private static long heapBytes(ReadOperation.Changes request) {
+    return POLL_BYTES
+        + 2L * (request.start().length + request.end().length)
+        + 2L * Integer.BYTES * request.shards().length;
   }
 
   /** Records a changed key of a tenant. On the apply thread, before the batch is published. */
@@ -293,6 +305,7 @@ public final class Watches {
         }
         pending.remove(number);
       }
+      memory.release(heapBytes(request));
       done.accept(reply);
     }
   }

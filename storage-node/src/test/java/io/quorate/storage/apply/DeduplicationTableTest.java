@@ -89,6 +89,41 @@ class DeduplicationTableTest {
   }
 
   @Test
+  void requestsAreFoundWhenTheirLogIndexesShareTheLow32Bits() {
+    add(1, 1, 0);
+    index += (1L << 32) - 1;
+    add(1, 2, 0);
+    index += 1L << 31;
+    add(1, 3, 0);
+    assertThat(List.of(isKnown(1, 1), isKnown(1, 2), isKnown(1, 3))).containsOnly(true);
+  }
+
+  /** The checksum is that of the release that kept all rows on the heap. */
+  @Test
+  void expiryAndEvictionAreTheSameAsInEarlierReleases() {
+    requests = new DeduplicationTable(store, writer, 150 * TEN);
+    java.util.Random random = new java.util.Random(1);
+    long checksums = 0;
+    for (int entry = 1, number = 0; entry <= 4_000; entry++) {
+      int most = entry / 1_000 % 2 == 0 ? 2 : 12;
+      for (int left = 1 + random.nextInt(most); left > 0; left--) {
+        int tenantId = 1 + random.nextInt(1 + random.nextInt(5));
+        requests.add(tenantId, id(tenantId, ++number), number, ANSWER);
+      }
+      write(entry * 900L);
+      if (entry % 700 == 0) {
+        requests.removeTenant(1 + random.nextInt(5), 200, ++index);
+      } else if (entry % 900 == 0) {
+        requests.forgetOutcomesAfter(index - 50, ++index);
+      } else if (entry % 333 == 0) {
+        requests = new DeduplicationTable(store, writer, 150 * TEN);
+      }
+      checksums = 31 * checksums + writer.checksum();
+    }
+    assertThat(checksums).isEqualTo(4070649814196004007L);
+  }
+
+  @Test
   void anotherTenantKnowsNothingOfIt() {
     add(1, 1, 0);
     assertThat(requests.find(2, id(1, 1))).isNull();

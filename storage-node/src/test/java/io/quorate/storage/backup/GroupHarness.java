@@ -6,6 +6,7 @@ import io.quorate.storage.command.Command;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.group.GroupClock;
 import io.quorate.storage.group.GroupLimits;
+import io.quorate.storage.memory.MemoryBudget;
 import io.quorate.storage.mvcc.InMemoryStores;
 import io.quorate.storage.raft.LocalLog;
 import io.quorate.storage.raft.LocalReplica;
@@ -38,6 +39,7 @@ public final class GroupHarness {
             new LocalReplica(new LocalLog(), machine),
             machine,
             GroupLimits.DEFAULT,
+            MemoryBudget.ofHeap(),
             Runnable::run,
             new GroupClock(1_000, wallClockMs, System::nanoTime),
             diskFull);

@@ -20,6 +20,7 @@ import io.quorate.storage.group.Group;
 import io.quorate.storage.group.GroupClock;
 import io.quorate.storage.group.GroupLimits;
 import io.quorate.storage.group.Groups;
+import io.quorate.storage.memory.MemoryBudget;
 import io.quorate.storage.mvcc.InMemoryStores;
 import io.quorate.storage.raft.LocalLog;
 import io.quorate.storage.raft.LocalReplica;
@@ -75,7 +76,14 @@ final class CutFixture implements CutRounds, AutoCloseable {
     LocalReplica replica = new LocalReplica(groupId, new LocalLog(), machine);
     GroupClock clock = new GroupClock(1_000, clockMs::get, System::nanoTime);
     Group group =
-        new Group(replica, machine, GroupLimits.DEFAULT, Runnable::run, clock, () -> false);
+        new Group(
+            replica,
+            machine,
+            GroupLimits.DEFAULT,
+            MemoryBudget.ofHeap(),
+            Runnable::run,
+            clock,
+            () -> false);
     group.markTime();
     await(group.propose(new Command.AssignShards(1, 0, 0, 1, true)));
     await(group.propose(new Command.AssignShards(2, 0, 0, 1, true)));

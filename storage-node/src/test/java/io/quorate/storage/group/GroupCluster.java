@@ -3,6 +3,7 @@ package io.quorate.storage.group;
 import io.quorate.storage.apply.GroupStateMachine;
 import io.quorate.storage.apply.SnapshotFiles;
 import io.quorate.storage.identity.ClusterKey;
+import io.quorate.storage.memory.MemoryBudget;
 import io.quorate.storage.mvcc.mapdb.MapDbStores;
 import io.quorate.storage.raft.RaftReplica.Member;
 import io.quorate.storage.raft.jraft.JRaftEngine;
@@ -79,6 +80,7 @@ final class GroupCluster implements AutoCloseable {
                   RaftTransportOptions.httpClientOptions()),
               SharedLog.open(directory.resolve(id).resolve("log")),
               options,
+              MemoryBudget.ofHeap(),
               (nodeId, bytes) -> {});
       GrpcServer grpc =
           GrpcServer.server(
@@ -105,6 +107,7 @@ final class GroupCluster implements AutoCloseable {
               engine.open(GROUP, members, machine, directory.resolve(id).resolve(GROUP)),
               machine,
               limits,
+              MemoryBudget.ofHeap(),
               workers,
               new GroupClock(
                   options.electionTimeoutMs(), System::currentTimeMillis, System::nanoTime),

@@ -13,6 +13,7 @@ import io.quorate.storage.apply.GroupStateMachine;
 import io.quorate.storage.apply.InMemorySnapshots;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.command.CommandResult;
+import io.quorate.storage.memory.MemoryBudget;
 import io.quorate.storage.mvcc.InMemoryStores;
 import io.quorate.storage.raft.LocalLog;
 import io.quorate.storage.raft.LocalReplica;
@@ -32,6 +33,7 @@ final class GroupFixture implements AutoCloseable {
   static final long ELECTION_MS = 1_000;
 
   final LocalLog log = new LocalLog();
+  final MemoryBudget memory = MemoryBudget.ofHeap();
   final GroupStateMachine machine;
   final LocalReplica replica;
   final Group group;
@@ -51,6 +53,7 @@ final class GroupFixture implements AutoCloseable {
             replica,
             machine,
             limits,
+            memory,
             task -> readExecutor.execute(task),
             new GroupClock(ELECTION_MS, clockMs::get, this::nanoTime),
             () -> diskFull);

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.command.CommandResult;
 import io.quorate.storage.command.EntryBuilder;
+import io.quorate.storage.memory.MemoryBudget;
+import io.quorate.storage.memory.MemoryUse;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -22,7 +24,8 @@ class WriteQueueTest {
   private static final GroupLimits LIMITS =
       new GroupLimits(1, 16, 64 << 10, 64, 256 << 10, 1, 1, 1, 1, 1);
 
-  private final WriteQueue waiting = new WriteQueue(LIMITS);
+  private final WriteQueue waiting =
+      new WriteQueue(LIMITS, MemoryBudget.ofHeap().account(MemoryUse.WRITES));
 
   /** A frame with so many operations of each tenant. */
   private record Frame(int number, Map<Integer, Integer> counts) implements QueuedCommands {
@@ -59,6 +62,26 @@ class WriteQueueTest {
     public void failed(ErrorCode code, String detail) {
       throw new UnsupportedOperationException();
     }
+  }
+
+  @Test
+  void withoutMemoryTheBusiestTenantIsShedAndAllMemoryIsReturned() {
+    MemoryBudget budget = new MemoryBudget(1 << 20);
+    WriteQueue queue = new WriteQueue(GroupLimits.DEFAULT, budget.account(MemoryUse.WRITES));
+    List<QueuedCommands> shed = List.of();
+    int number = 0;
+    while (shed.isEmpty()) {
+      shed = queue.add(Frame.of(++number, NOISY, 100));
+    }
+    assertThat(shed).containsExactly(Frame.of(number, NOISY, 100));
+    assertThat(budget.usedBytes(MemoryUse.WRITES)).isBetween(1L << 19, 1L << 20);
+
+    assertThat(queue.add(Frame.of(0, QUIET, 100)))
+        .containsExactly(Frame.of(number - 1, NOISY, 100));
+
+    queue.completed(queue.take());
+    queue.clear();
+    assertThat(budget.usedBytes(MemoryUse.WRITES)).isZero();
   }
 
   @Test
@@ -124,7 +147,7 @@ class WriteQueueTest {
   void competingTenantsGetTheSameHoweverTheyAsk() {
     for (int seed = 0; seed < 500; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
-      WriteQueue queue = new WriteQueue(LIMITS);
+      WriteQueue queue = new WriteQueue(LIMITS, MemoryBudget.ofHeap().account(MemoryUse.WRITES));
       int tenants = 2 + random.nextInt(3);
       Map<Integer, Integer> waits = new HashMap<>();
       Map<Integer, Integer> served = new HashMap<>();
@@ -159,7 +182,7 @@ class WriteQueueTest {
   void nothingIsLost() {
     for (int seed = 0; seed < 1_000; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
-      WriteQueue queue = new WriteQueue(LIMITS);
+      WriteQueue queue = new WriteQueue(LIMITS, MemoryBudget.ofHeap().account(MemoryUse.WRITES));
       List<QueuedCommands> added = new ArrayList<>();
       List<QueuedCommands> left = new ArrayList<>();
       for (int step = 0; step < 200; step++) {

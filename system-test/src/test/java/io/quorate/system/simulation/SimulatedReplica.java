@@ -8,6 +8,7 @@ import io.quorate.storage.group.Group;
 import io.quorate.storage.group.GroupClock;
 import io.quorate.storage.group.GroupLimits;
 import io.quorate.storage.group.Housekeeping;
+import io.quorate.storage.memory.MemoryBudget;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -53,7 +54,8 @@ record SimulatedReplica(String nodeId, Group group, SimulatedRaft raft, Path sta
             : world::nowNanos;
     GroupClock clock =
         new GroupClock(SimulatedRaft.ELECTION_NANOS / MS, node::clockMs, monotonicNanos);
-    Group group = new Group(raft, machine, LIMITS, reads, clock, node::isDiskFull);
+    Group group =
+        new Group(raft, machine, LIMITS, MemoryBudget.ofHeap(), reads, clock, node::isDiskFull);
     new Expirer(group, (delayMs, task) -> after(site, delayMs, task)).start();
     Housekeeping housekeeping =
         new Housekeeping(group, HOUSEKEEPING, tenantId -> 0, () -> world.nowNanos() / MS);

@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.util.NamedThreadFactory;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
 import io.quorate.proto.time.RepeatedTask;
+import io.quorate.storage.memory.MemoryBudget;
 import io.quorate.storage.raft.CopyPace;
 import io.quorate.storage.raft.RaftReplica;
 import io.quorate.storage.raft.RaftReplica.Member;
@@ -32,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Consumer;
 
 /**
  * A node's multi-Raft engine: the replicas of all its groups, and the transport and log they share.
@@ -46,11 +48,12 @@ public final class JRaftEngine implements AutoCloseable {
 
   private static final int SENDER_THREADS = 4;
   private static final long SNAPSHOT_CHECK_SECS = 5;
+  private static final long STALL_CHECK_SECS = 1;
 
   /** Capacity of each of a replica's four queues; when full, proposals are rejected as busy. */
   private static final int QUEUE_SLOTS = 1_024;
 
-  /** Limit on a replica's unapplied or unstored entries; beyond it proposals are rejected. */
+  /** Limit on one replica's unapplied or unstored entries, however large the memory budget. */
   private static final int MAX_LOG_BYTES_IN_MEMORY = 64 << 20;
 
   /**
@@ -82,6 +85,7 @@ public final class JRaftEngine implements AutoCloseable {
   private final RaftTransport transport;
   private final SharedLog sharedLog;
   private final ReplicaOptions options;
+  private final ReplicaMemory memory;
   private final FixedThreadsExecutorGroup senders;
   private final ScheduledExecutorService scheduler;
   private final CopyPace pace;
@@ -101,7 +105,9 @@ public final class JRaftEngine implements AutoCloseable {
       RaftTransportOptions transportOptions,
       SharedLog sharedLog,
       ReplicaOptions options,
+      MemoryBudget budget,
       CopyPace pace) {
+    this.memory = new ReplicaMemory(budget);
     this.pace = pace;
     this.selfId = transportOptions.self().get().getNodeId();
     this.self = PeerIds.of(selfId);
@@ -121,15 +127,19 @@ public final class JRaftEngine implements AutoCloseable {
             pace,
             this::copy);
     this.transport = new RaftTransport(transportOptions, processors);
+    forEachReplica("upkeep of a replica", SNAPSHOT_CHECK_SECS, JRaftReplica::tick);
+    forEachReplica("evicting stalled entries", STALL_CHECK_SECS, JRaftReplica::evictIfStalled);
+  }
+
+  private void forEachReplica(String what, long everySeconds, Consumer<JRaftReplica> task) {
     var unused =
         scheduler.scheduleWithFixedDelay(
             () ->
                 replicas
                     .values()
-                    .forEach(
-                        replica -> new RepeatedTask("upkeep of a replica", replica::tick).run()),
-            SNAPSHOT_CHECK_SECS,
-            SNAPSHOT_CHECK_SECS,
+                    .forEach(replica -> new RepeatedTask(what, () -> task.accept(replica)).run()),
+            everySeconds,
+            everySeconds,
             TimeUnit.SECONDS);
   }
 
@@ -180,13 +190,19 @@ public final class JRaftEngine implements AutoCloseable {
     ReplicaNode node = new ReplicaNode(groupId, self.copy(), closed::get);
     AppliedWaiters waiters =
         new AppliedWaiters(node::getLastAppliedLogIndex, MAX_READ_INDEX_LAG, this::lookLater);
+    ReplayLimit replay = memory.replayLimit(groupId, log.lastIndex());
     ReplicaStateMachine adapter =
-        new ReplicaStateMachine(groupId, selfId, machine, snapshots, waiters, closed::get);
+        new ReplicaStateMachine(groupId, selfId, machine, snapshots, waiters, replay, closed::get);
     TransportNodeOptions nodeOptions =
         new TransportNodeOptions(
             () ->
                 new TransportRpcClient(
-                    transport, processors, progress, logStorage::hasLearner, this::copy));
+                    transport,
+                    processors,
+                    progress,
+                    logStorage::hasLearner,
+                    this::copy,
+                    nodeId -> memory.follower(groupId, nodeId)));
     configure(nodeOptions);
     nodeOptions.setInitialConf(initial);
     nodeOptions.setFsm(adapter);
@@ -201,6 +217,7 @@ public final class JRaftEngine implements AutoCloseable {
       JRaftReplica.end(node);
       throw new IllegalStateException("JRaft did not start group " + groupId + "; see its log");
     }
+    node.limitMemory(logStorage, memory.log(groupId), replay);
     JRaftReplica replica =
         new JRaftReplica(
             selfId,

@@ -422,6 +422,11 @@ final class JRaftReplica implements RaftReplica {
         Path.of(node.getOptions().getSnapshotUri()), machine.snapshotIndex());
   }
 
+  /** Frees the memory of entries that wait for a quorum. Called by the engine's timer. */
+  void evictIfStalled() {
+    node.evictIfStalled();
+  }
+
   /** Stops the replica after a failure of the shared log: it must not acknowledge anything. */
   void fail(Throwable error) {
     node.onError(new RaftException(ErrorType.ERROR_TYPE_LOG, RaftError.EIO, String.valueOf(error)));

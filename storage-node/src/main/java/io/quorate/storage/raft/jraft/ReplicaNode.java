@@ -4,11 +4,14 @@ import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
+import io.quorate.storage.memory.MemoryAccount;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -18,8 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * JRaft's node, with what JRaft lacks: a follower knows when it last heard from a leader, its
- * heartbeat replies carry its applied index, a survivor can leave any configuration, and a shutdown
- * can't deadlock. Thread-safe.
+ * heartbeat replies carry its applied index, its entries count against the memory budget, a
+ * survivor can leave any configuration, and a shutdown can't deadlock. Thread-safe.
  */
 final class ReplicaNode extends NodeImpl {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaNode.class);
@@ -28,10 +31,33 @@ final class ReplicaNode extends NodeImpl {
   private final BooleanSupplier stopped;
   private volatile long heardTerm;
   private volatile long heardNanos = System.nanoTime();
+  private volatile @Nullable InMemoryLog inMemory;
 
   ReplicaNode(String groupId, PeerId self, BooleanSupplier stopped) {
     super(groupId, self);
     this.stopped = stopped;
+  }
+
+  /** Starts to charge the entries in memory to an account; to be called after {@code init}. */
+  void limitMemory(JRaftLogStorage storage, MemoryAccount memory, ReplayLimit replay) {
+    inMemory = new InMemoryLog(this, writeLock, storage, memory, replay);
+  }
+
+  /** See {@link InMemoryLog#evictIfStalled}. */
+  void evictIfStalled() {
+    InMemoryLog entries = inMemory;
+    if (entries != null && !stopped.getAsBoolean()) {
+      entries.evictIfStalled();
+    }
+  }
+
+  @Override
+  public void join() throws InterruptedException {
+    super.join();
+    InMemoryLog entries = inMemory;
+    if (entries != null) {
+      entries.close();
+    }
   }
 
   /** The time since the last AppendEntries request of the newest known leader. */
@@ -81,8 +107,19 @@ final class ReplicaNode extends NodeImpl {
       heardTerm = request.getTerm();
       heardNanos = System.nanoTime();
     }
+    InMemoryLog entries = inMemory;
+    if (entries != null && !entries.admits(request)) {
+      return RpcFactoryHelper.responseFactory()
+          .newResponse(
+              AppendEntriesResponse.getDefaultInstance(),
+              RaftError.EBUSY,
+              "the follower has no memory for more entries");
+    }
     // Null if the request has entries: JRaft replies when they are durable.
     Message reply = super.handleAppendEntriesRequest(request, done);
+    if (entries != null) {
+      entries.measure();
+    }
     return reply instanceof AppendEntriesResponse response && response.getSuccess()
         ? AppliedIndexField.add(response, getLastAppliedLogIndex())
         : reply;

@@ -47,6 +47,7 @@ final class ReplicaStateMachine extends StateMachineAdapter {
   private final StateMachine machine;
   private final SnapshotBase snapshots;
   private final AppliedWaiters waiters;
+  private final ReplayLimit replay;
   private final BooleanSupplier stopped;
   private final List<Consumer<String>> leaderListeners = new CopyOnWriteArrayList<>();
   private final AtomicBoolean failureTold = new AtomicBoolean();
@@ -68,12 +69,14 @@ final class ReplicaStateMachine extends StateMachineAdapter {
       StateMachine machine,
       SnapshotBase snapshots,
       AppliedWaiters waiters,
+      ReplayLimit replay,
       BooleanSupplier stopped) {
     this.groupId = groupId;
     this.selfId = selfId;
     this.machine = machine;
     this.snapshots = snapshots;
     this.waiters = waiters;
+    this.replay = replay;
     this.stopped = stopped;
   }
 
@@ -146,7 +149,8 @@ final class ReplicaStateMachine extends StateMachineAdapter {
   @Override
   public void onApply(Iterator entries) {
     while (!stopped.getAsBoolean() && entries.hasNext()) {
-      apply(new CommittedRun(entries, machine.appliedIndex(), stopped));
+      CommittedRun run = new CommittedRun(entries, machine.appliedIndex(), stopped);
+      replay.apply(entries.getIndex(), () -> apply(run));
     }
     if (entries.hasNext()) {
       // Stop applying: JRaft must neither continue nor count the rest as applied.

@@ -15,6 +15,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
+import io.quorate.storage.memory.MemoryAccount;
 import io.quorate.storage.raft.transport.RaftTransport;
 import java.io.IOException;
 import java.util.Objects;
@@ -22,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -30,11 +32,16 @@ import org.jspecify.annotations.Nullable;
  * under its node lock, and a peer that is down must not stall a leader.
  */
 final class TransportRpcClient implements RpcClient {
+  /** The entries of a message are on the heap twice: in JRaft's request and in its frame. */
+  private static final int COPIES = 2;
+
   private final RaftTransport transport;
   private final RequestProcessors processors;
   private final FollowerProgress progress;
   private final Predicate<String> learners;
   private final Copier copier;
+  private final Function<String, MemoryAccount> newAccount;
+  private final ConcurrentMap<String, MemoryAccount> accounts = new ConcurrentHashMap<>();
   private final ConcurrentMap<String, ReplyOrder> orders = new ConcurrentHashMap<>();
   private final ConcurrentMap<String, CommitBatching> commits = new ConcurrentHashMap<>();
   private volatile @Nullable ReplicatorGroup group;
@@ -44,13 +51,16 @@ final class TransportRpcClient implements RpcClient {
    * @param learners tests whether a node is a learner, whose replication is throttled
    * @param copier handles a learner's reply to a request of the given size, after which JRaft sends
    *     the next entries
+   * @param newAccount opens the account for the unacknowledged messages to a node
    */
   TransportRpcClient(
       RaftTransport transport,
       RequestProcessors processors,
       FollowerProgress progress,
       Predicate<String> learners,
-      Copier copier) {
+      Copier copier,
+      Function<String, MemoryAccount> newAccount) {
+    this.newAccount = newAccount;
     this.learners = learners;
     this.copier = copier;
     this.transport = transport;
@@ -69,6 +79,7 @@ final class TransportRpcClient implements RpcClient {
     if (registered != null) {
       processors.remove(registered);
     }
+    accounts.values().forEach(MemoryAccount::close);
   }
 
   @Override
@@ -136,8 +147,10 @@ final class TransportRpcClient implements RpcClient {
     String nodeId = PeerIds.nodeId(endpoint);
     Message message = (Message) request;
     InvokeCallback observed = callback;
+    long heapBytes = 0;
     if (request instanceof AppendEntriesRequest append) {
-      observed = new Observed(nodeId, append, callback);
+      heapBytes = reserve(nodeId, append);
+      observed = new Observed(nodeId, append, heapBytes, callback);
       CommitBatching batching = commits.computeIfAbsent(nodeId, id -> new CommitBatching());
       message = batching.of(append, System.nanoTime());
     } else if (request instanceof GetFileRequest file) {
@@ -148,7 +161,37 @@ final class TransportRpcClient implements RpcClient {
     try {
       transport.call(nodeId, type.number(), message, urgent, call, timeoutMs);
     } catch (IOException e) {
+      release(nodeId, heapBytes);
       throw new RemotingException(e.getMessage(), e);
+    }
+  }
+
+  /**
+   * Reserves the memory of a request until its reply. A voter that has all committed entries has
+   * priority, because the writes in flight wait for it, and they hold memory too.
+   *
+   * @throws RemotingException when there is no memory; JRaft retries after a heartbeat interval
+   */
+  private long reserve(String nodeId, AppendEntriesRequest append) throws RemotingException {
+    long heapBytes = (long) COPIES * append.getData().size();
+    if (heapBytes > 0) {
+      FollowerProgress.Position position = progress.of(nodeId);
+      boolean isAwaited =
+          position != null
+              && position.matchIndex() >= append.getCommittedIndex()
+              && !learners.test(nodeId);
+      MemoryAccount memory = accounts.computeIfAbsent(nodeId, newAccount);
+      if (!memory.admits(heapBytes, isAwaited)) {
+        throw new RemotingException("no memory for more messages to node " + nodeId);
+      }
+      memory.reserve(heapBytes);
+    }
+    return heapBytes;
+  }
+
+  private void release(String nodeId, long heapBytes) {
+    if (heapBytes > 0) {
+      Objects.requireNonNull(accounts.get(nodeId)).release(heapBytes);
     }
   }
 
@@ -177,10 +220,12 @@ final class TransportRpcClient implements RpcClient {
     private final boolean isHeartbeat;
     private final long committedIndex;
     private final long sentNanos;
+    private final long heapBytes;
     private final InvokeCallback callback;
 
-    Observed(String nodeId, AppendEntriesRequest request, InvokeCallback callback) {
+    Observed(String nodeId, AppendEntriesRequest request, long heapBytes, InvokeCallback callback) {
       this.nodeId = nodeId;
+      this.heapBytes = heapBytes;
       this.term = request.getTerm();
       this.lastIndex = request.getPrevLogIndex() + request.getEntriesCount();
       this.isHeartbeat = RaftMessage.isHeartbeat(request);
@@ -191,6 +236,7 @@ final class TransportRpcClient implements RpcClient {
 
     @Override
     public void complete(@Nullable Object result, @Nullable Throwable error) {
+      release(nodeId, heapBytes);
       Object reply = result;
       if (result instanceof AppendEntriesResponse response && !response.hasErrorResponse()) {
         progress.replied(nodeId, term, response.getSuccess() ? lastIndex : 0);

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupIndex {
   private static final int LEAST_SLOTS = 64;
+  private static final int SLOT_BYTES = Long.BYTES + Integer.BYTES;
 
   /** Overhead of a record that holds one small entry. */
   private static final int RECORD_BYTES = 64;
@@ -31,14 +33,20 @@ final class GroupIndex {
   private Vote vote = Vote.NONE;
   private long bytes;
   private final TreeSet<Long> configurations = new TreeSet<>();
-  // Ring buffers indexed by the low bits of the log index: segment and offset (0: none), and size.
-  private long[] places = new long[LEAST_SLOTS];
-  private int[] sizes = new int[LEAST_SLOTS];
+  private final IntFunction<ByteBuffer> buffers;
+  // A ring buffer indexed by the low bits of the log index. A slot has the entry's place, which is
+  // its segment and offset (0: none), and its size.
+  private ByteBuffer ring = ByteBuffer.allocate(LEAST_SLOTS * SLOT_BYTES);
+  private int slots = LEAST_SLOTS;
 
-  GroupIndex(int number, String groupId, Map<Long, Integer> live) {
+  /**
+   * @param buffers allocates a buffer of so many zeros
+   */
+  GroupIndex(int number, String groupId, Map<Long, Integer> live, IntFunction<ByteBuffer> buffers) {
     this.number = number;
     this.groupId = groupId;
     this.live = live;
+    this.buffers = buffers;
   }
 
   /** The location of an entry on disk. */
@@ -74,7 +82,7 @@ final class GroupIndex {
   /** The index of the first missing entry; 0 when none is missing. */
   synchronized long missing() {
     for (long index = first; index <= last; index++) {
-      if (places[slot(index)] == 0) {
+      if (placeOf(index) == 0) {
         return index;
       }
     }
@@ -94,23 +102,36 @@ final class GroupIndex {
     if (index < first || index > last) {
       return null;
     }
-    long place = places[slot(index)];
-    return place == 0 ? null : new EntryLocation(place >>> 32, (int) place, sizes[slot(index)]);
+    long place = placeOf(index);
+    return place == 0 ? null : new EntryLocation(place >>> 32, (int) place, sizeOf(index));
   }
 
   /** Indexes of the entries stored in a segment. */
   synchronized List<Long> entriesIn(long segment) {
     List<Long> found = new ArrayList<>();
     for (long index = first; index <= last; index++) {
-      if (places[slot(index)] >>> 32 == segment) {
+      if (placeOf(index) >>> 32 == segment) {
         found.add(index);
       }
     }
     return found;
   }
 
+  /** The offset of an entry's slot in the ring. */
   private int slot(long index) {
-    return (int) index & places.length - 1;
+    return ((int) index & slots - 1) * SLOT_BYTES;
+  }
+
+  private long placeOf(long index) {
+    return ring.getLong(slot(index));
+  }
+
+  private int sizeOf(long index) {
+    return ring.getInt(slot(index) + Long.BYTES);
+  }
+
+  private void set(long index, long place, int size) {
+    ring.putLong(slot(index), place).putInt(slot(index) + Long.BYTES, size);
   }
 
   /**
@@ -155,8 +176,7 @@ final class GroupIndex {
       boolean isConfiguration = (size & LogChange.MEMBERS) != 0;
       size &= ~LogChange.MEMBERS;
       if (index >= first && index <= last) {
-        places[slot(index)] = segment << 32 | entryAt;
-        sizes[slot(index)] = size;
+        set(index, segment << 32 | entryAt, size);
         bytes += size;
         live.merge(segment, 1, Integer::sum);
         if (isConfiguration) {
@@ -174,23 +194,22 @@ final class GroupIndex {
       return;
     }
     last = index;
-    if (last - first >= places.length) {
+    if (last - first >= slots) {
       resize();
     }
   }
 
-  /** Resizes the ring buffers to the smallest power of two above the number of entries. */
+  /** Resizes the ring to the smallest power of two above the number of entries. */
   private void resize() {
-    long[] oldPlaces = places;
-    int[] oldSizes = sizes;
+    ByteBuffer old = ring;
+    int oldSlots = slots;
     long count = Math.max(LEAST_SLOTS / 2, last - first + 1);
     int length = Math.toIntExact(2 * Long.highestOneBit(count));
-    places = new long[length];
-    sizes = new int[length];
-    for (long index = first; index < first + Math.min(length, oldPlaces.length); index++) {
-      int from = (int) index & oldPlaces.length - 1;
-      places[slot(index)] = oldPlaces[from];
-      sizes[slot(index)] = oldSizes[from];
+    ring = buffers.apply(Math.multiplyExact(length, SLOT_BYTES));
+    slots = length;
+    for (long index = first; index < first + Math.min(slots, oldSlots); index++) {
+      int from = ((int) index & oldSlots - 1) * SLOT_BYTES;
+      set(index, old.getLong(from), old.getInt(from + Long.BYTES));
     }
   }
 
@@ -198,8 +217,7 @@ final class GroupIndex {
     long segment = 0;
     int count = 0;
     for (long index = from; index <= to; index++) {
-      int slot = slot(index);
-      long place = places[slot];
+      long place = placeOf(index);
       if (place != 0) {
         if (place >>> 32 != segment) {
           free(segment, count);
@@ -207,8 +225,8 @@ final class GroupIndex {
           count = 0;
         }
         count++;
-        bytes -= sizes[slot];
-        places[slot] = 0;
+        bytes -= sizeOf(index);
+        set(index, 0, 0);
       }
     }
     free(segment, count);
@@ -228,7 +246,7 @@ final class GroupIndex {
     drop(Math.max(first, to + 1), last);
     first = from;
     last = to;
-    if (places.length > LEAST_SLOTS && last - first < places.length / 8) {
+    if (slots > LEAST_SLOTS && last - first < slots / 8) {
       resize();
     }
   }

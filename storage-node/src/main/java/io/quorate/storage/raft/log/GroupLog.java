@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 public final class GroupLog {
   private static final Logger LOG = LoggerFactory.getLogger(GroupLog.class);
 
-  /** Overhead counted per entry: many small entries take memory until a snapshot is due. */
+  /** Overhead counted per entry: many small entries grow the index until a snapshot is due. */
   private static final int ENTRY_BYTES = 256;
 
   private final NodeLog log;

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,15 @@ import org.jspecify.annotations.Nullable;
 final class LogIndex {
   private final Map<Integer, GroupIndex> groups = new ConcurrentSkipListMap<>();
   private final Map<Long, Integer> live = new HashMap<>();
+
+  private final IntFunction<ByteBuffer> buffers;
+
+  /**
+   * @param buffers allocates a buffer of so many zeros
+   */
+  LogIndex(IntFunction<ByteBuffer> buffers) {
+    this.buffers = buffers;
+  }
 
   Collection<GroupIndex> groups() {
     return groups.values();
@@ -79,7 +89,7 @@ final class LogIndex {
       case LogChange.TABLE -> comply(payload);
       case LogChange.CREATE -> {
         remove(group);
-        groups.put(number, new GroupIndex(number, LogChange.text(payload), live));
+        groups.put(number, new GroupIndex(number, LogChange.text(payload), live, buffers));
       }
       case LogChange.DESTROY -> remove(group);
       default -> {
@@ -106,7 +116,7 @@ final class LogIndex {
       GroupIndex group = groups.get(row.number());
       if (group == null || !group.groupId.equals(row.groupId())) {
         remove(group);
-        group = new GroupIndex(row.number(), row.groupId(), live);
+        group = new GroupIndex(row.number(), row.groupId(), live, buffers);
         groups.put(row.number(), group);
       }
       group.comply(row);

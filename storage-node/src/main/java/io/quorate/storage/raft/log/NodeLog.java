@@ -40,7 +40,7 @@ final class NodeLog implements AutoCloseable {
   /** Bytes copied at a time; writers are blocked meanwhile. */
   private static final int COPY_BYTES = 256 << 10;
 
-  private final LogIndex index = new LogIndex();
+  private final LogIndex index;
   private final WalPool pool;
   private final LogCommits commits = new LogCommits(this::commit);
   private final ExecutorService cleaner =
@@ -64,6 +64,7 @@ final class NodeLog implements AutoCloseable {
   }
 
   NodeLog(Path directory, WalFile.Opener opener, int segmentBytes) throws IOException {
+    index = new LogIndex(new IndexBuffers(directory.resolveSibling("index.tmp"))::allocate);
     LogReplay replay = new LogReplay(directory);
     long last = replay.run(index, opener);
     pool = new WalPool(directory, opener, segmentBytes, replay.greatestNumber() + 1);

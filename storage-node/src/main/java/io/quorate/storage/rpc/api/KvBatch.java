@@ -132,7 +132,7 @@ final class KvBatch {
       pending.incrementAndGet();
       group.read(
           new ReadFrames.Request(group.groupId(), stale, reads.operations),
-          reply -> take(group.groupId(), reply, reads.indexes));
+          reply -> take(group.groupId(), session.memory().admit(reply), reads.indexes));
     }
   }
 

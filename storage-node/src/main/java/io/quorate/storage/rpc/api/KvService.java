@@ -24,6 +24,9 @@ import io.quorate.proto.rpc.TxnMessages;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.cut.Cuts;
 import io.quorate.storage.group.Groups;
+import io.quorate.storage.memory.MemoryAccount;
+import io.quorate.storage.memory.MemoryBudget;
+import io.quorate.storage.memory.MemoryUse;
 import io.quorate.storage.rpc.FrameMeters;
 import io.quorate.storage.rpc.GrpcFailure;
 import io.quorate.storage.rpc.InboundCall;
@@ -39,6 +42,8 @@ import io.quorate.v1.TxnRequest;
 import io.quorate.v1.TxnResponse;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerRequest;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
@@ -57,6 +62,8 @@ public final class KvService implements Service {
   private final RangeDeletionJournal deletions;
   private final Cuts cuts;
   private final Counter calls;
+  private final MemoryBudget memory;
+  private final Map<Integer, MemoryAccount> tenantMemory = new ConcurrentHashMap<>();
 
   /**
    * Creates the service.
@@ -68,7 +75,9 @@ public final class KvService implements Service {
       Groups groups,
       RangeDeletionJournal deletions,
       Cuts cuts,
+      MemoryBudget memory,
       MeterRegistry registry) {
+    this.memory = memory;
     this.feed = feed;
     this.groups = groups;
     this.deletions = deletions;
@@ -119,7 +128,12 @@ public final class KvService implements Service {
           permission,
           (session, grpc) ->
               InboundCall.accept(
-                  grpc, onDeadline, (call, request) -> body.handle(session, call, request)));
+                  grpc,
+                  onDeadline,
+                  (call, request) -> {
+                    call.whenDone(session.memory()::close);
+                    body.handle(session, call, request);
+                  }));
     }
 
     private <Q, R> void stream(
@@ -165,7 +179,11 @@ public final class KvService implements Service {
         routing = table;
         routedRevision = view.getRevision();
       }
-      return new KvSession(caller, table, new Leaders(view, groups), callerNow);
+      MemoryAccount tenant =
+          tenantMemory.computeIfAbsent(
+              caller.tenantId(), id -> memory.account(MemoryUse.RESPONSES));
+      return new KvSession(
+          caller, table, new Leaders(view, groups), callerNow, new CallMemory(tenant));
     }
   }
 

@@ -31,9 +31,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param callerNow for streams: returns the caller with its current permissions; throws when the
  *     token is no longer valid
+ * @param memory is charged for the results of the call's reads
  */
 record KvSession(
-    Principal caller, RoutingTable routing, Leaders leaders, Supplier<Principal> callerNow) {
+    Principal caller,
+    RoutingTable routing,
+    Leaders leaders,
+    Supplier<Principal> callerNow,
+    CallMemory memory) {
 
   int tenantId() {
     return caller.tenantId();
@@ -118,7 +123,8 @@ record KvSession(
       InboundCall<?, R> call,
       Function<ReadResult, R> response) {
     ReadFrames.Request request = new ReadFrames.Request(groupId, stale, List.of(operation));
-    leaders.require(groupId, stale).read(request, respond(groupId, call, response));
+    Consumer<Reply<ReadResult>> respond = respond(groupId, call, response);
+    leaders.require(groupId, stale).read(request, reply -> respond.accept(memory.admit(reply)));
   }
 
   private <T, R> Consumer<Reply<T>> respond(

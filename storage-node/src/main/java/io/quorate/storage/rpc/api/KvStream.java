@@ -8,7 +8,10 @@ import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.routing.TenantRoute.GroupShards;
 import io.quorate.storage.rpc.ServedCall;
 import io.vertx.grpc.server.GrpcServerRequest;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
@@ -22,9 +25,13 @@ import java.util.function.Consumer;
 abstract class KvStream<Q, R> extends ServedCall<Q, R> {
   final KvSession session;
 
+  /** The memory of each group's last page, which is sent before the next one is read. */
+  private final Map<String, Long> pageBytes = new HashMap<>();
+
   KvStream(KvSession session, GrpcServerRequest<Q, R> grpc) {
     super(grpc);
     this.session = session;
+    whenDone(session.memory()::close);
   }
 
   /**
@@ -41,11 +48,19 @@ abstract class KvStream<Q, R> extends ServedCall<Q, R> {
   /** Reads from a group, and handles the reply on this stream's event loop. */
   void read(
       String groupId, boolean stale, ReadOperation operation, Consumer<Reply<ReadResult>> step) {
+    session.memory().release(Objects.requireNonNullElse(pageBytes.remove(groupId), 0L));
     session
         .leaders()
         .require(groupId, true)
         .read(
             new ReadFrames.Request(groupId, stale, List.of(operation)),
-            reply -> context.runOnContext(ignored -> attempt(() -> step.accept(reply))));
+            reply -> {
+              Reply<ReadResult> admitted = session.memory().admit(reply);
+              context.runOnContext(
+                  ignored -> {
+                    pageBytes.merge(groupId, CallMemory.bytesOf(admitted), Long::sum);
+                    attempt(() -> step.accept(admitted));
+                  });
+            });
   }
 }

@@ -18,6 +18,7 @@ import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.group.Groups;
+import io.quorate.storage.memory.MemoryBudget;
 import io.quorate.storage.rpc.FrameMeters;
 import io.quorate.storage.rpc.InboundCall;
 import io.quorate.storage.rpc.Service;
@@ -37,11 +38,13 @@ public final class DataService implements Service {
   private static final Logger LOG = LoggerFactory.getLogger(DataService.class);
 
   private final Groups groups;
+  private final MemoryBudget memory;
   private final FrameMeters writes;
   private final FrameMeters reads;
   private final FrameMeters watches;
 
-  public DataService(Groups groups, MeterRegistry registry) {
+  public DataService(Groups groups, MemoryBudget memory, MeterRegistry registry) {
+    this.memory = memory;
     this.groups = groups;
     this.writes = new FrameMeters(registry, "write");
     this.reads = new FrameMeters(registry, "read");
@@ -51,7 +54,8 @@ public final class DataService implements Service {
   @Override
   public void bind(GrpcServer server) {
     DataStream.Frames frames = new DataStream.Frames(this::write, this::read, this::watch);
-    server.callHandler(Methods.DATA_EXCHANGE.server(), call -> DataStream.accept(call, frames));
+    server.callHandler(
+        Methods.DATA_EXCHANGE.server(), call -> DataStream.accept(call, frames, memory));
     unary(server, Methods.DATA_WRITE, ErrorCode.OUTCOME_UNKNOWN, frames.write());
     unary(server, Methods.DATA_READ, ErrorCode.DEADLINE_EXCEEDED, frames.read());
   }

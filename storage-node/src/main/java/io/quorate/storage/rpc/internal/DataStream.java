@@ -3,8 +3,14 @@ package io.quorate.storage.rpc.internal;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.DataFrame;
+import io.quorate.proto.frame.ReadFrames;
+import io.quorate.proto.frame.Reply;
+import io.quorate.storage.memory.MemoryAccount;
+import io.quorate.storage.memory.MemoryBudget;
+import io.quorate.storage.memory.MemoryUse;
 import io.quorate.storage.stream.FrameWriter;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -18,8 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Server side of one {@code Data/Exchange} stream: reads a gateway's frames and batches the
- * replies, in any order. Backpressure from the gateway buffers replies up to a bound; beyond it the
- * stream is aborted.
+ * replies, in any order. Backpressure from the gateway buffers replies. Beyond the stream's share
+ * of the memory budget, large replies to reads are replaced by {@code overloaded}.
  *
  * <p>It ends for one of three reasons: the gateway disconnects; an error occurs, and the gateway
  * must treat the outcome of its pending calls as unknown; or this node shuts down, sends the id of
@@ -31,8 +37,8 @@ import org.slf4j.LoggerFactory;
 final class DataStream {
   private static final Logger LOG = LoggerFactory.getLogger(DataStream.class);
 
-  /** A reply is at most one frame of the largest values; several such replies may be buffered. */
-  private static final long MAX_QUEUED_BYTES = 192L << 20;
+  /** Smaller replies are never shed: an error would take nearly as much memory. */
+  private static final int SHED_BYTES = 4 << 10;
 
   private static final int WRITE_QUEUE_BYTES = 4 << 20;
 
@@ -46,6 +52,7 @@ final class DataStream {
   private final GrpcServerRequest<Buffer, Buffer> request;
   private final Frames frames;
   private final FrameWriter writer;
+  private final MemoryAccount memory;
   private final boolean isTimed;
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -72,7 +79,9 @@ final class DataStream {
     void handle(ByteReader frame, boolean isTimed, Consumer<ByteWriter> answer);
   }
 
-  private DataStream(GrpcServerRequest<Buffer, Buffer> request, Frames frames) {
+  private DataStream(
+      GrpcServerRequest<Buffer, Buffer> request, Frames frames, MemoryBudget budget) {
+    this.memory = budget.account(MemoryUse.RESPONSES);
     this.request = request;
     this.frames = frames;
     this.isTimed = request.headers().contains(DataFrame.TIMES_HEADER);
@@ -80,13 +89,15 @@ final class DataStream {
         new FrameWriter(
             context,
             request.response(),
-            MAX_QUEUED_BYTES,
+            budget.limitBytes(),
             e -> abort("writing failed: " + e.getMessage()));
+    writer.onDequeued(memory::release);
   }
 
-  static void accept(GrpcServerRequest<Buffer, Buffer> request, Frames frames) {
+  static void accept(
+      GrpcServerRequest<Buffer, Buffer> request, Frames frames, MemoryBudget budget) {
     request.response().setWriteQueueMaxSize(WRITE_QUEUE_BYTES);
-    DataStream stream = new DataStream(request, frames);
+    DataStream stream = new DataStream(request, frames, budget);
     request.handler(stream::receive);
     request.exceptionHandler(e -> stream.gone());
     request.errorHandler(e -> stream.gone());
@@ -136,14 +147,37 @@ final class DataStream {
         reply -> {
           // Called twice only if the handler fails after it has replied.
           if (answered.compareAndSet(false, true)) {
-            answer(call, open, reply);
+            answer(call, open, type == DataFrame.WRITE ? reply : admitted(reply));
           }
         });
   }
 
+  /** The reply to a read, or an error if the stream has no memory for it. */
+  private ByteWriter admitted(ByteWriter reply) {
+    if (reply.size() <= SHED_BYTES || memory.admits(reply.size(), false)) {
+      return reply;
+    }
+    ByteWriter error = new ByteWriter(128);
+    ReadFrames.writeReply(
+        new Reply.Failed<>(
+            ErrorCode.OVERLOADED, "the node's response buffers are full; retry later"),
+        error);
+    return error;
+  }
+
+  private boolean offer(byte[] frame) {
+    memory.reserve(frame.length);
+    return writer.offer(frame);
+  }
+
+  private void closeWriter() {
+    writer.close();
+    memory.close();
+  }
+
   /** Sends a reply, from any thread. */
   private void answer(long call, AtomicInteger open, ByteWriter reply) {
-    if (!writer.offer(DataFrame.REPLY.frame(call, reply)) && !closed.get()) {
+    if (!offer(DataFrame.REPLY.frame(call, reply)) && !closed.get()) {
       abort("its reply queue is full");
     }
     // Opposite order to leave(), so that one of the two sees that no call is pending.
@@ -158,7 +192,7 @@ final class DataStream {
       return;
     }
     leaving = true;
-    writer.offer(DataFrame.LAST.frame(lastCall));
+    offer(DataFrame.LAST.frame(lastCall));
     if (unanswered.get() == 0) {
       end();
     }
@@ -168,7 +202,7 @@ final class DataStream {
     writer.whenEmpty(
         () -> {
           if (closed.compareAndSet(false, true)) {
-            writer.close();
+            closeWriter();
             request.response().end();
           }
         });
@@ -176,7 +210,7 @@ final class DataStream {
 
   private void gone() {
     closed.set(true);
-    writer.close();
+    closeWriter();
   }
 
   /** Resets the stream: the gateway's pending calls get an unknown outcome. From any thread. */
@@ -185,7 +219,7 @@ final class DataStream {
       return;
     }
     LOG.warn("closed a gateway's stream: {}", reason);
-    writer.close();
+    closeWriter();
     context.runOnContext(ignored -> request.response().cancel());
   }
 }

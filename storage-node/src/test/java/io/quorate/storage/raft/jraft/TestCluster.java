@@ -2,6 +2,7 @@ package io.quorate.storage.raft.jraft;
 
 import io.quorate.storage.Await;
 import io.quorate.storage.identity.ClusterKey;
+import io.quorate.storage.memory.MemoryBudget;
 import io.quorate.storage.raft.RaftReplica;
 import io.quorate.storage.raft.RaftReplica.Member;
 import io.quorate.storage.raft.RaftReplica.Proposal;
@@ -70,6 +71,7 @@ final class TestCluster implements AutoCloseable {
     final String id;
     final HttpServer server;
     final JRaftEngine engine;
+    final MemoryBudget memory = MemoryBudget.ofHeap();
     final Map<String, ToyMachine> machines = new ConcurrentHashMap<>();
     final Map<String, RaftReplica> replicas = new ConcurrentHashMap<>();
 
@@ -86,6 +88,7 @@ final class TestCluster implements AutoCloseable {
                   RaftTransportOptions.httpClientOptions()),
               SharedLog.open(directory.resolve(id).resolve("log")),
               options,
+              memory,
               (to, bytes) -> {});
       GrpcServer grpc =
           GrpcServer.server(

@@ -66,7 +66,7 @@ class LogReplayFuzzTest {
         files.get(victim),
         Damage.apply(ByteBuffer.wrap(input, 2, input.length - 2), segments.get(files.get(victim))));
 
-    LogIndex index = new LogIndex();
+    LogIndex index = new LogIndex(ByteBuffer::allocate);
     LogReplay replay = new LogReplay(directory);
     replay.run(index, WalFile::open);
     GroupIndex group = index.find("g");

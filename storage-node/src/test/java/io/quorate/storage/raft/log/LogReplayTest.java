@@ -54,7 +54,7 @@ class LogReplayTest {
   }
 
   private long lastIndex() throws IOException {
-    LogIndex index = new LogIndex();
+    LogIndex index = new LogIndex(ByteBuffer::allocate);
     new LogReplay(directory).run(index, WalFile::open);
     GroupIndex group = index.find("g");
     assertThat(group.missing()).isZero();

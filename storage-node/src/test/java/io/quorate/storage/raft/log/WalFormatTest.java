@@ -78,7 +78,7 @@ class WalFormatTest {
 
   @Test
   void aTableHasTheseBytes() {
-    LogIndex index = new LogIndex();
+    LogIndex index = new LogIndex(ByteBuffer::allocate);
     for (LogChange change :
         List.of(
             LogChange.create(5, "g1"),
@@ -100,7 +100,7 @@ class WalFormatTest {
             + "00026731" // group id
             + "00026e31"; // voted for
     assertThat(HexFormat.of().formatHex(index.table().head())).isEqualTo(table);
-    LogIndex read = new LogIndex();
+    LogIndex read = new LogIndex(ByteBuffer::allocate);
     read.apply(bytes(table), 2, 100);
     assertThat(HexFormat.of().formatHex(read.table().head())).isEqualTo(table);
   }

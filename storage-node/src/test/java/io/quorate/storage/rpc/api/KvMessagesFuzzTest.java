@@ -23,6 +23,8 @@ import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.rpc.KeyMessages;
 import io.quorate.proto.scan.ScanRange;
 import io.quorate.storage.apply.StoreKeys;
+import io.quorate.storage.memory.MemoryBudget;
+import io.quorate.storage.memory.MemoryUse;
 import io.quorate.v1.BatchOperation;
 import io.quorate.v1.BatchRequest;
 import io.quorate.v1.ScanRequest;
@@ -52,7 +54,8 @@ class KvMessagesFuzzTest {
           new Principal("u", TENANT, "t", Set.of(Role.WRITER), 1, "k", "s", 1),
           RoutingTable.of(CATALOG),
           null,
-          null);
+          null,
+          new CallMemory(MemoryBudget.ofHeap().account(MemoryUse.RESPONSES)));
 
   /** The first byte: even for a batch, odd for a scan. */
   @FuzzTest

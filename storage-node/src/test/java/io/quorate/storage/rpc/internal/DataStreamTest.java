@@ -7,6 +7,8 @@ import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.DataFrame;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.memory.MemoryBudget;
+import io.quorate.storage.memory.MemoryUse;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -29,6 +31,7 @@ class DataStreamTest {
   private final Vertx vertx = Vertx.vertx();
   private final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
   private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+  private final MemoryBudget memory = new MemoryBudget(MemoryBudget.MIN_BYTES);
   private HttpServer server;
   private GrpcClientRequest<Buffer, Buffer> stream;
 
@@ -49,7 +52,8 @@ class DataStreamTest {
             (frame, isTimed, answer) ->
                 asked.add(new Asked("watch " + new String(frame.rest(), UTF_8), answer)));
     GrpcServer grpc = GrpcServer.server(vertx);
-    grpc.callHandler(Methods.DATA_EXCHANGE.server(), call -> DataStream.accept(call, frames));
+    grpc.callHandler(
+        Methods.DATA_EXCHANGE.server(), call -> DataStream.accept(call, frames, memory));
     server = vertx.createHttpServer().requestHandler(grpc);
     int port = get(server.listen(0, "127.0.0.1")).actualPort();
     stream =
@@ -104,6 +108,23 @@ class DataStreamTest {
     assertThat(hear()).isEqualTo("REPLY 2 B");
     write.answer("A");
     assertThat(hear()).isEqualTo("REPLY 1 A");
+  }
+
+  @Test
+  void withoutMemoryOnlyLargeRepliesToReadsAreShed() throws Exception {
+    String large = "x".repeat(100_000);
+    send(
+        frame(DataFrame.READ, 1, "a"),
+        frame(DataFrame.READ, 2, "b"),
+        frame(DataFrame.WRITE, 3, "c"));
+    memory.account(MemoryUse.LOG).reserve(memory.limitBytes());
+    next("read a").answer(large);
+    assertThat(hear()).startsWith("REPLY 1 ").contains("response buffers are full");
+    next("read b").answer("small");
+    assertThat(hear()).isEqualTo("REPLY 2 small");
+    next("write c").answer(large);
+    assertThat(hear()).isEqualTo("REPLY 3 " + large);
+    assertThat(memory.usedBytes(MemoryUse.RESPONSES)).isZero();
   }
 
   @Test

@@ -1,0 +1,31 @@
+package io.quorate.storage.group;
+
+import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.ReadResult;
+
+/** The bytes of keys and values in the results of reads. */
+public final class ResultSizes {
+  private ResultSizes() {}
+
+  public static long of(ReadResult result) {
+    long bytes = 0;
+    if (result instanceof ReadResult.Found found) {
+      bytes = of(found.entry());
+    } else if (result instanceof ReadResult.Page page) {
+      for (Entry entry : page.entries()) {
+        bytes += of(entry);
+      }
+    } else if (result instanceof ReadResult.Changed changed) {
+      for (var change : changed.changes()) {
+        bytes += change.bytes();
+      }
+    } else if (result instanceof ReadResult.LeaseFound found) {
+      bytes = found.keys().stream().mapToLong(key -> key.key().length).sum();
+    }
+    return bytes;
+  }
+
+  private static long of(Entry entry) {
+    return (long) entry.key().length + entry.value().length;
+  }
+}
