@@ -386,7 +386,9 @@ public final class DevCluster implements AutoCloseable {
     killAll();
     try (Stream<Path> files = Files.walk(data)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
-        if (!file.getFileName().toString().endsWith(".log") || Files.size(file) > (1 << 24)) {
+        String name = file.getFileName().toString();
+        boolean isTextLog = name.endsWith(".log") && !name.startsWith("history-");
+        if (!isTextLog || Files.size(file) > (1 << 24)) {
           Files.delete(file);
         }
       }
