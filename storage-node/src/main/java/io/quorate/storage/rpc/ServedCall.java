@@ -1,9 +1,11 @@
 package io.quorate.storage.rpc;
 
 import io.quorate.proto.error.ErrorCode;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.grpc.server.GrpcServerRequest;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Lifecycle of one gRPC call at this server, unary or streaming. The call ends exactly once: with
@@ -15,6 +17,9 @@ import io.vertx.grpc.server.GrpcServerRequest;
  * @param <R> the response's type
  */
 public abstract class ServedCall<Q, R> {
+  /** A response that waits for its client counts as sent after this long. */
+  private static final long STALLED_SECONDS = 75;
+
   protected final ContextInternal context = (ContextInternal) Vertx.currentContext();
   protected final GrpcServerRequest<Q, R> grpc;
 
@@ -44,9 +49,14 @@ public abstract class ServedCall<Q, R> {
   final void respond(R response) {
     Runnable afterSending = whenDone;
     whenDone = () -> {};
-    if (end()) {
-      grpc.response().end(response).onComplete(sent -> afterSending.run());
+    if (!end()) {
+      return;
     }
+    boolean isStalled = grpc.response().writeQueueFull();
+    Future<Void> sent = grpc.response().end(response);
+    // Vert.x may never complete a write that is still queued when its stream closes.
+    (isStalled ? sent.timeout(STALLED_SECONDS, TimeUnit.SECONDS) : sent)
+        .onComplete(ignored -> afterSending.run());
   }
 
   /** Starts to read the request of a unary call. */

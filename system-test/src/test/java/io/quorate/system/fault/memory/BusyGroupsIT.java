@@ -44,6 +44,8 @@ final class BusyGroupsIT {
           "-Xmx1536m",
           "QUORATE_LIMITS_BUFFERED_BYTES",
           Long.toString(256L << 20),
+          "QUORATE_LIMITS_BODY_TIMEOUT_MS",
+          Integer.toString(MemoryLoad.TIMEOUT_MS),
           "QUORATE_LIMITS_TENANT_BYTES",
           Long.toString(64L << 20),
           "QUORATE_RAFT_SNAPSHOT_LOG_BYTES",

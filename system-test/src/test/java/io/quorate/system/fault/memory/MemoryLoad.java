@@ -39,7 +39,10 @@ final class MemoryLoad {
   private static final int LARGE_KEYS = 128;
   private static final int SMALL_KEYS = 50_000;
   private static final int BATCH = 1_000;
-  private static final int TIMEOUT_MS = 30_000;
+
+  /** Long, so that uploads which share a busy gateway complete instead of starting again. */
+  static final int TIMEOUT_MS = 120_000;
+
   private static final long ERROR_PAUSE_MS = 200;
   private static final String PASSWORD = "a password for the memory test";
   private static final byte[] NONE = {};
