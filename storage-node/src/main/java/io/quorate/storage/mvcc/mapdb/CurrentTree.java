@@ -23,7 +23,6 @@ import org.mapdb.BTreeMap;
 import org.mapdb.DB;
 import org.mapdb.Serializer;
 import org.mapdb.StoreDirect;
-import org.mapdb.volume.MappedFileVol;
 
 /**
  * The newest version of each live key, in a MapDB B-tree in one mapped file. One thread writes, any
@@ -155,7 +154,7 @@ final class CurrentTree {
     StoreDirect store =
         StoreDirect.Companion.make(
             file.toString(),
-            new MappedFileVol.MappedFileFactory(/* cleanerHackEnabled= */ true, false),
+            TreeVolume.FACTORY,
             /* fileLockWait= */ 0,
             /* isReadOnly= */ false,
             /* isThreadSafe= */ true,

@@ -42,10 +42,10 @@ final class DirectoryWalk implements StoreBinaryGetLong {
     bytes = size;
     firstChild = NO_NODE;
     int head = DataIO.parity1Get(input.unpackInt()) >>> 1;
-    if ((head & LeafBounds.DIRECTORY) == 0) {
+    if ((head & TreeNode.DIRECTORY) == 0) {
       return NO_NODE;
     }
-    long neighbour = (head & LeafBounds.RIGHT) == 0 ? input.unpackLong() : NO_NODE;
+    long neighbour = (head & TreeNode.RIGHT) == 0 ? input.unpackLong() : NO_NODE;
     var unused = KEYS.valueArrayDeserialize(input, head >>> 4);
     firstChild = input.unpackLong();
     return neighbour;

@@ -20,7 +20,6 @@ import org.mapdb.StoreBinaryGetLong;
  * implementation.
  */
 final class Lookup implements StoreBinaryGetLong {
-  private static final int LAST_KEY_TWICE = 1;
   private static final int FLAGS = 0xF;
   private static final int NO_NODE = -1;
 
@@ -92,7 +91,7 @@ final class Lookup implements StoreBinaryGetLong {
     int at = keys.search(other);
     boolean isBelow = at == 0 || at == -1;
     boolean isAbove = at < -keys.count;
-    return (!isBelow || (flags & LeafBounds.LEFT) != 0) && (!isAbove || neighbour == NO_NODE);
+    return (!isBelow || (flags & TreeNode.LEFT) != 0) && (!isAbove || neighbour == NO_NODE);
   }
 
   /** Whether this lookup is for that array, by identity; its content may have changed since. */
@@ -145,12 +144,12 @@ final class Lookup implements StoreBinaryGetLong {
   }
 
   private boolean hasSpace() {
-    return keys.count + 1 + (flags & LAST_KEY_TWICE) < CurrentTree.NODE_SIZE;
+    return keys.count + 1 + (flags & TreeNode.LAST_KEY_TWICE) < CurrentTree.NODE_SIZE;
   }
 
   /** The first key is only a bound, except in the leftmost leaf. */
   private int recordIndex(int keyIndex) {
-    return (flags & LeafBounds.LEFT) != 0 ? keyIndex : keyIndex - 1;
+    return (flags & TreeNode.LEFT) != 0 ? keyIndex : keyIndex - 1;
   }
 
   /** Called by MapDB with a node's bytes; returns the next node. */
@@ -161,12 +160,12 @@ final class Lookup implements StoreBinaryGetLong {
     if (count == 0) {
       return NO_NODE;
     }
-    int left = (head & LeafBounds.LEFT) / LeafBounds.LEFT;
-    int right = (head & LeafBounds.RIGHT) / LeafBounds.RIGHT;
+    int left = (head & TreeNode.LEFT) / TreeNode.LEFT;
+    int right = (head & TreeNode.RIGHT) / TreeNode.RIGHT;
     neighbour = right == 1 ? NO_NODE : input.unpackLong();
     int keysAt = input.getPos();
     found = KEYS.valueArrayBinarySearch(key, input, count, KEYS);
-    if ((head & LeafBounds.DIRECTORY) != 0) {
+    if ((head & TreeNode.DIRECTORY) != 0) {
       int child = Math.max(0, (found < 0 ? -found - 1 : found) - 1 + left);
       if (child >= count - 1 + left + right) {
         return neighbour;
@@ -180,7 +179,7 @@ final class Lookup implements StoreBinaryGetLong {
       return neighbour;
     }
     flags = head & FLAGS;
-    present = count - 2 + left + right + (head & LAST_KEY_TWICE);
+    present = count - 2 + left + right + (head & TreeNode.LAST_KEY_TWICE);
     records = BlockSerializer.buffer(input);
     recordsAt = input.getPos();
     int at = recordIndex(found);

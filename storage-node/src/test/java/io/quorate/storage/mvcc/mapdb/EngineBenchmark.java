@@ -1,6 +1,7 @@
 package io.quorate.storage.mvcc.mapdb;
 
 import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.proto.op.Limits;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.mvcc.Position;
@@ -12,7 +13,11 @@ import java.lang.management.ThreadMXBean;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +65,16 @@ final class EngineBenchmark {
     for (int round = 0; round < 2; round++) {
       time("scan 100", OPERATIONS / 30, () -> scans(false));
       time("reverse scan 100", OPERATIONS / 30, () -> scans(true));
+    }
+    for (int round = 0; round < 2; round++) {
+      String prefix = "restored" + round + "/";
+      time("block, adjacent", OPERATIONS, () -> blocks(i -> adjacentKey(prefix, i)));
+      int first = 2 * keys + 2 * round * OPERATIONS;
+      time("block, scattered", OPERATIONS, () -> blocks(i -> key(first + i)));
+      time(
+          "insert, scattered",
+          OPERATIONS,
+          () -> runs(OPERATIONS, i -> put(first + OPERATIONS + i)));
     }
     System.out.printf("  %-18s %8.1f MiB%n", "size", store.sizeBytes() / 1048576.0);
   }
@@ -135,6 +150,28 @@ final class EngineBenchmark {
             ? new Version(revision, revision, 1, 0, 0, value)
             : new Version(
                 revision, previous.createRevision(), previous.version() + 1, 0, 0, value));
+  }
+
+  private static byte[] adjacentKey(String prefix, int number) {
+    return (prefix + (100_000_000 + number)).getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Inserts new keys in sorted blocks. */
+  private void blocks(IntFunction<byte[]> keyOf) {
+    for (int first = 0; first < OPERATIONS; first += Limits.MAX_BLOCK_KEYS) {
+      List<byte[]> block =
+          IntStream.range(first, first + Limits.MAX_BLOCK_KEYS)
+              .mapToObj(keyOf)
+              .sorted(Arrays::compareUnsigned)
+              .toList();
+      runs(
+          1,
+          unused ->
+              store.putSorted(
+                  block,
+                  (key, previous) ->
+                      new Version(revision, revision, 1, 0, 0, new byte[VALUE_BYTES])));
+    }
   }
 
   private void gets(int among) {
