@@ -17,7 +17,7 @@ public record RestorePlan(
     @Schema("Size of the whole backup") long sizeBytes,
     @Schema("Current keys with the prefix, which are replaced or deleted where they differ")
         long replacedKeys,
-    @Schema("A rough estimate for the whole backup and a busy cluster") long estimatedSeconds,
+    @Schema("A rough estimate for the whole backup and an idle cluster") long estimatedSeconds,
     @Schema("The requested point in time, or `latest`; null: the time of the backup")
         @Nullable String at,
     @Schema("Only keys with this prefix are restored; null: all") @Nullable String prefix,

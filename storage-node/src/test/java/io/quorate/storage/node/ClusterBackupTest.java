@@ -1,6 +1,7 @@
 package io.quorate.storage.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
@@ -22,6 +23,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Operation;
@@ -52,6 +54,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.UnaryOperator;
@@ -115,6 +118,44 @@ class ClusterBackupTest extends BackupCalls {
   }
 
   /** Made by a version whose keys had no tenant. */
+  /** The first attempt is that of a leader below the format level of blocks. */
+  @Test
+  void aRestoreIntoOtherShardsStartsOverAfterAnInterruption() {
+    Map<String, String> keys = new TreeMap<>();
+    IntStream.range(0, 2_000).forEach(i -> keys.put("key" + i, "value" + i));
+    var unused = createTenant("narrow", 2);
+    unused = createTenant("wide", 8);
+    TestCluster.eventually(20_000, "routes", () -> routes(tenant("wide")).get(0));
+    put("narrow", keys, Lifetime.FOREVER);
+    BackupWork work =
+        BackupWork.newBuilder()
+            .setBackupId(ended(create("narrow")).getBackup().getBackupId())
+            .setTenant(tenant("wide"))
+            .setSource("narrow")
+            .setRestore(true)
+            .build();
+    BackupStore store = new BackupStore(cluster.config("n1").backup());
+    BackgroundThrottle free = BackgroundThrottle.unlimited();
+    CatalogView.Builder older = cluster.catalog().toBuilder();
+    older.getClusterBuilder().setFormatLevel(FormatLevel.RECOVERY.number());
+    CatalogView.Builder newer = cluster.catalog().toBuilder();
+    newer.getClusterBuilder().setFormatLevel(FormatLevel.LARGE_DATA.number());
+
+    for (ShardRangeRecord route : routes(tenant("wide"))) {
+      Group group = leader(route.getGroupId());
+      LongAdder read = new LongAdder();
+      BackupReader first =
+          new BackupReader(store, group, work, free, () -> read.sum() > 600, read, 0);
+      assertThatThrownBy(() -> first.restore(older.build()))
+          .isInstanceOf(CancellationException.class);
+      long before = group.machine().position().revision();
+      new BackupReader(store, group, work, free, () -> false, new LongAdder(), 0)
+          .restore(newer.build());
+      assertThat(group.machine().position().revision() - before).isLessThan(400);
+    }
+    assertThat(contents("wide")).isEqualTo(keys);
+  }
+
   @Test
   void aBackupOfFormat1IsRestored() throws Exception {
     String backupId = "default-20261220-c95cdc-1";

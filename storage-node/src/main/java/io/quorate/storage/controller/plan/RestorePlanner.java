@@ -5,6 +5,7 @@ import io.quorate.client.admin.BackupRequests.PlanRestore;
 import io.quorate.client.admin.RestorePlan;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.admin.RestoreChecks;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.time.Instant;
@@ -16,8 +17,13 @@ import org.jspecify.annotations.Nullable;
  * leaves the count of replaced keys to the caller. Pure.
  */
 record RestorePlanner(CatalogView catalog, PlanRestore request, BackupInfo backup) {
-  /** Restore throughput that the benchmark measured under concurrent writes. */
-  private static final long KEYS_PER_SECOND = 10_000;
+  // A restore takes time for each key and for each byte. These rates are those of three replicas
+  // that share two idle cores.
+  private static final long KEYS_PER_SECOND = 100_000;
+  private static final long BYTES_PER_SECOND = 48L << 20;
+
+  /** Below the format level of sorted blocks, each key is a put. */
+  private static final long PUTS_PER_SECOND = 12_000;
 
   /**
    * @param isStaff whether the caller may learn that a tenant's name is taken
@@ -61,10 +67,16 @@ record RestorePlanner(CatalogView catalog, PlanRestore request, BackupInfo backu
         backup.keys(),
         backup.sizeBytes(),
         0,
-        1 + backup.keys() / KEYS_PER_SECOND,
+        estimatedSeconds(),
         request.at(),
         prefix(),
         false);
+  }
+
+  private long estimatedSeconds() {
+    long keysPerSecond =
+        FormatLevel.LARGE_DATA.isActiveIn(catalog) ? KEYS_PER_SECOND : PUTS_PER_SECOND;
+    return 1 + backup.keys() / keysPerSecond + backup.sizeBytes() / BYTES_PER_SECOND;
   }
 
   private @Nullable String prefix() {
