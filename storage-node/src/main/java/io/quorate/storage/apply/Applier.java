@@ -13,6 +13,7 @@ import io.quorate.storage.apply.RequestRow.AppliedRequest;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.command.CommandResult;
 import io.quorate.storage.command.LogEntry;
+import io.quorate.storage.mvcc.CompactRevisions;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.Version;
@@ -143,6 +144,7 @@ final class Applier {
         compactRevision = Math.max(compactRevision, Math.min(wanted, revision));
         yield CommandResult.DONE;
       }
+      case COMPACT_KEYSPACE -> compact((Command.CompactKeyspace) command);
       case CHECKPOINT -> {
         long checksum = writer.stateChecksum(position());
         checkpoints.apply((Command.Checkpoint) command, appliedIndex, revision, checksum);
@@ -383,6 +385,17 @@ final class Applier {
     }
     return new CommandResult.Removed(
         ownership.removal(remove.tenantId()) == Ownership.Removal.DONE);
+  }
+
+  private CommandResult compact(Command.CompactKeyspace compact) {
+    byte[] storeKey = CompactRevisions.recordKey(compact.keyspace());
+    Version record = writer.present(storeKey);
+    long own = record == null ? 0 : CompactRevisions.revisionOf(record);
+    long wanted = Math.min(compact.revision(), revision);
+    if (wanted > Math.max(compactRevision, own)) {
+      writer.put(storeKey, CompactRevisions.recordValue(wanted), ++revision);
+    }
+    return CommandResult.DONE;
   }
 
   private CommandResult raise(Command.RaiseRevision raise) {

@@ -189,6 +189,22 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     return published.handle().usage().byTenant();
   }
 
+  /** The highest compact revision of the group or of one of its tenants; 0 when it is not open. */
+  public long highestCompactRevision() {
+    StoreHandle handle = published.handle();
+    if (failure != null || !handle.acquire()) {
+      return 0;
+    }
+    try {
+      return handle.store().compactRevisions().highest();
+    } catch (StoreFailedException e) {
+      fail(e);
+      return 0;
+    } finally {
+      handle.release();
+    }
+  }
+
   /** The store's size in bytes; 0 when it is not open. A failed store stops the replica. */
   public long sizeBytes() {
     StoreHandle handle = published.handle();

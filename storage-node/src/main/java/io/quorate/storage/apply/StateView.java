@@ -1,6 +1,8 @@
 package io.quorate.storage.apply;
 
+import io.quorate.storage.mvcc.CompactRevisions;
 import io.quorate.storage.mvcc.HistoryUsage;
+import io.quorate.storage.mvcc.Keyspaces;
 import io.quorate.storage.mvcc.MvccStore.ChangeBudget;
 import io.quorate.storage.mvcc.MvccStore.ChangePage;
 import io.quorate.storage.mvcc.MvccStore.KeyRange;
@@ -10,6 +12,7 @@ import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.RevisionException;
 import io.quorate.storage.mvcc.Version;
 import java.util.List;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,10 +51,19 @@ public record StateView(StoreHandle handle, Position position, Ownership ownersh
     }
   }
 
-  /** The lowest compact revision that limits the history to so many bytes. */
-  public long compactRevisionFor(long historyBytes) {
-    HistoryUsage all = HistoryUsage.sum(handle.store().historyUsage().values());
-    return Math.min(position.revision(), all.compactRevisionFor(historyBytes));
+  /** As {@link io.quorate.storage.mvcc.MvccStore#historyUsage}. */
+  public SortedMap<Long, HistoryUsage> historyUsage() {
+    return handle.store().historyUsage();
+  }
+
+  /** The store's compact revisions, which may be newer than this view. */
+  public CompactRevisions compactRevisions() {
+    return handle.store().compactRevisions();
+  }
+
+  /** The oldest revision at which the store has a tenant's keys; it may be newer than this view. */
+  public long compactRevision(int tenantId) {
+    return compactRevisions().of(Keyspaces.ofTenant(tenantId));
   }
 
   @Override

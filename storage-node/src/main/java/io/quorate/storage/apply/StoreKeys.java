@@ -19,7 +19,8 @@ import java.util.function.Consumer;
  * <p>Tenant 0 holds the group's internal ("own") records. Its shard 0 has the keys of internal
  * transactions (the catalog, in group {@code meta}), shard 1 one record per shard that the group
  * owns or owned, shard 2 the deduplication table, shard 3 the expiration index, shard 4 leases,
- * shard 5 the keys that are attached to leases, and shard 6 the time mark.
+ * shard 5 the keys that are attached to leases, shard 6 the time mark, and shard 7 the {@link
+ * io.quorate.storage.mvcc.CompactRevisions} of tenants.
  */
 public final class StoreKeys {
   public static final int PREFIX_BYTES = 6;

@@ -2,11 +2,14 @@ package io.quorate.storage.backup;
 
 import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.storage.apply.StateView;
+import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.apply.TimeMark;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.group.OwnKeys;
+import io.quorate.storage.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.throttle.BackgroundThrottle;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -108,7 +111,7 @@ final class ArchiveWriter {
     Optional<HistoryPoint> resumed =
         last == null
             ? findOwn(view, nowMs)
-            : Optional.of(last).filter(point -> Segment.isOwn(view, point));
+            : Optional.of(last).filter(point -> canContinueFrom(view, point));
     if (resumed.equals(Optional.of(to))) {
       return;
     }
@@ -155,7 +158,17 @@ final class ArchiveWriter {
       LOG.warn("the archive has changes that this cluster lacks, starting another history");
       gapAtMs = nowMs;
     }
-    return own;
+    return own.filter(point -> canContinueFrom(view, point));
+  }
+
+  private static boolean canContinueFrom(StateView view, HistoryPoint point) {
+    return point.getRevision() >= oldestOfAllTenants(view) && Segment.isOwn(view, point);
+  }
+
+  /** The revision after which the replica has the changes of every tenant. */
+  private static long oldestOfAllTenants(StateView view) {
+    KeyRange tenants = new KeyRange(StoreKeys.startOfTenants(), StoreKeys.endOfTenants());
+    return Math.min(view.position().revision(), view.compactRevisions().of(List.of(tenants)));
   }
 
   /** Looks at {@code meta} only, since every running copy of a cluster writes cuts there. */
@@ -179,7 +192,7 @@ final class ArchiveWriter {
 
   /** Starts a new chain with all history that the replica has. */
   private HistoryPoint restart(StateView view, long nowMs) {
-    long oldest = view.position().compactRevision();
+    long oldest = oldestOfAllTenants(view);
     if (oldest > 0) {
       LOG.warn(
           "archive restarted, restores to later moments need a later backup group={} revision={}",

@@ -186,7 +186,7 @@ final class InPlaceRestore {
 
   /** Whether a key that is now absent existed at {@code savedRevision}. */
   private boolean wasDeletedMeanwhile(byte[] storeKey, StateView view) {
-    if (savedRevision < view.position().compactRevision()
+    if (savedRevision < view.compactRevision(StoreKeys.tenantOf(storeKey))
         || savedRevision > view.position().revision()) {
       // The history at that revision is not available.
       return false;

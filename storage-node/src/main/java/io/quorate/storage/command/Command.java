@@ -4,6 +4,7 @@ import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
+import io.quorate.storage.mvcc.Keyspaces;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +21,8 @@ public sealed interface Command {
     CATALOG_UPDATE(5),
     EXPIRE(6),
     REMOVE_TENANT(7),
-    RAISE_REVISION(8);
+    RAISE_REVISION(8),
+    COMPACT_KEYSPACE(9);
 
     private static final Kind[] ALL = values();
 
@@ -76,6 +78,36 @@ public sealed interface Command {
     @Override
     public Kind kind() {
       return Kind.COMPACT;
+    }
+  }
+
+  /**
+   * Raises the compact revision of one of the {@link Keyspaces}, such as a tenant, at most to the
+   * current revision. It never lowers it, and takes a revision only if it raises it. The proposer
+   * must know that the cluster has the format level {@code LARGE_DATA}.
+   */
+  record CompactKeyspace(long keyspace, long revision) implements Command {
+    public CompactKeyspace {
+      if (!isAllowedFor(keyspace) || revision < 0) {
+        throw new IllegalArgumentException("a compaction of " + keyspace + " to " + revision);
+      }
+    }
+
+    /**
+     * Whether a keyspace can be compacted by itself: a tenant, or the group's records for
+     * deduplication, expiry and leases (kinds 2 to 5). The history of its other records describes
+     * the history of all tenants.
+     */
+    public static boolean isAllowedFor(long keyspace) {
+      int tenantId = Keyspaces.tenantOf(keyspace);
+      return tenantId > 0
+          ? keyspace == Keyspaces.ofTenant(tenantId)
+          : keyspace >= Keyspaces.ofOwn(2) && keyspace <= Keyspaces.ofOwn(5);
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.COMPACT_KEYSPACE;
     }
   }
 

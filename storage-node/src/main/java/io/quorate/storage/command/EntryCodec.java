@@ -25,6 +25,7 @@ import java.util.List;
  * expire     (6) = upToMs:varint limit:varint
  * remove     (7) = tenant:varint limit:varint
  * raise      (8) = floor:varint certainUpTo:varint
+ * keyspace   (9) = keyspace:varint revision:varint
  * </pre>
  *
  * The reader is strict: an unknown format or kind, a value out of bounds or a trailing byte is a
@@ -74,6 +75,10 @@ public final class EntryCodec {
             yield out.varint(assign.epoch()).u8(assign.owned() ? 1 : 0);
           }
           case COMPACT -> out.varint(((Command.Compact) command).revision());
+          case COMPACT_KEYSPACE -> {
+            Command.CompactKeyspace compact = (Command.CompactKeyspace) command;
+            yield out.varint(compact.keyspace()).varint(compact.revision());
+          }
           case CHECKPOINT -> {
             Command.Checkpoint checkpoint = (Command.Checkpoint) command;
             yield out.varint(checkpoint.previousIndex()).i64(checkpoint.previousChecksum());
@@ -103,6 +108,7 @@ public final class EntryCodec {
             case DATA -> new Command.Data(OperationCodec.read(in));
             case ASSIGN_SHARDS -> assign(in);
             case COMPACT -> new Command.Compact(in.varint());
+            case COMPACT_KEYSPACE -> new Command.CompactKeyspace(in.varint(), in.varint());
             case CHECKPOINT -> new Command.Checkpoint(in.varint(), in.i64());
             case CATALOG_UPDATE -> catalogUpdate(in);
             case EXPIRE ->

@@ -74,11 +74,11 @@ public final class NodeConfigFile {
               .means(
                   "Age of the last snapshot that triggers a new one, if there are new entries; 0: no limit"),
           Setting.number("raft.history_ms", 600_000, 1_000, 7L * 24 * 3_600 * 1_000)
-              .means(
-                  "How long old versions of keys can be read, of the last 100,000 writes of a"
-                      + " group"),
+              .means("How long old versions of keys can be read"),
           Setting.number("raft.history_bytes", 2L << 30, 64L << 20, 1L << 40)
-              .means("Space for a group's old versions; beyond it the oldest are compacted early"),
+              .means(
+                  "Space for a group's old versions; beyond it the tenant with the most loses its o"
+                      + "ldest. All groups of a node together use at most a quarter of its disk"),
           Setting.text(
               "backup.directory", "Backup store of all nodes: a directory that they share"),
           Setting.text(

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Retention of history, by age and by number of revisions, whichever limit is reached first.
+ * Retention of history by age.
  *
  * <p>It keeps a bounded number of (time, revision) samples. So times are accurate to a fraction of
  * the window, at worst a minute, and history is kept slightly longer rather than shorter. One
@@ -15,13 +15,11 @@ final class CompactionWindow {
   private static final long WIDEST_SPACING_MS = 60_000;
 
   private final long windowMs;
-  private final long windowRevisions;
   private final long spacingMs;
   private final ConcurrentSkipListMap<Long, Long> revisionByMs = new ConcurrentSkipListMap<>();
 
-  CompactionWindow(long windowMs, long windowRevisions) {
+  CompactionWindow(long windowMs) {
     this.windowMs = windowMs;
-    this.windowRevisions = windowRevisions;
     this.spacingMs = Math.min(windowMs / SAMPLES, WIDEST_SPACING_MS);
   }
 
@@ -43,8 +41,8 @@ final class CompactionWindow {
   }
 
   /** The revision up to which history may be compacted, 0 for none. */
-  long compactRevision(long nowMs, long revision) {
-    return Math.max(presentAt(nowMs - windowMs), Math.max(0, revision - windowRevisions));
+  long compactRevision(long nowMs) {
+    return presentAt(nowMs - windowMs);
   }
 
   /** The revision that was current at a time, or an earlier one; 0 when unknown. */

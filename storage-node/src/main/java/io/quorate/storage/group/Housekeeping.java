@@ -1,24 +1,33 @@
 package io.quorate.storage.group;
 
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.apply.Checkpoint;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.mvcc.Position;
+import io.quorate.storage.mvcc.RevisionException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Periodic maintenance of a group. Every replica reclaims disk space and times out long polls; the
  * leader also proposes compactions and checksum checkpoints.
+ *
+ * <p>History that is older than the window is compacted for the whole group. Beyond the byte limit,
+ * {@link HistoryShares} chooses the tenants that are compacted earlier.
  *
  * <p>The age of a revision is known from the group's time marks, which outlast restarts, and from
  * this replica's samples, which need neither marks nor a sound wall clock. Whichever shows it to be
@@ -43,7 +52,8 @@ public final class Housekeeping implements AutoCloseable {
    *
    * @param intervalMs between ticks
    * @param windowMs how long history is kept at least, unless a size limit is reached
-   * @param windowRevisions how many revisions of history are kept at most
+   * @param windowRevisions how many revisions of history are kept at most while the cluster may
+   *     have nodes below the format level {@code LARGE_DATA}, which index history on the heap
    * @param windowBytes how many bytes of history are kept at most
    * @param checkpointEveryMs the time between checkpoints of a group that has writes
    */
@@ -57,7 +67,24 @@ public final class Housekeeping implements AutoCloseable {
         new Settings(10_000, TimeUnit.MINUTES.toMillis(10), 100_000, 2L << 30, 30_000);
   }
 
+  /**
+   * What a group's maintenance needs of its node.
+   *
+   * @param catalog empty until the node has one
+   * @param reports receives a report on the history at each tick
+   */
+  public record Host(
+      Supplier<Optional<CatalogView>> catalog,
+      HistoryBudget budget,
+      Consumer<HistoryReport> reports) {
+    /** A node with an unlimited disk, in a cluster with a fixed catalog. */
+    public static Host of(CatalogView catalog) {
+      return new Host(() -> Optional.of(catalog), new HistoryBudget(() -> 0), report -> {});
+    }
+  }
+
   private final Group group;
+  private final Host host;
   private final Settings settings;
   private final IntToLongFunction tenantWindowMs;
   private final LongSupplier monotonicMs;
@@ -78,12 +105,17 @@ public final class Housekeeping implements AutoCloseable {
    * @param monotonicMs monotonic time, from any origin
    */
   public Housekeeping(
-      Group group, Settings settings, IntToLongFunction tenantWindowMs, LongSupplier monotonicMs) {
+      Group group,
+      Settings settings,
+      Host host,
+      IntToLongFunction tenantWindowMs,
+      LongSupplier monotonicMs) {
+    this.host = host;
     this.group = group;
     this.settings = settings;
     this.tenantWindowMs = tenantWindowMs;
     this.monotonicMs = monotonicMs;
-    this.window = new CompactionWindow(settings.windowMs(), settings.windowRevisions());
+    this.window = new CompactionWindow(settings.windowMs());
     this.wallOffsetMs = group.clock().wallMs() - monotonicMs.getAsLong();
     this.ledSinceMs = monotonicMs.getAsLong();
     group.limitHistory(this::oldestReadable);
@@ -117,32 +149,62 @@ public final class Housekeeping implements AutoCloseable {
     Position position = group.machine().position();
     window.sample(nowMs, position.revision());
     group.machine().reclaimSpace();
-    if (group.machine().failure() != null || !group.replica().isLeader()) {
+    if (group.machine().failure() != null) {
+      return;
+    }
+    boolean leads = group.replica().isLeader();
+    if (!leads) {
       ledSinceMs = nowMs;
-      return;
     }
-    if (inFlight.get() > 0) {
-      // A stalled group would otherwise queue one command of each kind per tick.
+    // A stalled group would otherwise queue one command of each kind per tick.
+    boolean proposes = leads && inFlight.get() == 0;
+    maintainHistory(nowMs, proposes).forEach(this::propose);
+    if (!proposes) {
       return;
-    }
-    long compact = Math.min(group.keptRevision(), compactRevision(nowMs));
-    if (compact > position.compactRevision()) {
-      propose(new Command.Compact(compact));
     }
     if (!hasCheckpointed || nowMs - lastCheckpointMs >= settings.checkpointEveryMs()) {
       checkpoint(nowMs, position);
     }
   }
 
-  /** The compact revision that satisfies the limits on the age and size of the history. */
-  private long compactRevision(long nowMs) {
+  /** Measures the history, and returns the compactions that are due if this replica proposes. */
+  private List<Command> maintainHistory(long nowMs, boolean proposes) {
     try (StateView view = group.machine().view()) {
-      return Math.max(
-          markedRevision(view, nowMs),
-          Math.max(
-              window.compactRevision(nowMs, view.position().revision()),
-              view.compactRevisionFor(settings.windowBytes())));
+      HistoryShares shares = new HistoryShares(view.historyUsage(), view.compactRevisions());
+      long limitBytes =
+          Math.min(
+              settings.windowBytes(), host.budget().limitOf(group.groupId(), shares.totalBytes()));
+      host.reports().accept(HistoryReport.of(view, shares, limitBytes));
+      return proposes ? compactions(view, shares, limitBytes, nowMs) : List.of();
+    } catch (RevisionException e) {
+      LOG.debug(
+          "group {}: compacted while it was measured; the next tick retries", group.groupId());
+      return List.of();
     }
+  }
+
+  /** The commands that satisfy the limits on the age and size of the history. */
+  private List<Command> compactions(
+      StateView view, HistoryShares shares, long limitBytes, long nowMs) {
+    long maxRevision = Math.min(group.keptRevision(), view.position().revision());
+    long revision = Math.max(markedRevision(view, nowMs), window.compactRevision(nowMs));
+    // Without a catalog, neither way to limit the size is known to be right, so only the age
+    // counts.
+    Optional<Boolean> isByTenant = host.catalog().get().map(FormatLevel.LARGE_DATA::isActiveIn);
+    if (!isByTenant.orElse(true)) {
+      long byCount = view.position().revision() - settings.windowRevisions();
+      revision = Math.max(revision, Math.max(byCount, shares.groupRevisionFor(limitBytes)));
+    }
+    revision = Math.min(revision, maxRevision);
+    List<Command> commands = new ArrayList<>();
+    if (revision > view.position().compactRevision()) {
+      commands.add(new Command.Compact(revision));
+    }
+    if (isByTenant.orElse(false)) {
+      HistoryShares left = new HistoryShares(shares.usage(), shares.compact().withGroup(revision));
+      commands.addAll(left.compactions(limitBytes, maxRevision));
+    }
+    return commands;
   }
 
   /** The revision at the start of the retention window by the time marks; 0 when unknown. */
@@ -190,5 +252,6 @@ public final class Housekeeping implements AutoCloseable {
   @Override
   public synchronized void close() {
     tasks.forEach(task -> task.cancel(false));
+    host.budget().remove(group.groupId());
   }
 }

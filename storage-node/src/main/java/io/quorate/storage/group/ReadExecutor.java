@@ -109,7 +109,7 @@ final class ReadExecutor {
     }
     if (wanted != 0) {
       // Checked once, before the page starts, so that the moving window cannot cut it off.
-      long compact = position.compactRevision();
+      long compact = view.compactRevision(operation.tenantId());
       long oldest =
           Math.max(
               compact,

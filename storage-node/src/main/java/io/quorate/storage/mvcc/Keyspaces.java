@@ -20,9 +20,9 @@ public final class Keyspaces {
   public static long of(byte[] bytes, int from, int length) {
     long prefix = 0;
     for (int i = 0; i < 6; i++) {
-      prefix = prefix << 8 | (i < length ? bytes[from + i] & 0xFF : 0);
+      prefix = (prefix << 8) | (i < length ? bytes[from + i] & 0xFF : 0);
     }
-    return prefix >>> 16 == 0 ? prefix : prefix & ~0xFFFFL;
+    return (prefix >>> 16) == 0 ? prefix : prefix & ~0xFFFFL;
   }
 
   /** The last keyspace that has keys below the exclusive end of a range; empty means no end. */
@@ -31,11 +31,13 @@ public final class Keyspaces {
       return MAX_ID;
     }
     long keyspace = of(end);
-    boolean isItsFirstKey = end.length <= (tenantOf(keyspace) == 0 ? 6 : 4);
+    // An end with a trailing zero is preceded by a shorter key of the same keyspace.
+    boolean isItsFirstKey =
+        end.length <= (tenantOf(keyspace) == 0 ? 6 : 4) && end[end.length - 1] != 0;
     return isItsFirstKey ? keyspace - 1 : keyspace;
   }
 
-  /** The keyspace of a tenant other than 0. */
+  /** The keyspace of a tenant; for tenant 0, that of its first kind of record. */
   public static long ofTenant(int tenantId) {
     return Integer.toUnsignedLong(tenantId) << 16;
   }

@@ -131,10 +131,10 @@ public interface MvccStore extends AutoCloseable {
   SortedMap<Long, HistoryUsage> historyUsage();
 
   /**
-   * A task that reclaims unused disk space, to be run once on a background thread while the store
-   * stays in use; empty when there is little to gain, or while such a task is pending. The task
-   * stops early when the store is closed, and never throws: a failure leaves the store unchanged.
-   * For any thread.
+   * A task that reclaims unused disk space and merges history files, to be run once on a background
+   * thread while the store stays in use; empty when there is little to gain, or while such a task
+   * is pending. The task stops early when the store is closed, and never throws: a failure leaves
+   * the store unchanged, except that damage poisons it. For any thread.
    */
   Optional<Runnable> reclaim();
 
@@ -210,7 +210,9 @@ public interface MvccStore extends AutoCloseable {
     void accept(byte[] key, @Nullable Version before, List<Version> versions);
   }
 
-  /** The state as of one position, with the versions of each keyspace back to its compact revision. */
+  /**
+   * The state as of one position, with the versions of each keyspace back to its compact revision.
+   */
   interface PinnedView extends AutoCloseable {
     Position position();
 

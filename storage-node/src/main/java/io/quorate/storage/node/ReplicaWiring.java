@@ -10,11 +10,13 @@ import io.quorate.storage.group.Expirer;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.group.GroupClock;
 import io.quorate.storage.group.GroupLimits;
+import io.quorate.storage.group.HistoryBudget;
 import io.quorate.storage.group.Housekeeping;
 import io.quorate.storage.health.DiskSpace;
 import io.quorate.storage.health.Findings;
 import io.quorate.storage.identity.DataDirectory;
 import io.quorate.storage.metrics.GroupMetrics;
+import io.quorate.storage.metrics.HistoryMetrics;
 import io.quorate.storage.mvcc.MvccStores;
 import io.quorate.storage.mvcc.mapdb.MapDbStores;
 import io.quorate.storage.quota.TenantRules;
@@ -71,6 +73,7 @@ final class ReplicaWiring implements ReplicaFactory {
   private final DataDirectory directory;
   private final Consumer<Group> onOpened;
   private final MvccStores stores;
+  private final HistoryBudget historyBudget;
   private final TenantRules tenantRules = new TenantRules(usage);
   private final ExecutorService readThreads;
   private final Executor reads;
@@ -112,6 +115,7 @@ final class ReplicaWiring implements ReplicaFactory {
             process.memory,
             new ReplicaCopyPace(throttle, process.feed::current, process.stopping::get));
     this.disk = new DiskSpace(directory.path(), process.scheduler);
+    this.historyBudget = new HistoryBudget(disk::totalBytes);
     this.archives = new SnapshotArchives(directory.path(), process.nodeId);
     this.replicas = new Replicas(process.nodeId, this);
     var unused = process.feed.subscribe(tenantRules::learn);
@@ -169,10 +173,12 @@ final class ReplicaWiring implements ReplicaFactory {
         new Group(replica, machine, GroupLimits.DEFAULT, process.memory, reads, clock(), disk);
     group.admitBy(tenantRules);
     onOpened.accept(group);
+    HistoryMetrics history = new HistoryMetrics(process.registry, groupId);
     Housekeeping housekeeping =
         new Housekeeping(
             group,
             housekeeping(process.config),
+            new Housekeeping.Host(process.feed::current, historyBudget, history::show),
             tenantRules::historyWindowMs,
             () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     housekeeping.start(process.scheduler);
@@ -184,6 +190,7 @@ final class ReplicaWiring implements ReplicaFactory {
         () -> {
           closing.set(true); // Cancels a snapshot that is being written.
           housekeeping.close();
+          history.close();
           expirer.close();
           metrics.close();
           group.close();

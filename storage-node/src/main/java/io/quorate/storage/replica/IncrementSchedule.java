@@ -98,7 +98,7 @@ public final class IncrementSchedule {
             && activity.unsavedBytes >= maxUnsavedBytes / FEW_WRITES_DIVISOR;
     // The store keeps compacted history until it is in an increment.
     boolean holdsHistory =
-        group.machine().position().compactRevision()
+        group.machine().highestCompactRevision()
             > group.machine().saver().savedPosition().revision();
     return ((isOverLimit || isIdle) && (hasRested || !activity.hasFailed))
         || (holdsHistory && hasRested);

@@ -11,6 +11,7 @@ import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationCodec;
+import io.quorate.storage.mvcc.Keyspaces;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -73,6 +74,8 @@ class EntryCodecTest {
         "put-lifetime", data(new Operation.Put(7, 3, 2, Condition.ALWAYS, key, value, lifetime)));
     samples.put("grant", data(new Operation.GrantLease(7, 3, 2, 300, 30_000)));
     samples.put("remove-tenant", List.of(new Command.RemoveTenant(7, 1_000)));
+    samples.put(
+        "compact-keyspace", List.of(new Command.CompactKeyspace(Keyspaces.ofTenant(7), 300)));
     samples.put("raise-revision", List.of(new Command.RaiseRevision(1L << 50, 300)));
     return samples;
   }

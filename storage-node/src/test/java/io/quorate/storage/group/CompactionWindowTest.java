@@ -10,7 +10,7 @@ class CompactionWindowTest {
 
   /** Revisions are the ticks since the start. */
   private static CompactionWindow ticked(long windowMs, long ticks) {
-    CompactionWindow window = new CompactionWindow(windowMs, Long.MAX_VALUE);
+    CompactionWindow window = new CompactionWindow(windowMs);
     for (long tick = 1; tick <= ticks; tick++) {
       window.sample(tick * TICK_MS, tick);
     }
@@ -29,7 +29,7 @@ class CompactionWindowTest {
   void keepsWhatItsOwnWindowNeedsAndNoMore() {
     CompactionWindow window = ticked(600_000, 1_000);
     long nowMs = 1_000 * TICK_MS;
-    assertThat(window.compactRevision(nowMs, 1_000)).isEqualTo(940);
+    assertThat(window.compactRevision(nowMs)).isEqualTo(940);
     assertThat(window.presentAt(nowMs - 600_000)).isEqualTo(940);
     assertThat(window.presentAt(nowMs - 610_001)).isZero();
   }

@@ -2,6 +2,7 @@ package io.quorate.storage.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
@@ -13,6 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class HousekeepingTest {
+  private static final Housekeeping.Host OLDER_NODES =
+      Housekeeping.Host.of(CatalogView.getDefaultInstance());
   private static final Housekeeping.Settings SETTINGS =
       new Housekeeping.Settings(1_000, 600_000, 100, 10_000, 30_000);
 
@@ -29,6 +32,7 @@ class HousekeepingTest {
         new Housekeeping(
             fixture.group,
             SETTINGS,
+            OLDER_NODES,
             tenantId -> tenantId == GroupFixture.TENANT ? tenantWindowMs : 0,
             () -> nowMs);
   }
@@ -104,7 +108,8 @@ class HousekeepingTest {
 
   /** As after a restart: the group has its marks, and no samples. */
   private void restart() {
-    housekeeping = new Housekeeping(fixture.group, SETTINGS, id -> tenantWindowMs, () -> nowMs);
+    housekeeping =
+        new Housekeeping(fixture.group, SETTINGS, OLDER_NODES, id -> tenantWindowMs, () -> nowMs);
   }
 
   /** Revisions 3 to 12 at one time, and 13 to 17 ten seconds later. */
@@ -247,7 +252,7 @@ class HousekeepingTest {
   }
 
   @Test
-  void tooManyRevisionsAreCompactedBeforeTheirTime() {
+  void tooManyRevisionsAreCompactedBeforeTheirTimeBesideOlderNodes() {
     write(150);
     tickAfter(1_000);
     assertThat(fixture.machine.position().compactRevision()).isEqualTo(151 - 100);

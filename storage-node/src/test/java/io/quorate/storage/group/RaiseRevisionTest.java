@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.ChangeFilter;
@@ -171,7 +172,13 @@ class RaiseRevisionTest {
   @Test
   void theWindowOfRevisionsStartsAgainAtTheFloor() {
     Housekeeping.Settings settings = new Housekeeping.Settings(1_000, 600_000, 3, 1 << 30, 30_000);
-    try (Housekeeping housekeeping = new Housekeeping(fixture.group, settings, id -> 0, () -> 0)) {
+    try (Housekeeping housekeeping =
+        new Housekeeping(
+            fixture.group,
+            settings,
+            Housekeeping.Host.of(CatalogView.getDefaultInstance()),
+            id -> 0,
+            () -> 0)) {
       housekeeping.tick();
       raise(new RaiseRevision(FLOOR));
       for (int written = 1; written <= 5; written++) {

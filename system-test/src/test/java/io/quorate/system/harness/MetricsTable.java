@@ -53,6 +53,8 @@ public final class MetricsTable {
   }
 
   private static String values(String label, Set<String> values) {
-    return label.equals("group") ? "" : ": " + String.join(", ", values);
+    return label.equals("group") || label.equals("tenant_id")
+        ? ""
+        : ": " + String.join(", ", values);
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.system.simulation;
 
 import static io.quorate.system.simulation.World.MS;
 
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.storage.apply.GroupStateMachine;
 import io.quorate.storage.group.Expirer;
 import io.quorate.storage.group.Group;
@@ -58,7 +59,12 @@ record SimulatedReplica(String nodeId, Group group, SimulatedRaft raft, Path sta
         new Group(raft, machine, LIMITS, MemoryBudget.ofHeap(), reads, clock, node::isDiskFull);
     new Expirer(group, (delayMs, task) -> after(site, delayMs, task)).start();
     Housekeeping housekeeping =
-        new Housekeeping(group, HOUSEKEEPING, tenantId -> 0, () -> world.nowNanos() / MS);
+        new Housekeeping(
+            group,
+            HOUSEKEEPING,
+            Housekeeping.Host.of(CatalogView.getDefaultInstance()),
+            tenantId -> 0,
+            () -> world.nowNanos() / MS);
     tick(site, housekeeping, group);
     return new SimulatedReplica(site.nodeId(), group, raft, home.resolve("state"));
   }

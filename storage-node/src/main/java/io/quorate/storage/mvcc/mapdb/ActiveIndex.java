@@ -60,7 +60,7 @@ final class ActiveIndex implements HistoryIndex {
       array = Arrays.copyOf(array, 2 * at);
       entries = array;
     }
-    array[at] = (long) hash << 32 | offset;
+    array[at] = ((long) hash << 32) | offset;
     if (supersededBy > maxSupersededBy) {
       maxSupersededBy = supersededBy;
     } else if (supersededBy < maxSupersededBy && isByRevision) {

@@ -19,7 +19,7 @@ final class BloomFilter {
   /** The offset of a key's block in a filter of so many bytes. */
   static int blockOf(int hash, int filterBytes) {
     long blocks = filterBytes / IndexBlocks.BYTES;
-    return (int) (Integer.toUnsignedLong(hash) * blocks >>> 32) * IndexBlocks.BYTES;
+    return (int) ((Integer.toUnsignedLong(hash) * blocks) >>> 32) * IndexBlocks.BYTES;
   }
 
   static void add(byte[] bytes, int blockAt, int hash) {
@@ -36,7 +36,7 @@ final class BloomFilter {
     for (int i = 0; i < PROBES; i++) {
       state = state * MIX + 1;
       int bit = bitOf(state);
-      if ((block[bit >>> 3] & 1 << (bit & 7)) == 0) {
+      if ((block[bit >>> 3] & (1 << (bit & 7))) == 0) {
         return false;
       }
     }
@@ -44,6 +44,6 @@ final class BloomFilter {
   }
 
   private static int bitOf(long state) {
-    return (int) ((state >>> 32) * BLOCK_BITS >>> 32);
+    return (int) (((state >>> 32) * BLOCK_BITS) >>> 32);
   }
 }

@@ -4,11 +4,8 @@ import io.quorate.storage.mvcc.MvccStore.ChangedKeySink;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.mvcc.Version;
 import io.quorate.storage.mvcc.mapdb.CurrentTree.Values;
-import java.util.AbstractList;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * A read of {@code a} at revision 3 finds a newer version in the tree. It then takes the record of
- * {@code a} that was valid at 3, which is {@code a=2}. No record was valid at revision 4, so the key
- * did not exist then. A compaction of the whole group rewrites nothing, and only drops whole
+ * {@code a} that was valid at 3, which is {@code a=2}. No record was valid at revision 4, so the
+ * key did not exist then. A compaction of the whole group rewrites nothing, and only drops whole
  * generations:
  *
  * <pre>

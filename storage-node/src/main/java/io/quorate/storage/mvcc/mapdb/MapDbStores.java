@@ -137,7 +137,8 @@ public final class MapDbStores implements MvccStores {
     try {
       clear(directory);
       CurrentTree tree = CurrentTree.create(directory.resolve(FIRST_TREE));
-      return new MapDbStore(directory, Position.EMPTY, tree, History.create(directory, sealing), rebuilds, merges);
+      return new MapDbStore(
+          directory, Position.EMPTY, tree, History.create(directory, sealing), rebuilds, merges);
     } catch (IOException e) {
       throw new StoreFailedException("can't create " + directory.getFileName(), e);
     }

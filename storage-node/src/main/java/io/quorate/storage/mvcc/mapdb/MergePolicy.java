@@ -1,6 +1,7 @@
 package io.quorate.storage.mvcc.mapdb;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -11,8 +12,8 @@ import java.util.function.Predicate;
  * <ul>
  *   <li>A third of a file is no longer needed, while the rest still is. That is the case when one
  *       tenant was compacted and its neighbours were not.
- *   <li>There are too many small files. The newest are merged, because they will live longest.
- *       Files of large values are left alone, since they cost readers little.
+ *   <li>There are too many small files. Those that cost the fewest bytes are merged first. Files of
+ *       large values are left alone, since they cost readers little.
  * </ul>
  *
  * @param maxSmallFiles up to this many small files are not merged for their number
@@ -81,19 +82,22 @@ record MergePolicy(int maxSmallFiles) {
     List<Candidate> wasteful = files.stream().filter(Candidate::isWasteful).toList();
     // A single file that a compact revision is passing through will soon be dropped as a whole.
     if (wasteful.size() > 1 || wasteful.stream().anyMatch(Candidate::hasDeadSection)) {
-      for (List<Candidate> run : runs(files, Candidate::isWasteful)) {
-        plans.add(planOf(run));
-      }
-      return plans;
+      runs(files, Candidate::isWasteful).forEach(run -> plans.add(planOf(run)));
     }
-    long excess = files.stream().filter(Candidate::isSmall).count() - maxSmallFiles;
-    for (List<Candidate> run : runs(files, Candidate::isSmall)) {
-      if (excess > 0 && run.size() > 1) {
-        plans.add(planOf(run));
-        excess -= run.size() - 1;
-      }
+    Predicate<Candidate> isSmall = file -> file.isSmall() && !file.isWasteful();
+    long excess = files.stream().filter(isSmall).count() - maxSmallFiles;
+    List<List<Candidate>> runs = new ArrayList<>(runs(files, isSmall));
+    runs.removeIf(run -> run.size() == 1);
+    runs.sort(Comparator.comparingLong(MergePolicy::bytesPerSavedFile));
+    for (int i = 0; i < runs.size() && excess > 0; i++) {
+      plans.add(planOf(runs.get(i)));
+      excess -= runs.get(i).size() - 1;
     }
     return plans;
+  }
+
+  private static long bytesPerSavedFile(List<Candidate> run) {
+    return run.stream().mapToLong(Candidate::neededBytes).sum() / (run.size() - 1);
   }
 
   /**

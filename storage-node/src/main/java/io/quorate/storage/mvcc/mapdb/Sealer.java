@@ -1,8 +1,8 @@
 package io.quorate.storage.mvcc.mapdb;
 
-import java.util.concurrent.CompletableFuture;
 import io.quorate.storage.mvcc.StoreDamagedException;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;

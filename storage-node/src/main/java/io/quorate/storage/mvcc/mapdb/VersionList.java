@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The versions of one key, newest first, with a tombstone for each deletion. A key's versions may be
- * larger than the heap, so values are read on demand, and the records of a long history are read
+ * The versions of one key, newest first, with a tombstone for each deletion. A key's versions may
+ * be larger than the heap, so values are read on demand, and the records of a long history are read
  * again for each pass. Access in ascending order is cheap. Not thread-safe.
  */
 final class VersionList extends AbstractList<Version> {
@@ -29,7 +29,11 @@ final class VersionList extends AbstractList<Version> {
   /** The mod revision of the version before the next one; 0 if there is none. */
   private long successor;
 
-  private VersionList(@Nullable Version newest, Supplier<? extends RecordStream> records, int size, @Nullable HistoryRecord oldest) {
+  private VersionList(
+      @Nullable Version newest,
+      Supplier<? extends RecordStream> records,
+      int size,
+      @Nullable HistoryRecord oldest) {
     this.oldest = oldest;
     this.newest = newest;
     this.records = records;

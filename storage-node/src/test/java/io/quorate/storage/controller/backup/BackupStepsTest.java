@@ -56,7 +56,13 @@ class BackupStepsTest {
   void open() {
     group = GroupHarness.group(directory.resolve("group"), () -> false);
     Housekeeping.Settings keepsNothing = new Housekeeping.Settings(1_000, 600_000, 0, 0, 600_000);
-    housekeeping = new Housekeeping(group, keepsNothing, tenantId -> 0, () -> 0);
+    housekeeping =
+        new Housekeeping(
+            group,
+            keepsNothing,
+            Housekeeping.Host.of(CatalogView.getDefaultInstance()),
+            tenantId -> 0,
+            () -> 0);
     steps =
         new BackupSteps(
             new BackupCopier(

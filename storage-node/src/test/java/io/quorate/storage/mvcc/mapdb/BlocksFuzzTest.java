@@ -119,7 +119,8 @@ class BlocksFuzzTest {
 
   private void superseded(byte[] left, byte[] right) throws IOException {
     Version version = new Version(7, 3, 2, 0, 0, left);
-    if (history.usedBytes() + 2 * HistoryLog.recordBytes(left, version) + right.length > HISTORY_BYTES) {
+    if (history.usedBytes() + 2 * HistoryLog.recordBytes(left, version) + right.length
+        > HISTORY_BYTES) {
       history.close(false);
       makeHistory();
     }

@@ -85,7 +85,7 @@ final class HistoryDamageTest {
       bytes.seek(offset);
       int was = bytes.read();
       bytes.seek(offset);
-      bytes.write(was ^ 1 << offset % 8);
+      bytes.write(was ^ (1 << (offset % 8)));
     }
   }
 

@@ -186,6 +186,20 @@ final class HistoryTest {
   }
 
   @Test
+  void aKeyThatIsShorterThanATenantIdHasItsHistoryToo() {
+    MvccStore first = stores.create(directory);
+    Mutator write = new Mutator(first);
+    for (int i = 0; i < 300; i++) {
+      write.next();
+      write.put("k", "v").publish();
+    }
+    first.close();
+    try (MvccStore store = stores.openTrusted(directory).orElseThrow()) {
+      assertThat(rows(store).get(0).split(" ", -1)).hasSize(301);
+    }
+  }
+
+  @Test
   void aLoadIgnoresLoneTombstonesAndCompactedVersions() {
     byte[] value = {1};
     List<Row> rows =

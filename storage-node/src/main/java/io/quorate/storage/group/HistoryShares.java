@@ -1,0 +1,75 @@
+package io.quorate.storage.group;
+
+import io.quorate.storage.command.Command;
+import io.quorate.storage.command.Command.CompactKeyspace;
+import io.quorate.storage.mvcc.CompactRevisions;
+import io.quorate.storage.mvcc.HistoryUsage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Decides whose history is compacted when a group's history exceeds its byte limit. The largest
+ * keyspaces are cut to one size, so a tenant that uses less than that size loses nothing.
+ *
+ * <p>Deduplication, expiry and lease records count as keyspaces of their own, so they cost no
+ * tenant its history. The group's other records, such as the time marks, are compacted only with
+ * the whole group, and only if they take half of the limit themselves.
+ *
+ * @param usage by keyspace
+ */
+record HistoryShares(SortedMap<Long, HistoryUsage> usage, CompactRevisions compact) {
+  /** The bytes of each keyspace that are not compacted. */
+  SortedMap<Long, Long> bytes() {
+    SortedMap<Long, Long> bytes = new TreeMap<>();
+    usage.forEach((keyspace, used) -> bytes.put(keyspace, used.bytesAfter(compact.of(keyspace))));
+    bytes.values().removeIf(left -> left == 0);
+    return bytes;
+  }
+
+  long totalBytes() {
+    return bytes().values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /** The group's compact revision that meets a limit if no keyspace can be compacted by itself. */
+  long groupRevisionFor(long limitBytes) {
+    return HistoryUsage.sum(usage.values()).compactRevisionFor(limitBytes);
+  }
+
+  /**
+   * The commands that bring the history down to a limit.
+   *
+   * @param maxRevision no command compacts beyond this revision
+   */
+  List<Command> compactions(long limitBytes, long maxRevision) {
+    if (totalBytes() <= limitBytes) {
+      return List.of();
+    }
+    SortedMap<Long, Long> separate = bytes();
+    separate.keySet().removeIf(keyspace -> !CompactKeyspace.isAllowedFor(keyspace));
+    SortedMap<Long, HistoryUsage> others = new TreeMap<>(usage);
+    others.keySet().removeIf(CompactKeyspace::isAllowedFor);
+    HistoryUsage shared = HistoryUsage.sum(others.values());
+    long separateBytes = separate.values().stream().mapToLong(Long::longValue).sum();
+    long sharedLimit = Math.max(limitBytes / 2, limitBytes - separateBytes);
+
+    List<Command> commands = new ArrayList<>();
+    long groupRevision = Math.min(maxRevision, shared.compactRevisionFor(sharedLimit));
+    if (groupRevision > compact.group()) {
+      commands.add(new Command.Compact(groupRevision));
+    }
+    long sharedBytes = Math.min(sharedLimit, shared.bytesAfter(compact.group()));
+    long cap = HistoryBudget.cap(separate.values(), limitBytes - sharedBytes);
+    usage.forEach(
+        (keyspace, used) -> {
+          if (separate.getOrDefault(keyspace, 0L) > cap) {
+            long revision = Math.min(maxRevision, used.compactRevisionFor(cap));
+            if (revision > compact.of(keyspace)) {
+              commands.add(new CompactKeyspace(keyspace, revision));
+            }
+          }
+        });
+    return commands;
+  }
+}
