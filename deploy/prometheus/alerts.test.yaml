@@ -109,6 +109,20 @@ tests:
               runbook: docs/OPERATIONS.md#a-majority-is-lost
   - interval: 1m
     input_series:
+      - {series: 'quorate_damage_found_total{file="store",instance="n1"}', values: '0x9 1x10'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: QuorateDamageFound
+        exp_alerts: []
+      - eval_time: 15m
+        alertname: QuorateDamageFound
+        exp_alerts:
+          - exp_labels: {severity: warning, file: store, instance: n1}
+            exp_annotations:
+              summary: 'n1 has found damage in its store files; check its disk and memory'
+              runbook: docs/OPERATIONS.md#a-replica-is-damaged
+  - interval: 1m
+    input_series:
       - {series: 'quorate_failed_replicas{instance="n1"}', values: '1x20'}
     alert_rule_test:
       - eval_time: 15m

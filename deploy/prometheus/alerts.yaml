@@ -53,6 +53,12 @@ groups:
         annotations:
           summary: 'Replicas on {{ $labels.instance }} have stopped serving'
           runbook: docs/OPERATIONS.md#a-replica-is-damaged
+      - alert: QuorateDamageFound
+        expr: 'increase(quorate_damage_found_total[1h]) > 0'
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} has found damage in its {{ $labels.file }} files; check its disk and memory'
+          runbook: docs/OPERATIONS.md#a-replica-is-damaged
       - alert: QuorateReplicaBehind
         expr: 'max by (cluster, namespace, group) (quorate_group_applied_index_total) - on (cluster, namespace, group) group_right quorate_group_applied_index_total > 100000'
         for: 10m

@@ -46,6 +46,7 @@ import picocli.CommandLine.Parameters;
       MembershipCommand.AddGroup.class,
       MembershipCommand.Repair.class,
       MembershipCommand.Recover.class,
+      ScrubCommand.class,
       RaiseRevisionsCommand.class,
       RollCommand.class,
       BundleCommand.class

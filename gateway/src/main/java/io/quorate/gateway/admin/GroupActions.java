@@ -11,11 +11,15 @@ import io.quorate.client.admin.GroupRequests.DownloadSnapshot;
 import io.quorate.client.admin.GroupRequests.GetGroup;
 import io.quorate.client.admin.GroupRequests.ListGroups;
 import io.quorate.client.admin.GroupRequests.ListMembers;
+import io.quorate.client.admin.GroupRequests.ListScrubs;
 import io.quorate.client.admin.GroupRequests.ListSnapshots;
+import io.quorate.client.admin.GroupRequests.StartScrub;
 import io.quorate.client.admin.GroupRequests.TransferLeader;
 import io.quorate.client.admin.GroupRequests.VerifySnapshot;
 import io.quorate.client.admin.Leadership;
 import io.quorate.client.admin.MemberInfo;
+import io.quorate.client.admin.ScrubInfo;
+import io.quorate.client.admin.ScrubList;
 import io.quorate.client.admin.SnapshotInfo;
 import io.quorate.client.admin.SnapshotList;
 import io.quorate.gateway.admin.ActionRoutes.Call;
@@ -25,6 +29,8 @@ import io.quorate.internal.v1.CompactRequest;
 import io.quorate.internal.v1.CreateSnapshotRequest;
 import io.quorate.internal.v1.ListSnapshotsRequest;
 import io.quorate.internal.v1.ListSnapshotsResponse;
+import io.quorate.internal.v1.ScrubRequest;
+import io.quorate.internal.v1.ScrubStatus;
 import io.quorate.internal.v1.SnapshotRequest;
 import io.quorate.internal.v1.TransferLeaderRequest;
 import io.quorate.proto.catalog.Memberships;
@@ -77,6 +83,9 @@ record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
     routes.serveFile(DownloadSnapshot.class, this::download);
     routes.serve(DeleteSnapshots.class, call -> deleteSnapshots(call.request()));
     routes.serve(CompactGroup.class, call -> compact(call.request()));
+    routes.serve(
+        StartScrub.class, call -> scrubs(call.request().group(), call.request().node(), true));
+    routes.serve(ListScrubs.class, call -> scrubs(call.request().group(), null, false));
   }
 
   private Future<GroupInfo> group(String groupId) {
@@ -236,6 +245,37 @@ record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
                     leaderOf(group), Methods.NODE_COMPACT, compact.build(), COMPACT_TIMEOUT_MS))
         .map(
             done -> new Compaction(request.group(), done.getCompactRevision(), done.getRevision()));
+  }
+
+  /**
+   * @param node null for all members
+   */
+  private Future<ScrubList> scrubs(String groupId, @Nullable String node, boolean start) {
+    ScrubRequest request = ScrubRequest.newBuilder().setGroupId(groupId).setStart(start).build();
+    return group(groupId)
+        .map(group -> node == null ? group.members() : List.of(memberOf(group, node)))
+        .map(members -> members.stream().map(MemberInfo::nodeId).toList())
+        .compose(
+            members ->
+                ClusterProbe.askEach(members, nodes, Methods.NODE_SCRUB, any -> request)
+                    .map(
+                        replies ->
+                            new ScrubList(
+                                replies.entrySet().stream()
+                                    .map(reply -> scrub(groupId, reply.getKey(), reply.getValue()))
+                                    .toList(),
+                                members.stream().filter(id -> !replies.containsKey(id)).toList())));
+  }
+
+  private static ScrubInfo scrub(String groupId, String nodeId, ScrubStatus status) {
+    return new ScrubInfo(
+        groupId,
+        nodeId,
+        status.getState(),
+        status.getEndedAtMs() == 0 ? null : Timestamps.of(status.getEndedAtMs()),
+        status.getDurationMs(),
+        status.getBytes(),
+        status.getFoundDamage());
   }
 
   /** Lists the snapshots of all members that reply in time, and names the other members. */

@@ -236,6 +236,18 @@ final class AdminRoutesTest {
   }
 
   @Test
+  void aScrubStartsOnAllMembersOrOnOne() {
+    String scrubs = "/admin/v1/groups/g1/scrubs";
+    HttpResponse<String> all = post(scrubs, "operator", "{}");
+    assertThat(all.statusCode()).isEqualTo(202);
+    assertThat(all.body()).contains("n1", "n2", "n3", "queued");
+    assertThat(post(scrubs, "operator", "{\"node\":\"n2\"}").body())
+        .contains("n2")
+        .doesNotContain("n1");
+    assertThat(post(scrubs, "operator", "{\"node\":\"n9\"}").statusCode()).isEqualTo(400);
+  }
+
+  @Test
   void aCompactionThatCannotBeIsRefused() {
     HttpResponse<String> future = post(COMPACT, "operator", "{\"revision\":41}");
     assertThat(future.statusCode()).isEqualTo(400);

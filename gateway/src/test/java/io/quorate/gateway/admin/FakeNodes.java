@@ -23,6 +23,8 @@ import io.quorate.internal.v1.ListSnapshotsResponse;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.PlanReply;
 import io.quorate.internal.v1.PlanRequest;
+import io.quorate.internal.v1.ScrubRequest;
+import io.quorate.internal.v1.ScrubStatus;
 import io.quorate.internal.v1.SnapshotInfo;
 import io.quorate.internal.v1.SnapshotPiece;
 import io.quorate.internal.v1.SnapshotRequest;
@@ -227,6 +229,10 @@ final class FakeNodes implements NodeClient {
                       TestCluster.TENANT.toBuilder()
                           .setHistoryWindowMs(update.getHistoryWindowMs()))
                   .build());
+    }
+    if (method.equals(Methods.NODE_SCRUB)) {
+      String state = ((ScrubRequest) request).getStart() ? "queued" : "idle";
+      return Future.succeededFuture(ScrubStatus.newBuilder().setState(state).build());
     }
     if (method.equals(Methods.NODE_COMPACT)) {
       long revision = ((CompactRequest) request).getRevision();

@@ -116,4 +116,21 @@ public interface GroupRequests {
       @Schema(value = "The lowest revision to keep; absent: the current revision", minimum = 1)
           @Nullable Long revision)
       implements AdminRequest<Compaction> {}
+
+  @RequiredPermission(Permission.CLUSTER_OPERATE)
+  @AdminRoute(
+      value = "POST /admin/v1/groups/{group}/scrubs",
+      summary = "Start a scrub of a group's replicas",
+      description = "Each replica reads all its files in the background, and checks them.",
+      audit = "group.scrub",
+      status = 202)
+  record StartScrub(
+      @Schema(example = "g1") String group,
+      @Schema("The node that scrubs its replica; absent: all members") @Nullable String node)
+      implements AdminRequest<ScrubList> {}
+
+  @AdminRoute(
+      value = "GET /admin/v1/groups/{group}/scrubs",
+      summary = "Show the last scrub of each replica of a group")
+  record ListScrubs(@Schema(example = "g1") String group) implements AdminRequest<ScrubList> {}
 }

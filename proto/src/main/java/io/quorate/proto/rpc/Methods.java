@@ -27,6 +27,8 @@ import io.quorate.internal.v1.ObserveRequest;
 import io.quorate.internal.v1.PlanReply;
 import io.quorate.internal.v1.PlanRequest;
 import io.quorate.internal.v1.RoundReply;
+import io.quorate.internal.v1.ScrubRequest;
+import io.quorate.internal.v1.ScrubStatus;
 import io.quorate.internal.v1.ShareReply;
 import io.quorate.internal.v1.ShareRequest;
 import io.quorate.internal.v1.SnapshotInfo;
@@ -214,6 +216,8 @@ public final class Methods {
       protobuf(NODE, "DeleteSnapshots", SnapshotRequest.parser(), ListSnapshotsResponse.parser());
   public static final Method<CompactRequest, CompactResponse> NODE_COMPACT =
       protobuf(NODE, "Compact", CompactRequest.parser(), CompactResponse.parser());
+  public static final Method<ScrubRequest, ScrubStatus> NODE_SCRUB =
+      protobuf(NODE, "Scrub", ScrubRequest.parser(), ScrubStatus.parser());
   public static final Method<BackupRequest, BackupList> NODE_LIST_BACKUPS =
       protobuf(NODE, "ListBackups", BackupRequest.parser(), BackupList.parser());
   public static final Method<BackupRequest, BackupList> NODE_VERIFY_BACKUP =

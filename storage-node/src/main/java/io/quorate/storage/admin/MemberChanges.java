@@ -50,7 +50,11 @@ final class MemberChanges {
         request.getStepsList().stream()
             .filter(step -> !step.getSurvivor().isEmpty())
             .map(WantedMembers::getGroupId)
-            .collect(Collectors.toSet());
+            .collect(Collectors.toCollection(HashSet::new));
+    if (request.getReplacesJobId() != 0) {
+      JobRecord replaced = Jobs.requireRunning(request.getReplacesJobId(), catalog);
+      lost.addAll(replaced.getChangingList());
+    }
     List<JobRecord> running = runningJobs(catalog);
     running.forEach(other -> takeOver(lost, other, catalog));
     request.getPlannedForList().stream()
@@ -90,7 +94,7 @@ final class MemberChanges {
     return catalog.listWritten(CatalogKeys.RUNNING_JOBS, JobRecord.parser());
   }
 
-  /** Removes groups that have lost their quorum from a job, which can't make progress on them. */
+  /** Removes groups from a job that can't make progress on them, such as those without a quorum. */
   private static void takeOver(Set<String> lost, JobRecord job, CatalogTransaction catalog) {
     List<String> changing =
         job.getChangingList().stream().filter(groupId -> !lost.contains(groupId)).toList();

@@ -36,6 +36,7 @@ public record NodeConfig(
     Optional<TlsFiles> tls,
     boolean plaintext,
     BackupConfig backup,
+    Integrity integrity,
     Map<String, String> settings) {
 
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,31}");
@@ -137,6 +138,15 @@ public record NodeConfig(
       long historyBytes,
       long snapshotEntries,
       long snapshotIntervalMs) {}
+
+  /**
+   * How damage to the node's files is found and repaired.
+   *
+   * @param scrubIntervalMs the pause between two scrubs of a replica; 0: only on request
+   * @param scrubBytesPerSecond 0: no limit
+   * @param repairsPerDay automatic repairs of each replica; 0: none
+   */
+  public record Integrity(long scrubIntervalMs, long scrubBytesPerSecond, int repairsPerDay) {}
 
   public NodeConfig {
     peers = new TreeMap<>(peers);

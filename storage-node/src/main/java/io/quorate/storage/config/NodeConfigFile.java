@@ -79,6 +79,12 @@ public final class NodeConfigFile {
               .means(
                   "Space for a group's old versions; beyond it the tenant with the most loses its o"
                       + "ldest. All groups of a node together use at most a quarter of its disk"),
+          Setting.number("scrub.interval_ms", 24L * 3_600 * 1_000, 0, 365L * 24 * 3_600 * 1_000)
+              .means("Pause between two scrubs of a replica's files; 0: only on request"),
+          Setting.number("scrub.bytes_per_second", 32L << 20, 0, 1L << 40)
+              .means("Rate limit of a node's scrubs; 0: no limit"),
+          Setting.number("repair.max_per_day", 3, 0, 10_000)
+              .means("Automatic repairs of each of the node's replicas within 24 hours; 0: none"),
           Setting.text(
               "backup.directory", "Backup store of all nodes: a directory that they share"),
           Setting.text(
@@ -159,6 +165,10 @@ public final class NodeConfigFile {
         settings.tls("tls", true),
         settings.flag("plaintext"),
         backup(settings, masterKeys),
+        new NodeConfig.Integrity(
+            settings.number("scrub.interval_ms"),
+            settings.number("scrub.bytes_per_second"),
+            settings.integer("repair.max_per_day")),
         settings.inForce());
   }
 

@@ -36,7 +36,8 @@ final class MemberAdoption {
         .findFirst();
   }
 
-  private static boolean isIdle(GroupRecord group, CatalogView view) {
+  /** Whether no job is changing the group's members, or is going to. */
+  static boolean isIdle(GroupRecord group, CatalogView view) {
     return !group.hasChange()
         && view.getJobsList().stream()
             .flatMap(job -> job.getStepsList().stream())

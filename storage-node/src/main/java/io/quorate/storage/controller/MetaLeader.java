@@ -93,6 +93,7 @@ public final class MetaLeader {
             .or(() -> TenantPurger.next(catalog.view(), states, nowMs))
             .or(() -> JobSteps.next(catalog.view(), states, monotonicMs))
             .or(() -> MemberAdoption.next(catalog.view(), states, monotonicMs))
+            .or(() -> AutomaticRepair.next(catalog.view(), states, monotonicMs))
             .or(() -> JobSteps.nextBackup(catalog.view(), states, nowMs, monotonicMs))
             .ifPresent(
                 change ->

@@ -75,6 +75,7 @@ public final class NodeReporter implements UsageReporter.Node {
         .get()
         .setBackupLocation(backups.store().location())
         .setCatalogEpoch(members.catalogEpoch())
+        .putAllDamaged(replicas.toRepair())
         .addAllGroups(replicas.led().map(group -> state(group, view)).toList())
         .build();
   }

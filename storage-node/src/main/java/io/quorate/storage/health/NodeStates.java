@@ -12,6 +12,7 @@ import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ public final class NodeStates {
   // All guarded by this.
   private final Map<String, NodeState> nodes = new HashMap<>();
   private final Map<String, Led> groups = new HashMap<>();
+  private final Map<String, Long> reportedAtMs = new HashMap<>();
   private Set<String> lost = Set.of();
   private long term;
 
@@ -45,8 +47,10 @@ public final class NodeStates {
       term = leaderTerm;
       nodes.clear();
       groups.clear();
+      reportedAtMs.clear();
     }
     nodes.put(state.getNode().getNodeId(), state);
+    reportedAtMs.put(state.getNode().getNodeId(), nowMs);
     state.getGroupsList().forEach(led -> groups.put(led.getGroupId(), new Led(led, nowMs)));
   }
 
@@ -127,6 +131,37 @@ public final class NodeStates {
     return recent(groupId, nowMs)
         .map(LedGroup::getMembers)
         .filter(members -> members.getVotersCount() > 0);
+  }
+
+  /** Whether a node has recently reported that its current replica of a group needs a repair. */
+  public synchronized boolean isDamaged(String nodeId, GroupRecord group, long nowMs) {
+    return recentNode(nodeId, nowMs)
+        .map(state -> state.getDamagedMap().get(group.getGroupId()))
+        // An earlier epoch is that of a replica which a repair has replaced.
+        .filter(joinedEpoch -> joinedEpoch >= group.getJoinedOrDefault(nodeId, 0))
+        .isPresent();
+  }
+
+  /** Whether a node runs, and the group's current leader reports it as a caught-up voter. */
+  public synchronized boolean isHealthyVoter(String nodeId, GroupRecord group, long nowMs) {
+    // Only the latest report of each node counts: a leader that has failed lists no group.
+    Optional<LedGroup> leader =
+        nodes.keySet().stream()
+            .flatMap(any -> recentNode(any, nowMs).stream())
+            .flatMap(state -> state.getGroupsList().stream())
+            .filter(led -> led.getGroupId().equals(group.getGroupId()))
+            .max(Comparator.comparingLong(LedGroup::getTerm));
+    return recentNode(nodeId, nowMs).isPresent()
+        && !isDamaged(nodeId, group, nowMs)
+        && leader
+            .filter(led -> led.getMembers().getVotersList().contains(nodeId))
+            .filter(led -> !led.getBehindList().contains(nodeId))
+            .isPresent();
+  }
+
+  private Optional<NodeState> recentNode(String nodeId, long nowMs) {
+    Long atMs = reportedAtMs.get(nodeId);
+    return Optional.ofNullable(atMs != null && nowMs - atMs < FRESH_MS ? nodes.get(nodeId) : null);
   }
 
   /** When the archive of any group was last restarted, after a gap; 0: none was. */

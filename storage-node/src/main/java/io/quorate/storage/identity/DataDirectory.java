@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.SortedMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * This process's exclusive lock on a data directory, and the node identity in it. The lock is the
@@ -17,6 +19,8 @@ import java.util.SortedMap;
  * sync.
  */
 public final class DataDirectory implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+
   private final Path path;
   private final FileChannel lock;
   private final IdentityFile file;
@@ -36,13 +40,12 @@ public final class DataDirectory implements AutoCloseable {
     FileChannel lock = lock(path);
     try {
       IdentityFile file = new IdentityFile(path);
-      NodeIdentity identity = file.read().orElse(null);
-      if (identity == null) {
-        identity = NodeIdentity.fresh(nodeId, clusterName);
-        file.write(identity);
-      }
+      NodeIdentity identity = file.read().orElseGet(() -> NodeIdentity.fresh(nodeId, clusterName));
       requireSame(path, "node", identity.nodeId(), nodeId);
       requireSame(path, "cluster", identity.clusterName(), clusterName);
+      if (!file.holds(identity)) {
+        file.write(identity);
+      }
       return new DataDirectory(path, lock, file, identity);
     } catch (RuntimeException e) {
       release(lock);
@@ -102,6 +105,16 @@ public final class DataDirectory implements AutoCloseable {
     if (!next.equals(present)) {
       store(next);
     }
+  }
+
+  /** Rewrites the identity's files if they differ from it, and returns whether they did. */
+  public synchronized boolean restoreIdentity() {
+    if (!lock.isOpen() || file.holds(identity)) {
+      return false;
+    }
+    LOG.error("the identity file in {} was damaged, and is written again", path);
+    file.write(identity);
+    return true;
   }
 
   /** Whether the replica of {@code meta} is marked for recovery as the only member. */

@@ -13,13 +13,17 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a node from running in a cluster whose format level its version does not know. The level is
  * kept in the data directory, as a decimal number in the file {@code format-level}, because such a
- * version may be unable to read the catalog. For one thread at a time; blocks.
+ * version may be unable to read the catalog. Thread-safe; blocks.
  */
 public final class FormatLevelGuard {
+  private static final Logger LOG = LoggerFactory.getLogger(FormatLevelGuard.class);
+
   private final Path file;
   private final CompletableFuture<String> refusal = new CompletableFuture<>();
   private int recorded;
@@ -36,20 +40,38 @@ public final class FormatLevelGuard {
   }
 
   /** Records the level of a view of the catalog. */
-  public void observe(CatalogView view) {
+  public synchronized void observe(CatalogView view) {
     int level = view.getCluster().getFormatLevel();
     if (level <= recorded) {
       return;
     }
-    try {
-      DurableFiles.replace(file, ByteBuffer.wrap((level + "\n").getBytes(ISO_8859_1)));
-    } catch (IOException e) {
-      throw new UncheckedIOException(file + " can't be written", e);
-    }
+    write(level);
     recorded = level;
     if (level > FormatLevel.SUPPORTED.number()) {
       refusal.complete(reason(level));
     }
+  }
+
+  /** Rewrites the file if it differs from the recorded level, and returns whether it did. */
+  public synchronized boolean restore() {
+    if (recorded == 0 || DurableFiles.holds(file, bytes(recorded))) {
+      return false;
+    }
+    LOG.error("{} was damaged, and is written again", file);
+    write(recorded);
+    return true;
+  }
+
+  private void write(int level) {
+    try {
+      DurableFiles.replace(file, ByteBuffer.wrap(bytes(level)));
+    } catch (IOException e) {
+      throw new UncheckedIOException(file + " can't be written", e);
+    }
+  }
+
+  private static byte[] bytes(int level) {
+    return (level + "\n").getBytes(ISO_8859_1);
   }
 
   /** Completes with the reason when the node must stop. */

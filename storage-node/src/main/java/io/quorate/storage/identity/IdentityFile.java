@@ -9,50 +9,96 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code node.json}. It is replaced atomically by renaming a synced temporary file, so a
- * crash leaves the old or the new one.
+ * crash leaves the old or the new one. It has a checksum, except in files of earlier releases. A
+ * copy beside it, which is written first, takes its place if it is damaged.
  */
 final class IdentityFile {
+  private static final Logger LOG = LoggerFactory.getLogger(IdentityFile.class);
   private static final int FORMAT = 1;
 
+  private static final String CHECKSUM = "crc32c";
+
   private final Path file;
+  private final Path copy;
 
   IdentityFile(Path dataDir) {
     this.file = dataDir.resolve("node.json");
+    this.copy = dataDir.resolve("node.json.copy");
   }
 
   /** Reads the stored identity; empty when the directory is new. */
   Optional<NodeIdentity> read() {
-    String text;
-    try {
-      if (!Files.exists(file)) {
-        return Optional.empty();
-      }
-      text = Files.readString(file);
-    } catch (IOException e) {
-      throw new IdentityException(file + " can't be read: " + e.getMessage(), e);
+    if (!Files.exists(file)) {
+      return Optional.empty();
     }
     try {
-      return Optional.of(decode(new JsonObject(text)));
+      return Optional.of(read(file));
+    } catch (IdentityException e) {
+      if (!Files.exists(copy)) {
+        throw e;
+      }
+      NodeIdentity identity = read(copy);
+      LOG.error("{} can't be used, so its copy is used", file, e);
+      return Optional.of(identity);
+    }
+  }
+
+  private NodeIdentity read(Path source) {
+    String text;
+    try {
+      text = new String(Files.readAllBytes(source), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new IdentityException(source + " can't be read: " + e.getMessage(), e);
+    }
+    try {
+      JsonObject json = new JsonObject(text);
+      Object stored = json.remove(CHECKSUM);
+      if (stored != null && !stored.equals(checksum(json))) {
+        throw new DecodeException("it fails its checksum");
+      }
+      return decode(json);
     } catch (DecodeException | ClassCastException | NullPointerException e) {
       throw new IdentityException(
-          file
+          source
               + " is damaged. It is this node's identity, so the node can't start without it. Replace"
               + " the node by another one: quorate cluster replace OLD NEW",
           e);
     }
   }
 
+  private static String checksum(JsonObject json) {
+    CRC32C crc = new CRC32C();
+    crc.update(json.encode().getBytes(StandardCharsets.UTF_8));
+    return HexFormat.of().toHexDigits((int) crc.getValue());
+  }
+
+  private static byte[] bytes(NodeIdentity identity) {
+    JsonObject json = encode(identity);
+    return json.put(CHECKSUM, checksum(json)).encodePrettily().getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Whether the file and its copy are exactly what {@link #write} makes of this identity. */
+  boolean holds(NodeIdentity identity) {
+    byte[] bytes = bytes(identity);
+    return DurableFiles.holds(file, bytes) && DurableFiles.holds(copy, bytes);
+  }
+
   void write(NodeIdentity identity) {
-    byte[] bytes = encode(identity).encodePrettily().getBytes(StandardCharsets.UTF_8);
+    byte[] bytes = bytes(identity);
     try {
+      DurableFiles.replace(copy, ByteBuffer.wrap(bytes));
       DurableFiles.replace(file, ByteBuffer.wrap(bytes));
     } catch (IOException e) {
       throw new IdentityException(file + " can't be written: " + e.getMessage(), e);

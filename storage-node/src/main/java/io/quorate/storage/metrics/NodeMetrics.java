@@ -13,8 +13,10 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.tls.LiveCredentials;
+import io.quorate.storage.health.DamageCounts;
 import io.quorate.storage.memory.MemoryBudget;
 import io.quorate.storage.memory.MemoryUse;
+import io.quorate.storage.scrub.Scrubber;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -89,6 +91,22 @@ public final class NodeMetrics implements AutoCloseable {
       FunctionCounter.builder("quorate_memory_rejections", budget, b -> b.rejections(use))
           .description("Requests and Raft messages that the memory budget had no room for")
           .tag("use", label)
+          .register(registry);
+    }
+  }
+
+  public void bindScrubs(Scrubber scrubber, DamageCounts damage) {
+    gauge(
+        "quorate_scrub_age_seconds",
+        "Longest time since a replica was scrubbed, or since the node opened it",
+        scrubber::oldestAgeSeconds);
+    FunctionCounter.builder("quorate_scrub_bytes", scrubber, Scrubber::bytesRead)
+        .description("Bytes that scrubs have read")
+        .register(registry);
+    for (DamageCounts.FileKind kind : DamageCounts.FileKind.values()) {
+      FunctionCounter.builder("quorate_damage_found", damage, counts -> counts.of(kind))
+          .description("Times that damage was found in the node's files")
+          .tag("file", kind.name().toLowerCase(Locale.ROOT))
           .register(registry);
     }
   }

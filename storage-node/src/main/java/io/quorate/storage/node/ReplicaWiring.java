@@ -12,8 +12,9 @@ import io.quorate.storage.group.GroupClock;
 import io.quorate.storage.group.GroupLimits;
 import io.quorate.storage.group.HistoryBudget;
 import io.quorate.storage.group.Housekeeping;
+import io.quorate.storage.health.DamageCounts;
+import io.quorate.storage.health.DamageCounts.FileKind;
 import io.quorate.storage.health.DiskSpace;
-import io.quorate.storage.health.Findings;
 import io.quorate.storage.identity.DataDirectory;
 import io.quorate.storage.metrics.GroupMetrics;
 import io.quorate.storage.metrics.HistoryMetrics;
@@ -31,12 +32,16 @@ import io.quorate.storage.raft.log.SharedLog;
 import io.quorate.storage.reads.FairReads;
 import io.quorate.storage.replica.GroupSnapshots;
 import io.quorate.storage.replica.IncrementSchedule;
-import io.quorate.storage.replica.Replica;
 import io.quorate.storage.replica.ReplicaFactory;
 import io.quorate.storage.replica.ReplicaFailure;
 import io.quorate.storage.replica.ReplicaState;
 import io.quorate.storage.replica.Replicas;
 import io.quorate.storage.replica.SnapshotArchives;
+import io.quorate.storage.rpc.client.PeerCalls;
+import io.quorate.storage.scrub.LogScrub;
+import io.quorate.storage.scrub.PeerScrubs;
+import io.quorate.storage.scrub.Scrubber;
+import io.quorate.storage.snapshot.SnapshotDamagedException;
 import io.quorate.storage.throttle.BackgroundThrottle;
 import io.quorate.storage.throttle.CpuLoad;
 import io.quorate.storage.throttle.NodeLoad;
@@ -68,12 +73,15 @@ final class ReplicaWiring implements ReplicaFactory {
   final DiskSpace disk;
   final SnapshotArchives archives;
   final Replicas replicas;
+  final Scrubber scrubber;
+  final DamageCounts damage = new DamageCounts();
 
   private final ProcessWiring process;
   private final DataDirectory directory;
   private final Consumer<Group> onOpened;
   private final MvccStores stores;
   private final HistoryBudget historyBudget;
+  private final PeerScrubs peerScrubs;
   private final TenantRules tenantRules = new TenantRules(usage);
   private final ExecutorService readThreads;
   private final Executor reads;
@@ -117,7 +125,18 @@ final class ReplicaWiring implements ReplicaFactory {
     this.disk = new DiskSpace(directory.path(), process.scheduler);
     this.historyBudget = new HistoryBudget(disk::totalBytes);
     this.archives = new SnapshotArchives(directory.path(), process.nodeId);
-    this.replicas = new Replicas(process.nodeId, this);
+    NodeConfig.Integrity integrity = process.config.integrity();
+    this.replicas = new Replicas(process.nodeId, this, integrity.repairsPerDay(), damage);
+    PeerCalls calls = new PeerCalls(process.vertx, network.newClient(), network.addresses::of);
+    this.peerScrubs = new PeerScrubs(process.nodeId, calls, process.feed);
+    this.scrubber =
+        new Scrubber(
+            replicas,
+            new LogScrub(log::scrubSegments, raft::scrubEntries),
+            peerScrubs,
+            throttle.limitedTo(integrity.scrubBytesPerSecond()),
+            damage,
+            integrity.scrubIntervalMs());
     var unused = process.feed.subscribe(tenantRules::learn);
     disk.refresh();
     scheduleIncrements();
@@ -153,6 +172,7 @@ final class ReplicaWiring implements ReplicaFactory {
   @Override
   public ReplicaState.Serving open(String groupId, List<String> voters, long joinedEpoch) {
     Path home = archives.home(groupId);
+    scrubber.opened(groupId, !log.exists(groupId));
     createLog(groupId, voters, joinedEpoch);
     AtomicBoolean closing = new AtomicBoolean();
     GroupSnapshots snapshots =
@@ -194,6 +214,9 @@ final class ReplicaWiring implements ReplicaFactory {
           expirer.close();
           metrics.close();
           group.close();
+          if (machine.failure() instanceof SnapshotDamagedException) {
+            peerScrubs.scrubOthers(groupId);
+          }
         });
   }
 
@@ -252,11 +275,15 @@ final class ReplicaWiring implements ReplicaFactory {
       return raft.open(groupId, members, machine, home);
     } catch (LogDamageException e) {
       machine.close();
-      LogDamage damage = e.damage();
-      String code = damage.kind().name().toLowerCase(Locale.ROOT);
-      String message = "Group " + groupId + ": " + damage.found() + ".";
-      String remedy = Replica.repair(directory.identity().nodeId(), groupId);
-      throw new ReplicaFailure(Findings.error(code, message, remedy), e);
+      LogDamage.Kind kind = e.damage().kind();
+      FileKind file =
+          switch (kind) {
+            case WATERMARK_DAMAGED -> FileKind.WATERMARK;
+            case SNAPSHOT_MISSING -> FileKind.SNAPSHOT;
+            default -> FileKind.LOG;
+          };
+      String code = kind.name().toLowerCase(Locale.ROOT);
+      throw new ReplicaFailure(code, file, e.damage().found() + ".", e);
     } catch (RuntimeException e) {
       Throwable reason = machine.failure();
       machine.close();

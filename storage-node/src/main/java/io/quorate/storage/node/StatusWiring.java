@@ -45,6 +45,7 @@ final class StatusWiring {
             process.registry, local.disk::freeBytes, local.disk::totalBytes, replicas::countFailed);
     process.tls.ifPresent(metrics::bindCertificate);
     metrics.bindMemory(process.memory);
+    metrics.bindScrubs(local.scrubber, local.damage);
     metrics.bindBackups(process.feed::current, backups.archiver()::lagSeconds);
 
     MetricsHistory history =

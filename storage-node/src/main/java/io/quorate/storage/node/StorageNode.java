@@ -7,6 +7,7 @@ import io.quorate.proto.config.HostPort;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.config.NodeConfig;
 import io.quorate.storage.group.Group;
+import io.quorate.storage.health.DamageCounts.FileKind;
 import io.quorate.storage.health.Readiness;
 import io.quorate.storage.identity.DataDirectory;
 import io.quorate.storage.identity.FormatLevelGuard;
@@ -25,6 +26,7 @@ import io.quorate.storage.rpc.internal.DataService;
 import io.quorate.storage.rpc.internal.PlanService;
 import io.quorate.storage.rpc.internal.RatesService;
 import io.quorate.storage.rpc.internal.ReplicaService;
+import io.quorate.storage.rpc.internal.ScrubService;
 import io.quorate.storage.rpc.internal.UsageService;
 import io.vertx.core.Future;
 import java.io.IOException;
@@ -67,6 +69,20 @@ public final class StorageNode {
         new RpcServer(process.vertx, config, process.tls, RaftTransportOptions::tuneServer);
     process.everySecond(
         "checking the format level", 0, () -> process.feed.current().ifPresent(levels::observe));
+    process.everySecond("checking small files", 1, this::restoreSmallFiles);
+  }
+
+  /** These files are read only at a start, and their content is in memory while the node runs. */
+  private void restoreSmallFiles() {
+    if (local.log.restoreWatermarks()) {
+      local.damage.found(FileKind.WATERMARK);
+    }
+    if (process.directory.restoreIdentity()) {
+      local.damage.found(FileKind.IDENTITY);
+    }
+    if (levels.restore()) {
+      local.damage.found(FileKind.IDENTITY);
+    }
   }
 
   /** Opens and binds everything; blocks. Replicas may still be opening when this returns. */
@@ -86,6 +102,7 @@ public final class StorageNode {
     StorageNode node = new StorageNode(config, directory, log, levels);
     node.bind(config);
     node.controller.start();
+    node.local.scrubber.start();
     LOG.info(
         "node {} of cluster {} listens on {} (native transport: {}), metrics on {}",
         config.node().id(),
@@ -125,6 +142,7 @@ public final class StorageNode {
         controller.cuts,
         status.service,
         new ReplicaService(replicas, local.archives),
+        new ScrubService(replicas, local.scrubber),
         new BackupService(controller.backups.store(), feed),
         new PlanService(),
         local.raft.transport()::bind);
@@ -206,6 +224,7 @@ public final class StorageNode {
     LOG.info("stopping");
     process.stopping.set(true);
     local.raft.endOpening();
+    local.scrubber.close();
     controller.stop();
     process.scheduler.shutdown();
     LeadershipHandover.transferAll(local.replicas);

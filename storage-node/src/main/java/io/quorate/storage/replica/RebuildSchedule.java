@@ -2,7 +2,8 @@ package io.quorate.storage.replica;
 
 /**
  * Exponential backoff for retries of a failed replica's rebuild: what failed twice will likely fail
- * a third time, and each attempt replays the log. Pure; times are in milliseconds from any origin.
+ * a third time, and each attempt replays the log. Thread-safe; times are in milliseconds from any
+ * origin.
  */
 final class RebuildSchedule {
   static final long FIRST_MS = 1_000;
@@ -15,12 +16,12 @@ final class RebuildSchedule {
   private long openedMs;
   private long dueMs;
 
-  void opened(long nowMs) {
+  synchronized void opened(long nowMs) {
     openedMs = nowMs;
   }
 
   /** Schedules the next attempt after a replica failed while serving or opening. */
-  void failed(long nowMs, boolean served) {
+  synchronized void failed(long nowMs, boolean served) {
     if (served && nowMs - openedMs >= RECOVERED_MS) {
       delayMs = FIRST_MS;
     }
@@ -28,7 +29,11 @@ final class RebuildSchedule {
     delayMs = Math.min(MAX_MS, 2 * delayMs);
   }
 
-  boolean isDue(long nowMs) {
+  synchronized void recovered() {
+    delayMs = FIRST_MS;
+  }
+
+  synchronized boolean isDue(long nowMs) {
     return nowMs >= dueMs;
   }
 }

@@ -1,16 +1,12 @@
 package io.quorate.storage.replica;
 
 import io.quorate.internal.v1.Finding;
-import io.quorate.storage.apply.DivergenceException;
 import io.quorate.storage.group.Group;
-import io.quorate.storage.health.Findings;
-import io.quorate.storage.mvcc.StoreFailedException;
 import io.quorate.storage.replica.ReplicaState.Closed;
 import io.quorate.storage.replica.ReplicaState.Failed;
+import io.quorate.storage.replica.ReplicaState.Remedy;
 import io.quorate.storage.replica.ReplicaState.Serving;
 import io.quorate.storage.replica.ReplicaState.Starting;
-import io.quorate.storage.snapshot.SnapshotDamagedException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -25,15 +21,15 @@ import org.slf4j.LoggerFactory;
 public final class Replica {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
 
-  private final String nodeId;
+  private final FailureDiagnosis diagnosis;
   private final String groupId;
   private final List<String> voters;
   private final long joinedEpoch;
   private final RebuildSchedule rebuilds = new RebuildSchedule();
   private volatile ReplicaState state = new Starting();
 
-  Replica(String nodeId, String groupId, List<String> voters, long joinedEpoch) {
-    this.nodeId = nodeId;
+  Replica(FailureDiagnosis diagnosis, String groupId, List<String> voters, long joinedEpoch) {
+    this.diagnosis = diagnosis;
     this.groupId = groupId;
     this.voters = List.copyOf(voters);
     this.joinedEpoch = joinedEpoch;
@@ -59,7 +55,7 @@ public final class Replica {
         : Optional.empty();
   }
 
-  private static long monotonicMs() {
+  static long monotonicMs() {
     return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
   }
 
@@ -73,24 +69,33 @@ public final class Replica {
       LOG.info("group {}: replica opened", groupId);
     } catch (CancellationException e) {
       LOG.info("group {}: replica not started: {}", groupId, e.getMessage());
-    } catch (ReplicaFailure e) {
+    } catch (RuntimeException | Error e) {
+      // Error includes the failure to create a thread.
+      Finding finding = failed(e, false);
       LOG.error(
           "group {}: replica not started: {} {}",
           groupId,
-          e.finding().getMessage(),
-          e.finding().getRemedy(),
+          finding.getMessage(),
+          finding.getRemedy(),
           e);
-      state = new Failed(e.finding(), false);
-    } catch (RuntimeException | Error e) {
-      // Error includes the failure to create a thread.
-      LOG.error("group {}: replica not started", groupId, e);
-      failed(e, false);
     }
   }
 
-  private void failed(Throwable failure, boolean served) {
+  private Finding failed(Throwable failure, boolean served) {
     rebuilds.failed(monotonicMs(), served);
-    state = new Failed(finding(failure), isRebuildable(failure));
+    Failed failed = diagnosis.of(groupId, failure, served, monotonicMs());
+    state = failed;
+    return failed.finding();
+  }
+
+  /** Whether only a copy from the other replicas brings it back. */
+  boolean needsRepair() {
+    return state instanceof Failed failed && failed.remedy() == Remedy.REPAIR;
+  }
+
+  /** Resets the backoff of rebuilds, since a scrub has read the whole store without a failure. */
+  public void passedScrub() {
+    rebuilds.recovered();
   }
 
   /** Prepares a replica whose files failed for reopening, if its backoff has elapsed. */
@@ -99,7 +104,9 @@ public final class Replica {
   }
 
   private synchronized boolean beginRebuild() {
-    if (state instanceof Failed failed && failed.rebuildable() && rebuilds.isDue(monotonicMs())) {
+    if (state instanceof Failed failed
+        && failed.remedy() == Remedy.REBUILD
+        && rebuilds.isDue(monotonicMs())) {
       LOG.info("group {}: replica is rebuilt from its snapshot and log", groupId);
       state = new Starting();
       return true;
@@ -113,8 +120,11 @@ public final class Replica {
    */
   void retireIfFailed() {
     // Checked without the lock, which a replica that is opening may hold for minutes.
-    if (state instanceof Serving serving && serving.group().machine().failure() != null) {
-      retire();
+    if (state instanceof Serving serving) {
+      serving.group().machine().checkStore();
+      if (serving.group().machine().failure() != null) {
+        retire();
+      }
     }
   }
 
@@ -123,7 +133,7 @@ public final class Replica {
       Throwable failure = serving.group().machine().failure();
       if (failure != null) {
         closeQuietly(serving);
-        failed(failure, true);
+        var unused = failed(failure, true);
       }
     }
   }
@@ -142,45 +152,5 @@ public final class Replica {
     } catch (RuntimeException | InternalError e) {
       LOG.error("group {}: replica not closed cleanly", groupId, e);
     }
-  }
-
-  /** Whether only the state's files failed, which can be rebuilt from the intact log. */
-  private static boolean isRebuildable(Throwable failure) {
-    return failure instanceof StoreFailedException
-        || failure instanceof UncheckedIOException
-        // A write to a mapped file on a full disk.
-        || failure instanceof InternalError;
-  }
-
-  /** The remedy for an unusable replica: copy it again from the other replicas. */
-  public static String repair(String nodeId, String groupId) {
-    return "Copy it again from the other replicas: quorate cluster repair %s %s"
-        .formatted(nodeId, groupId);
-  }
-
-  private Finding finding(Throwable failure) {
-    String message = "Group " + groupId + ": " + failure.getMessage();
-    String repair = repair(nodeId, groupId);
-    if (failure instanceof DivergenceException) {
-      return Findings.error(
-          "replica_diverged", message, "Copy the data directory for an analysis. " + repair);
-    }
-    if (failure instanceof SnapshotDamagedException) {
-      String unusable = "Group " + groupId + ": the snapshot can't be used: ";
-      return Findings.error("snapshot_damaged", unusable + failure.getMessage(), repair);
-    }
-    return isRebuildable(failure)
-        ? Findings.error(
-            "store_failed",
-            message,
-            "The node rebuilds the replica from its snapshot and log by itself, once the disk has"
-                + " room. If it fails again and again: "
-                + repair)
-        : Findings.error(
-            "replica_failed",
-            "Group " + groupId + ": " + failure,
-            "Restart the node: it rebuilds the replica from its snapshot and log. If that fails"
-                + " too: "
-                + repair);
   }
 }

@@ -1,17 +1,26 @@
 package io.quorate.storage.replica;
 
-import io.quorate.internal.v1.Finding;
+import io.quorate.storage.health.DamageCounts.FileKind;
 
-/** A replica can't be opened; the finding says why and what to do. */
+/** A replica can't be opened, because its log or its snapshot is damaged. */
 public final class ReplicaFailure extends RuntimeException {
-  private final transient Finding finding;
+  private final String code;
+  private final FileKind file;
 
-  public ReplicaFailure(Finding finding, Throwable cause) {
-    super(finding.getMessage(), cause);
-    this.finding = finding;
+  /**
+   * @param code of the health finding
+   */
+  public ReplicaFailure(String code, FileKind file, String message, Throwable cause) {
+    super(message, cause);
+    this.code = code;
+    this.file = file;
   }
 
-  Finding finding() {
-    return finding;
+  String code() {
+    return code;
+  }
+
+  FileKind file() {
+    return file;
   }
 }

@@ -5,8 +5,7 @@ import io.quorate.storage.group.Group;
 
 /**
  * Lifecycle state of a replica. A failed replica's state may not match the log, so it is never
- * reused: if its files failed, it is rebuilt from its snapshot and log; any other failure needs an
- * operator.
+ * reused: see {@link Remedy}.
  *
  * <pre>
  *   Starting ──opened──> Serving ──node stops──> Closed
@@ -25,12 +24,18 @@ public sealed interface ReplicaState {
    */
   record Serving(Group group, Runnable closer) implements ReplicaState {}
 
-  /**
-   * Stopped after a failure.
-   *
-   * @param rebuildable whether it can be rebuilt from its snapshot and log
-   */
-  record Failed(Finding finding, boolean rebuildable) implements ReplicaState {}
+  /** Stopped after a failure. */
+  record Failed(Finding finding, Remedy remedy) implements ReplicaState {}
+
+  /** What brings a failed replica back. */
+  enum Remedy {
+    /** The node rebuilds it from its snapshot and log. */
+    REBUILD,
+    /** Its snapshot or log is damaged, so a job copies it again from the other replicas. */
+    REPAIR,
+    /** The cause may be a bug, which a new copy would hide. */
+    OPERATOR
+  }
 
   record Closed() implements ReplicaState {}
 }

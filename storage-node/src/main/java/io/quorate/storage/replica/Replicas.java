@@ -3,15 +3,18 @@ package io.quorate.storage.replica;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.group.Groups;
+import io.quorate.storage.health.DamageCounts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -21,15 +24,20 @@ import java.util.stream.Stream;
 public final class Replicas implements Groups, AutoCloseable {
   private static final int THREADS = 4;
 
-  private final String nodeId;
+  private final FailureDiagnosis diagnosis;
+  private final RepairLimit repairs;
   private final ReplicaFactory factory;
 
   private final ConcurrentMap<String, Replica> replicas = new ConcurrentSkipListMap<>();
   private final ExecutorService pool;
   private volatile boolean closed;
 
-  public Replicas(String nodeId, ReplicaFactory factory) {
-    this.nodeId = nodeId;
+  /**
+   * @param repairsPerDay the limit of automatic repairs for each replica
+   */
+  public Replicas(String nodeId, ReplicaFactory factory, int repairsPerDay, DamageCounts damage) {
+    this.repairs = new RepairLimit(repairsPerDay);
+    this.diagnosis = new FailureDiagnosis(nodeId, repairs, damage);
     this.factory = factory;
 
     this.pool = Executors.newFixedThreadPool(THREADS, new DefaultThreadFactory("replicas", true));
@@ -40,7 +48,7 @@ public final class Replicas implements Groups, AutoCloseable {
     if (closed) {
       return;
     }
-    Replica fresh = new Replica(nodeId, groupId, voters, joinedEpoch);
+    Replica fresh = new Replica(diagnosis, groupId, voters, joinedEpoch);
     if (replicas.putIfAbsent(groupId, fresh) == null) {
       pool.execute(() -> fresh.open(factory));
     }
@@ -49,6 +57,9 @@ public final class Replicas implements Groups, AutoCloseable {
   /** Closes a replica that has left its group, and deletes its data; blocks. */
   public void delete(Replica replica) {
     if (!closed) {
+      if (replica.needsRepair()) {
+        repairs.repaired(replica.groupId(), Replica.monotonicMs());
+      }
       replica.close();
       factory.delete(replica.groupId());
       replicas.remove(replica.groupId());
@@ -110,6 +121,14 @@ public final class Replicas implements Groups, AutoCloseable {
         pool.execute(() -> replica.open(factory));
       }
     }
+  }
+
+  /** The replicas that the cluster may repair by itself: by group, the epoch at which it joined. */
+  public Map<String, Long> toRepair() {
+    return all().stream()
+        .filter(Replica::needsRepair)
+        .filter(replica -> repairs.allows(replica.groupId(), Replica.monotonicMs()))
+        .collect(Collectors.toMap(Replica::groupId, Replica::joinedEpoch));
   }
 
   /** Closes all and waits, since what they use is closed next. */

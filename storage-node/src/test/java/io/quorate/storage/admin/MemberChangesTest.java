@@ -119,6 +119,23 @@ class MemberChangesTest {
   }
 
   @Test
+  void aRepairReplacesTheOneThatWaitsForItsDamagedCopy() {
+    WantedMembers two = members("g1", List.of("n1", "n2"));
+    JobRecord first = done(change(THREE, two, members("g1", THREE))).getJob();
+    first = end(first, group().getChange().getEpoch());
+    long firstCopy = group().getJoinedOrThrow("n3");
+
+    CatalogChange.Builder again = change(THREE, two, members("g1", THREE));
+    again.getChangeMembersBuilder().setReplacesJobId(first.getJobId());
+    JobRecord second = done(again).getJob();
+    assertThat(cancel(first).getEndedAtMs()).isPositive();
+    second = end(second, group().getChange().getEpoch());
+    assertThat(end(second, group().getChange().getEpoch()).getResult()).isEqualTo("ok");
+    assertThat(group().getReplicasList()).isEqualTo(THREE);
+    assertThat(group().getJoinedOrThrow("n3")).isGreaterThan(firstCopy);
+  }
+
+  @Test
   void aNodeThatAJobNeedsStays() {
     var unused =
         done(change(THREE, members("g1", List.of("n1", "n2")), members("g1", List.of("n1", "n4"))));

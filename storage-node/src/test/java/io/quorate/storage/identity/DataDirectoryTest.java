@@ -71,8 +71,28 @@ class DataDirectoryTest {
   }
 
   @Test
-  void refusesADamagedFile() throws IOException {
+  void usesTheCopyOfAFileWithAFlippedBit() throws IOException {
+    NodeIdentity identity;
+    try (DataDirectory data = DataDirectory.open(directory, "n1", "dev")) {
+      identity = data.identity();
+    }
+    Path file = directory.resolve("node.json");
+    byte[] intact = Files.readAllBytes(file);
+    for (int at = 0; at < intact.length; at += 7) {
+      byte[] flipped = intact.clone();
+      flipped[at] ^= 1;
+      Files.write(file, flipped);
+      try (DataDirectory data = DataDirectory.open(directory, "n1", "dev")) {
+        assertThat(data.identity()).isEqualTo(identity);
+      }
+      assertThat(file).hasBinaryContent(intact);
+    }
+  }
+
+  @Test
+  void refusesADamagedFileWhoseCopyIsDamagedToo() throws IOException {
     DataDirectory.open(directory, "n1", "dev").close();
+    Files.writeString(directory.resolve("node.json.copy"), "{");
     Files.writeString(directory.resolve("node.json"), "{\"format\":1,");
 
     assertThatThrownBy(() -> DataDirectory.open(directory, "n1", "dev"))

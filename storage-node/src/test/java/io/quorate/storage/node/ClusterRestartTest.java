@@ -298,7 +298,7 @@ class ClusterRestartTest {
     return RaftHello.parseFrom(reply.getBytes()).getRefused();
   }
 
-  private static void put(TestCluster cluster, CatalogView catalog, String key, String value) {
+  static void put(TestCluster cluster, CatalogView catalog, String key, String value) {
     PutRequest put =
         PutRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8(key))
@@ -315,7 +315,7 @@ class ClusterRestartTest {
                 Tokens.bearer(catalog, "writer")));
   }
 
-  private static String get(TestCluster cluster, CatalogView catalog, String key) {
+  static String get(TestCluster cluster, CatalogView catalog, String key) {
     GetRequest get = GetRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
     GetResponse answer =
         TestCluster.eventually(

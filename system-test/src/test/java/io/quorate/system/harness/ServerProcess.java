@@ -181,6 +181,11 @@ public final class ServerProcess {
 
   /** Starts it again as it was started. */
   public void restart() throws IOException {
+    restart(Map.of());
+  }
+
+  /** Starts it again with more settings in its environment, for this run only. */
+  public void restart(Map<String, String> settings) throws IOException {
     if (isAlive()) {
       throw new IllegalStateException(id + " still runs");
     }
@@ -191,6 +196,7 @@ public final class ServerProcess {
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     builder.environment().clear();
     builder.environment().putAll(environment);
+    builder.environment().putAll(settings);
     pid = builder.start().pid();
   }
 

@@ -34,6 +34,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 
 /**
  * A node's multi-Raft engine: the replicas of all its groups, and the transport and log they share.
@@ -193,6 +194,8 @@ public final class JRaftEngine implements AutoCloseable {
     ReplayLimit replay = memory.replayLimit(groupId, log.lastIndex());
     ReplicaStateMachine adapter =
         new ReplicaStateMachine(groupId, selfId, machine, snapshots, waiters, replay, closed::get);
+    logStorage.serve(
+        adapter::snapshotIndex, damage -> scheduler.execute(() -> machine.failed(damage)));
     TransportNodeOptions nodeOptions =
         new TransportNodeOptions(
             () ->
@@ -234,6 +237,12 @@ public final class JRaftEngine implements AutoCloseable {
             () -> replicas.remove(groupId));
     replicas.put(groupId, replica);
     return replica;
+  }
+
+  /** Runs an {@link EntryScrub} of a replica, and returns whether it found damage. */
+  public boolean scrubEntries(String groupId, IntConsumer pace) {
+    JRaftReplica replica = replicas.get(groupId);
+    return replica != null && replica.entryScrub().run(pace);
   }
 
   private void lookLater(Runnable look) {

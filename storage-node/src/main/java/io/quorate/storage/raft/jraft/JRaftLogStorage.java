@@ -8,8 +8,12 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.quorate.storage.raft.log.GroupLog;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +26,8 @@ final class JRaftLogStorage implements LogStorage {
   private final List<ConfigurationEntry> stored = new ArrayList<>();
   // The newest configuration in the log, which Raft treats as current. Null if there is none.
   private volatile @Nullable Configuration configuration;
+  private volatile Consumer<Throwable> onDamage = failure -> {};
+  private volatile LongSupplier snapshotIndex = () -> 0;
   private final RecentEntries recent = new RecentEntries();
   private final LastTerm lastTerm = new LastTerm();
 
@@ -31,10 +37,26 @@ final class JRaftLogStorage implements LogStorage {
    */
   JRaftLogStorage(GroupLog log) {
     this.log = log;
-    log.configurations(entry -> stored.add(configuration(decode(entry))));
+    for (long index : log.configurations()) {
+      LogEntry entry = getEntry(index);
+      if (entry != null) {
+        stored.add(configuration(entry));
+      }
+    }
+    var unused = getEntry(log.lastIndex()); // JRaft reads it while it starts the storage.
     if (!stored.isEmpty()) {
       this.configuration = stored.get(stored.size() - 1).getConf();
     }
+  }
+
+  /**
+   * Connects the storage to its replica.
+   *
+   * @param onDamage stops the replica; it is called under JRaft's locks
+   */
+  void serve(LongSupplier snapshotIndex, Consumer<Throwable> onDamage) {
+    this.snapshotIndex = snapshotIndex;
+    this.onDamage = onDamage;
   }
 
   @Nullable Configuration configuration() {
@@ -93,15 +115,25 @@ final class JRaftLogStorage implements LogStorage {
       return withoutData;
     }
     byte[] stored = log.get(index);
-    return stored == null ? null : decode(stored);
-  }
-
-  private static LogEntry decode(byte[] stored) {
+    if (stored == null) {
+      return null;
+    }
     LogEntry entry = SealedEntries.open(stored);
-    if (entry == null) {
-      throw new IllegalStateException("an entry of the log is damaged");
+    // JRaft reads a snapshot's last entry when it has saved or loaded the snapshot, and would never
+    // finish that after an exception. If the entry is absent, JRaft truncates the log after it.
+    if (entry == null && index != snapshotIndex.getAsLong()) {
+      throw damaged(index);
     }
     return entry;
+  }
+
+  /** Stops the replica, and keeps it from being opened again with this log. */
+  UncheckedIOException damaged(long index) {
+    log.noteDamaged(index);
+    UncheckedIOException failure =
+        new UncheckedIOException(new IOException("entry " + index + " of the log is damaged"));
+    onDamage.accept(failure);
+    return failure;
   }
 
   @Deprecated

@@ -359,6 +359,10 @@ final class JRaftReplica implements RaftReplica {
     return machine.isSnapshotIntact();
   }
 
+  EntryScrub entryScrub() {
+    return new EntryScrub(node, log, logStorage, closed::get);
+  }
+
   /** Periodic upkeep, called by the engine's timer. */
   void tick() {
     standIfPromoted();

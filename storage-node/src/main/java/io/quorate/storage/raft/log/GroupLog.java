@@ -24,13 +24,15 @@ public final class GroupLog {
   private final NodeLog log;
   private final GroupIndex group;
   private final WatermarkRecord watermark;
+  private final Consumer<LogDamage> damages;
   private volatile long firstIndex;
   // firstIndex - 1 when empty.
   private volatile long lastIndex;
   private volatile Vote vote;
   private final AtomicLong bytesAppended = new AtomicLong();
 
-  GroupLog(NodeLog log, GroupIndex group, WatermarkRecord watermark) {
+  GroupLog(NodeLog log, GroupIndex group, WatermarkRecord watermark, Consumer<LogDamage> damages) {
+    this.damages = damages;
     this.log = log;
     this.group = group;
     this.watermark = watermark;
@@ -88,14 +90,9 @@ public final class GroupLog {
     return group.bytes();
   }
 
-  /** Passes the configuration (membership change) entries to the sink, in log order. */
-  public void configurations(Consumer<byte[]> sink) {
-    for (long index : group.configurations()) {
-      byte[] entry = get(index);
-      if (entry != null) {
-        sink.accept(entry);
-      }
-    }
+  /** The indexes of the configuration (membership change) entries, ascending. */
+  public List<Long> configurations() {
+    return group.configurations();
   }
 
   public byte @Nullable [] get(long index) {
@@ -108,6 +105,15 @@ public final class GroupLog {
       throw new IllegalStateException(
           "can't read entry " + index + " of group " + group.groupId, e);
     }
+  }
+
+  /** Records that an entry's bytes are damaged, so that the log is not opened again. */
+  public void noteDamaged(long index) {
+    damages.accept(
+        new LogDamage(
+            group.groupId,
+            LogDamage.Kind.LOG_ENTRY_DAMAGED,
+            "entry " + index + " of the log fails its checksum"));
   }
 
   /** Appends after the last entry. Returns false if the write failed. */

@@ -17,6 +17,8 @@ public record LogDamage(String groupId, Kind kind, String found) {
     VOTE_ROLLED_BACK,
     /** Entries are missing in the middle. */
     LOG_ENTRY_MISSING,
+    /** An entry that the replica needs fails its checksum. */
+    LOG_ENTRY_DAMAGED,
     /** The watermark is missing or damaged, so data loss can't be ruled out. */
     WATERMARK_DAMAGED,
     /** The log begins after a snapshot that is missing. */

@@ -8,12 +8,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,6 +58,8 @@ final class NodeLog implements AutoCloseable {
   private boolean cleaning;
   // After a failed cleanup: the log size at which it is retried.
   private long retryBytes;
+  // The number of the newest damaged segment. It and all older ones are freed, whatever they hold.
+  private long damagedSegment;
 
   /** Opens the log in a directory, or creates it. */
   static NodeLog open(Path directory) throws IOException {
@@ -149,6 +154,64 @@ final class NodeLog implements AutoCloseable {
     return wal.read(group, entry);
   }
 
+  /**
+   * Checks every record, and returns whether one was damaged. The next start would lose entries at
+   * such a record, but the index in memory still knows them all. So the live entries of its segment
+   * and of all older ones are copied to the end of the log, and these segments are freed. An entry
+   * is copied as it is, and has a checksum of its own that shows whether the damage was in it.
+   *
+   * @param pace is called with the bytes that were read, and may throw to end the check
+   */
+  boolean scrub(IntConsumer pace) {
+    WalSegment damaged = newestDamaged(pace);
+    if (damaged == null) {
+      return false;
+    }
+    LOG.error("{} is damaged; its entries are copied to a new segment", damaged.path());
+    CompletableFuture<?> freed;
+    synchronized (writing) {
+      if (failure != null || cleaner.isShutdown()) {
+        return true;
+      }
+      try {
+        wal.leave(damaged);
+      } catch (IOException e) {
+        fail(e);
+        return true;
+      }
+      damagedSegment = Math.max(damagedSegment, damaged.number());
+      retryBytes = 0;
+      freed = CompletableFuture.runAsync(this::clean, cleaner);
+    }
+    freed.join();
+    return true;
+  }
+
+  private @Nullable WalSegment newestDamaged(IntConsumer pace) {
+    List<WalSegment> segments;
+    long end;
+    synchronized (writing) {
+      // After a failure, the last records may never have been written.
+      segments = failure == null ? wal.newestFirst() : List.of();
+      end = wal.nextSequence();
+    }
+    for (WalSegment segment : segments) {
+      try {
+        OptionalLong first = segment.verify(end);
+        if (first.isEmpty()) {
+          // Segments are freed oldest first.
+          return segment.isClosed() ? null : segment;
+        }
+        end = first.getAsLong();
+      } catch (IOException e) {
+        LOG.error("{} can't be read", segment.path(), e);
+        return segment;
+      }
+      pace.accept(Math.toIntExact(segment.bytes()));
+    }
+    return null;
+  }
+
   private boolean isWasteful() {
     WalSegment oldest = wal.oldest();
     if (oldest == null) {
@@ -156,6 +219,7 @@ final class NodeLog implements AutoCloseable {
     }
     long slack = (long) SLACK_SEGMENTS * pool.segmentBytes();
     return index.live(oldest.number()) == 0
+        || (oldest.number() <= damagedSegment && wal.bytes() >= retryBytes)
         || (wal.bytes() >= retryBytes
             && wal.bytes() > slack
             && wal.bytes() > slack + 2 * index.liveBytes());

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A replica that lost its log may have acknowledged entries or voted, so a lost log must never
  * look like a new one. Each group is created once, and both the log and the watermark file record
- * it. A loss in either is detected when the log opens; it is reported, never repaired.
+ * it. A loss in either is detected when the log opens, and the replica then needs a repair.
  *
  * <p>Thread-safe. Opening it reads the whole log.
  */
@@ -158,7 +159,7 @@ public final class SharedLog implements AutoCloseable {
     if (damage != null) {
       throw note(damage);
     }
-    return new GroupLog(log, group, record);
+    return new GroupLog(log, group, record, this::note);
   }
 
   /** Deletes a group and its log, damaged or not. Its replica must be closed. */
@@ -181,6 +182,16 @@ public final class SharedLog implements AutoCloseable {
       log.write(LogChange.destroy(group.number));
     }
     watermarks.free(groupId);
+  }
+
+  /** See {@link NodeLog#scrub}. */
+  public boolean scrubSegments(IntConsumer pace) {
+    return log.scrub(pace);
+  }
+
+  /** Rewrites the damaged parts of the watermark file, and returns whether there were any. */
+  public synchronized boolean restoreWatermarks() {
+    return watermarks.restore();
   }
 
   /** Adds a listener, called once when a write fails and all groups of the node must stop. */

@@ -2,7 +2,9 @@ package io.quorate.storage.raft.log;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +53,33 @@ final class WalSegment implements AutoCloseable {
     opened.seek(at);
     opened.readFully(read);
     return read;
+  }
+
+  /**
+   * Checks the header, and all records before a sequence number.
+   *
+   * @return the sequence number of the first record; empty if the segment is damaged or closed
+   */
+  OptionalLong verify(long endSequence) throws IOException {
+    byte[] content = read(0, Math.toIntExact(bytes));
+    ByteBuffer segment = ByteBuffer.wrap(content == null ? new byte[0] : content);
+    WalFormat.Header header = WalFormat.header(segment);
+    if (header == null) {
+      return OptionalLong.empty();
+    }
+    int at = WalFormat.HEADER_BYTES;
+    for (long next = header.firstSequence(); next < endSequence; next++) {
+      WalFormat.Entry record = WalFormat.record(segment, at, header.incarnation());
+      if (record == null || record.sequence() != next) {
+        return OptionalLong.empty();
+      }
+      at = record.end();
+    }
+    return OptionalLong.of(header.firstSequence());
+  }
+
+  synchronized boolean isClosed() {
+    return closed;
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.quorate.storage.raft.log;
 
 import java.nio.MappedByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,6 +67,10 @@ final class WatermarkRecord {
   private final MappedByteBuffer map;
   private final int at;
   private long sequence;
+
+  /** Whether the state was last set to CREATED, whatever the file has now. */
+  private volatile boolean isCreated;
+
   private Position position = Position.NOTHING;
 
   WatermarkRecord(MappedByteBuffer map, int at) {
@@ -101,17 +106,44 @@ final class WatermarkRecord {
 
   void register(String groupId) {
     clear();
-    byte[] id = groupId.getBytes(StandardCharsets.UTF_8);
-    map.putInt(at + AT_LENGTH, id.length);
-    map.put(at + AT_GROUP, id);
-    map.putInt(at + AT_GROUP_CRC, crc(at + AT_LENGTH, AT_GROUP_CRC - AT_LENGTH));
+    putGroupId(groupId);
     settle();
     // The state is written last, so a record with a state is complete.
     force();
     become(State.CREATING);
   }
 
+  private void putGroupId(String groupId) {
+    byte[] id = groupId.getBytes(StandardCharsets.UTF_8);
+    map.putInt(at + AT_LENGTH, id.length);
+    map.put(at + AT_GROUP, Arrays.copyOf(id, MAX_GROUP_ID_BYTES));
+    map.putInt(at + AT_GROUP_CRC, crc(at + AT_LENGTH, AT_GROUP_CRC - AT_LENGTH));
+  }
+
+  /** Rewrites the record of an existing group if it is damaged, and returns whether it was. */
+  synchronized boolean restore(String groupId) {
+    if (!isCreated
+        || (state() == State.CREATED
+            && groupId.equals(groupId())
+            && isWhole(slot(0))
+            && isWhole(slot(1)))) {
+      return false;
+    }
+    putGroupId(groupId);
+    settle();
+    become(State.CREATED);
+    return true;
+  }
+
+  /** Overwrites the slot that {@link #read} has rejected, if there is one. */
+  synchronized void settleTorn() {
+    if (!isWhole(slot(0)) || !isWhole(slot(1))) {
+      store(position);
+    }
+  }
+
   void become(State state) {
+    isCreated = state == State.CREATED;
     map.putInt(at, state.word);
     force();
   }

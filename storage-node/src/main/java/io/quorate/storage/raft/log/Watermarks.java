@@ -50,6 +50,7 @@ final class Watermarks implements AutoCloseable {
   private final Path file;
   private final MappedByteBuffer map;
   private final Map<String, WatermarkRecord> records = new LinkedHashMap<>();
+  private boolean isClosed;
 
   private Watermarks(Path file, MappedByteBuffer map) {
     this.file = file;
@@ -95,6 +96,9 @@ final class Watermarks implements AutoCloseable {
         records.put(groupId, record);
         if (record.state() != WatermarkRecord.State.BAD && !record.read(wasClosed)) {
           record.become(WatermarkRecord.State.BAD);
+        } else if (record.state() != WatermarkRecord.State.BAD) {
+          // A slot that a kill has torn must not look like damage later.
+          record.settleTorn();
         }
       } else if (record.state() != WatermarkRecord.State.FREE) {
         // The group is detected later: the log lists it, but it has no watermark.
@@ -144,9 +148,30 @@ final class Watermarks implements AutoCloseable {
     }
   }
 
+  /** Rewrites from memory what was damaged since the file was opened; true if anything was. */
+  synchronized boolean restore() {
+    if (isClosed) {
+      return false;
+    }
+    boolean isDamaged = map.getLong(0) != MAGIC;
+    if (isDamaged) {
+      map.putLong(0, MAGIC);
+      map.force(0, HEADER_BYTES);
+    }
+    for (Map.Entry<String, WatermarkRecord> record : records.entrySet()) {
+      isDamaged |= record.getValue().restore(record.getKey());
+    }
+    if (isDamaged) {
+      LOG.error("{} was damaged, and is written again", file);
+    }
+    return isDamaged;
+  }
+
   /** Marks a clean shutdown. The log must be synced and closed first. */
   @Override
   public synchronized void close() {
+    var unused = restore();
+    isClosed = true;
     records.values().forEach(WatermarkRecord::settle);
     map.force();
     map.putInt(AT_CLOSED, CLOSED);

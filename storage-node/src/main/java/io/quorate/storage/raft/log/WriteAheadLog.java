@@ -3,6 +3,7 @@ package io.quorate.storage.raft.log;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
@@ -162,6 +163,23 @@ final class WriteAheadLog implements AutoCloseable {
         }
         return read;
       }
+    }
+  }
+
+  /** The sequence number of the next record. */
+  long nextSequence() {
+    return sequence + 1;
+  }
+
+  List<WalSegment> newestFirst() {
+    return List.copyOf(segments.descendingMap().values());
+  }
+
+  /** Begins a new segment if this one is still appended to. */
+  void leave(WalSegment segment) throws IOException {
+    if (segments.lastKey() == segment.number()) {
+      begin(0);
+      sync();
     }
   }
 

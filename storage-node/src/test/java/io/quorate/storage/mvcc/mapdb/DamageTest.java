@@ -97,9 +97,6 @@ final class DamageTest {
     Optional<List<String>> rows = scrubbedRows(victim);
     assertThat(rows).isPresent();
     for (Path name : files(sound)) {
-      if (name.getFileName().toString().startsWith("history")) {
-        continue;
-      }
       byte[] content = Files.readAllBytes(name);
       int[] used = IntStream.range(0, content.length).filter(at -> content[at] != 0).toArray();
       int found = 0;

@@ -55,7 +55,7 @@ class NodeLogTest {
     }
     GroupIndex group = log.find(id);
     assertThat(new LogAudit(group).damage(record.position())).as("damage").isNull();
-    return new GroupLog(log, group, record);
+    return new GroupLog(log, group, record, damage -> {});
   }
 
   /**
@@ -199,7 +199,7 @@ class NodeLogTest {
     try (NodeLog log = open(WalFile::open)) {
       GroupLog idle = openGroup(log, "idle");
       List<byte[]> configurations = new ArrayList<>();
-      idle.configurations(configurations::add);
+      idle.configurations().forEach(index -> configurations.add(idle.get(index)));
       assertThat(configurations).containsExactly(new byte[] {7});
       assertThat(openGroup(log, "busy").lastIndex()).isEqualTo(2_000);
     }

@@ -111,7 +111,7 @@ class RocksDbImportTest {
         GroupLog second = shared.openGroup("g2");
         assertThat(second.vote()).isEqualTo(new Vote(7, "n2"));
         List<byte[]> configurations = new ArrayList<>();
-        second.configurations(configurations::add);
+        second.configurations().forEach(index -> configurations.add(second.get(index)));
         assertThat(configurations).containsExactly(entry(4));
       }
       assertThat(directory.resolve("rocksdb")).doesNotExist();

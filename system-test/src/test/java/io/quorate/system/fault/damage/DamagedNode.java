@@ -2,21 +2,32 @@ package io.quorate.system.fault.damage;
 
 import static io.quorate.system.harness.Await.PATIENCE;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.ServerProcess;
+import io.quorate.system.harness.http.HttpConnection;
+import io.quorate.system.harness.http.Json;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
-/** The node that is stopped, damaged and started again. */
+/** The node whose files a test damages. */
 final class DamagedNode {
+  private static final Pattern DAMAGE_FOUND =
+      Pattern.compile("quorate_damage_found_total\\{[^}]*file=\"(\\w+)\"[^}]*} (\\d+)");
+
   private final DevCluster cluster;
   private final String nodeId;
   private final ServerProcess process;
@@ -49,6 +60,80 @@ final class DamagedNode {
   void start() throws IOException {
     logStart = Files.size(process.log());
     process.restart();
+  }
+
+  /** Starts it so that its damaged replicas stay out of their groups. */
+  void startWithoutRepairs() throws IOException {
+    logStart = Files.size(process.log());
+    process.restart(Map.of("QUORATE_REPAIR_MAX_PER_DAY", "0"));
+  }
+
+  /** How often it has found damage since its start, by the kind of file. */
+  Map<String, Long> damageFound() throws IOException {
+    String address = cluster.admin().node(nodeId).required("metrics_address").asText();
+    try (HttpConnection metrics = new HttpConnection(URI.create("http://" + address), 10_000)) {
+      return DAMAGE_FOUND
+          .matcher(metrics.send("GET", "/metrics", new byte[0]).expect(200).text())
+          .results()
+          .collect(Collectors.toMap(line -> line.group(1), line -> Long.parseLong(line.group(2))));
+    }
+  }
+
+  /** Scrubs all its replicas, and waits for their repair, until a scrub finds no damage. */
+  void scrubUntilIntact() throws InterruptedException {
+    Await.untilTrue(nodeId + " has no damage", this::isIntact);
+  }
+
+  private boolean isIntact() throws IOException, InterruptedException {
+    awaitHealthy();
+    Map<String, String> earlier = new HashMap<>();
+    for (AdminApi.Group group : cluster.admin().groups()) {
+      String scrubs = "/admin/v1/groups/" + group.groupId() + "/scrubs";
+      String body = Json.object().put("node", nodeId).toString();
+      JsonNode started = cluster.admin().send("POST", scrubs, body).expect(202).json();
+      earlier.put(scrubs, started.required("items").required(0).path("ended_at").asText());
+    }
+    boolean isIntact = true;
+    for (Map.Entry<String, String> scrubs : earlier.entrySet()) {
+      JsonNode ended =
+          Await.until(
+              "the scrub ends",
+              () -> ownItem(cluster.admin().get(scrubs.getKey())),
+              scrub -> scrub.path("state").asText().equals("idle"));
+      isIntact &=
+          !ended.path("found_damage").asBoolean()
+              && !ended.path("ended_at").asText().equals(scrubs.getValue())
+              && !ended.path("ended_at").isNull();
+    }
+    awaitHealthy();
+    return isIntact;
+  }
+
+  private JsonNode ownItem(JsonNode list) throws IOException {
+    for (JsonNode item : list.required("items")) {
+      if (item.required("node_id").asText().equals(nodeId)) {
+        return item;
+      }
+    }
+    throw new IOException(nodeId + " is missing in " + list);
+  }
+
+  /** Waits until it is a member of every group, and all members are up. */
+  void awaitHealthy() throws InterruptedException {
+    Await.until(
+        "every group is healthy",
+        () -> cluster.admin().groups(),
+        groups ->
+            groups.stream()
+                .allMatch(
+                    group ->
+                        group.state().equals("healthy")
+                            && group.members().size() == cluster.nodeIds().size()));
+    Await.untilTrue(
+        "no job is running",
+        () ->
+            cluster.admin().get("/admin/v1/jobs").findValuesAsText("state").stream()
+                .noneMatch("running"::equals));
   }
 
   /** What it logged since it was started last. */

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * A replica's log and vote can't be rebuilt. A node that has lost part of them must stay out of the
- * affected groups and report a remedy, and the other nodes must continue without it.
+ * affected groups and report a remedy, and the other nodes must continue without it. Once automatic
+ * repairs are allowed, its replicas must be copied again without an operator.
  */
 @Order(90)
 @ExtendWith(SharedCluster.class)
@@ -159,16 +160,20 @@ final class LogDamageIT {
     Path copy = victim.copyTo("before-damage");
     String what = "seed " + SEED + ", " + victim.nodeId() + ": " + harm.to(victim.files());
     System.out.println("damage: " + what);
-    victim.start();
+    victim.startWithoutRepairs();
     try {
       checkRefused(scope, what);
     } finally {
       victim.kill();
-      victim.restore(copy);
+      if (scope == Scope.WHOLE_NODE) {
+        victim.restore(copy); // Another data directory is another node, which no repair can help.
+      }
       victim.start();
     }
+    victim.awaitHealthy();
     victim.awaitWhole();
-    rows.verify(what + ", and restored");
+    victim.leadEverything();
+    rows.verify(what + ", and repaired");
   }
 
   private void checkRefused(Scope scope, String what) throws Exception {

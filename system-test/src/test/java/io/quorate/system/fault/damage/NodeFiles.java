@@ -1,16 +1,18 @@
 package io.quorate.system.fault.damage;
 
 import io.quorate.system.harness.Distribution;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The files of a stopped node, by what they are for. */
+/** The files of a node, by what they are for. */
 public record NodeFiles(Path data) {
 
   /** Of a group's store: trees, history, marker. */
@@ -23,9 +25,22 @@ public record NodeFiles(Path data) {
     return files(path -> isOf(path, groupId) && relative(path).contains("/snapshot/"));
   }
 
+  /** Of a group's newest snapshot and its increments. */
+  List<Path> savedState(String groupId) throws IOException {
+    return files(
+        path ->
+            isOf(path, groupId)
+                && (relative(path).contains("/snapshot/snapshot_")
+                    || relative(path).contains("/increments/")));
+  }
+
+  List<Path> segments() throws IOException {
+    return files(path -> path.toString().endsWith(".wal"));
+  }
+
   /** The segment of the log that is written now. */
   Path newestSegment() throws IOException {
-    return files(path -> path.toString().endsWith(".wal")).stream()
+    return segments().stream()
         .max(Comparator.comparing(path -> path.getFileName().toString()))
         .orElseThrow(() -> new IOException("no log under " + data));
   }
@@ -50,10 +65,16 @@ public record NodeFiles(Path data) {
     return "/" + data.relativize(path);
   }
 
-  private List<Path> files(Predicate<Path> wanted) throws IOException {
-    try (Stream<Path> tree = Files.walk(data)) {
-      return tree.filter(Files::isRegularFile).filter(wanted).sorted().toList();
-    }
+  private List<Path> files(Predicate<Path> wanted) {
+    return files(data).filter(wanted).sorted().toList();
+  }
+
+  /** Unlike {@link Files#walk}, it tolerates that a running node deletes files meanwhile. */
+  private static Stream<Path> files(Path path) {
+    File[] children = path.toFile().listFiles();
+    return children == null
+        ? Stream.of(path).filter(Files::isRegularFile)
+        : Arrays.stream(children).flatMap(child -> files(child.toPath()));
   }
 
   /** Removes everything in the directory. */

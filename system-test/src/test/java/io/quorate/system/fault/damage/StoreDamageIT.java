@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /**
  * Damages files that can be rebuilt from the log or from other replicas: stores, their markers, and
  * snapshots. A stopped node gets one damaged file in each group. It must detect that at its start,
- * rebuild the replicas, and then serve all data as their leader.
+ * by a read or by a scrub, rebuild the replicas, and serve only the right data as their leader.
  *
  * <p>{@code -Ddamage.rounds=20} runs the full form (five cases a round for stores, as many for
  * snapshots), {@code -Ddamage.seed=N} replays the choices.
@@ -103,6 +103,9 @@ final class StoreDamageIT {
     rows.write(0.1);
     victim.start();
     victim.awaitWhole();
+    victim.leadEverything();
+    rows.verify(what);
+    victim.scrubUntilIntact();
     victim.leadEverything();
     rows.verify(what);
     victim.awaitWhole();

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** A node that is down finds some of its files damaged when it starts again. */
 final class DamagedFiles implements Fault {
@@ -67,7 +68,7 @@ final class DamagedFiles implements Fault {
 
   @Override
   public String heal() throws Exception {
-    context.cluster().process(victim).restart();
+    context.cluster().process(victim).restart(Map.of("QUORATE_REPAIR_MAX_PER_DAY", "100"));
     context.release(victim);
     return "";
   }

@@ -45,6 +45,8 @@ final class PlantedCluster implements AutoCloseable {
     String options = "-XX:TieredStopAtLevel=1 -javaagent:" + jar + "=";
     Map<String, String> environment =
         Map.of(
+            // A repair would hide the replica that a bug has stopped.
+            "QUORATE_REPAIR_MAX_PER_DAY", "0",
             "QUORATE_NODE_OPTS", options + "node:" + directory,
             "QUORATE_GATEWAY_OPTS", options + "gateway:" + directory);
     DevCluster cluster =

@@ -161,6 +161,10 @@ public final class NetworkedCluster implements AutoCloseable {
     environment.keySet().removeIf(variable -> variable.startsWith("QUORATE_"));
     environment.putAll(Distribution.find().environment());
     environment.put("QUORATE_PLAINTEXT", "true");
+    if (role.equals("node") && !extra.containsKey(LIB)) {
+      // No crash may damage a log or a snapshot, and a repair would hide one that does.
+      environment.put("QUORATE_REPAIR_MAX_PER_DAY", "0");
+    }
     environment.putAll(extra);
     Path home = data.resolve(id);
     Files.createDirectories(home.resolve("log"));

@@ -69,6 +69,10 @@ public enum Plant {
       new Graft("mvcc.mapdb.ClosingRecord", "take", 2, StoreBugs.MarkerBelieved.class),
       new Graft(
           "org.mapdb.StoreDirectAbstract", "fileHeaderCheck", 0, StoreBugs.MarkerBelieved.class)),
+  /** The records of a tree are used whatever their checksum. */
+  CHECKSUM_IGNORED(
+      Server.NODE,
+      new Graft("mvcc.mapdb.CheckedStore", "check", 3, StoreBugs.ChecksumIgnored.class)),
   /** A long poll at a leader misses the first revision of the batch that wakes it. */
   SKIPPED_REVISION(
       Server.NODE, new Graft("watch.Watches$LongPoll", "wake", 1, WatchBugs.SkippedRevision.class)),

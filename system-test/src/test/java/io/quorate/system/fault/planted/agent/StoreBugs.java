@@ -82,6 +82,15 @@ final class StoreBugs {
     }
   }
 
+  static final class ChecksumIgnored {
+    private ChecksumIgnored() {}
+
+    @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
+    static boolean enter() {
+      return Switch.strikes(Plant.CHECKSUM_IGNORED);
+    }
+  }
+
   static final class MarkerBelieved {
     private MarkerBelieved() {}
 

@@ -1,0 +1,81 @@
+package io.quorate.storage.controller;
+
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.ChangeMembersRequest;
+import io.quorate.internal.v1.GroupChange;
+import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.WantedMembers;
+import io.quorate.proto.catalog.Memberships;
+import io.quorate.storage.health.NodeStates;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Begins the repair job of a replica whose node reports it as damaged, at the leader of {@code
+ * meta}. The job deletes the replica, so the other voters must be a quorum by themselves, and must
+ * have caught up with a leader. Pure.
+ */
+final class AutomaticRepair {
+  private static final String KIND = "member.repair";
+
+  private AutomaticRepair() {}
+
+  static Optional<CatalogChange.Builder> next(CatalogView view, NodeStates states, long nowMs) {
+    return view.getGroupsList().stream()
+        // A recovered catalog may not know the group's members.
+        .filter(group -> group.getKnownEpoch() == 0)
+        .flatMap(
+            group ->
+                group.getReplicasList().stream()
+                    .filter(nodeId -> states.isDamaged(nodeId, group, nowMs))
+                    .flatMap(nodeId -> repair(nodeId, group, view, states, nowMs).stream()))
+        .findFirst()
+        .map(job -> CatalogChange.newBuilder().setChangeMembers(job));
+  }
+
+  private static Optional<ChangeMembersRequest.Builder> repair(
+      String nodeId, GroupRecord group, CatalogView view, NodeStates states, long nowMs) {
+    boolean isIdle = MemberAdoption.isIdle(group, view);
+    if (!isIdle && !isCopyOfRepair(nodeId, group.getChange(), view)) {
+      return Optional.empty();
+    }
+    WantedMembers members = isIdle ? Memberships.of(group) : group.getChange().getWanted();
+    WantedMembers others =
+        WantedMembers.newBuilder()
+            .setGroupId(group.getGroupId())
+            .addAllVoters(without(members.getVotersList(), nodeId))
+            .addAllLearners(without(members.getLearnersList(), nodeId))
+            .build();
+    long healthy =
+        others.getVotersList().stream()
+            .filter(voter -> states.isHealthyVoter(voter, group, nowMs))
+            .count();
+    if (2 * healthy <= members.getVotersCount()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        ChangeMembersRequest.newBuilder()
+            .setKind(KIND)
+            .setTarget("group/" + group.getGroupId())
+            .setReplacesJobId(group.getChange().getJobId())
+            .addPlannedFor(group)
+            .addSteps(others)
+            .addSteps(members.toBuilder().setGroupId(group.getGroupId())));
+  }
+
+  /** Whether the replica is the new copy of a running repair, which would wait for it forever. */
+  private static boolean isCopyOfRepair(String nodeId, GroupChange change, CatalogView view) {
+    return Memberships.all(change.getWanted()).contains(nodeId)
+        && !Memberships.all(change.getBefore()).contains(nodeId)
+        && view.getJobsList().stream()
+            .filter(job -> job.getJobId() == change.getJobId() && job.getResult().isEmpty())
+            .map(JobRecord::getKind)
+            .anyMatch(KIND::equals);
+  }
+
+  private static List<String> without(List<String> nodeIds, String nodeId) {
+    return nodeIds.stream().filter(other -> !other.equals(nodeId)).toList();
+  }
+}

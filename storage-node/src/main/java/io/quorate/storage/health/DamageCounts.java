@@ -1,0 +1,31 @@
+package io.quorate.storage.health;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** How often this node has found damage in its files since its start. Thread-safe. */
+public final class DamageCounts {
+  /** The kinds of files. */
+  public enum FileKind {
+    STORE,
+    SNAPSHOT,
+    LOG,
+    WATERMARK,
+    IDENTITY
+  }
+
+  private final Map<FileKind, AtomicLong> counts = new ConcurrentHashMap<>();
+
+  public void found(FileKind kind) {
+    count(kind).incrementAndGet();
+  }
+
+  public long of(FileKind kind) {
+    return count(kind).get();
+  }
+
+  private AtomicLong count(FileKind kind) {
+    return counts.computeIfAbsent(kind, unused -> new AtomicLong());
+  }
+}

@@ -1,0 +1,243 @@
+package io.quorate.storage.scrub;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.internal.v1.ScrubStatus;
+import io.quorate.proto.time.RepeatedTask;
+import io.quorate.storage.group.Group;
+import io.quorate.storage.health.DamageCounts;
+import io.quorate.storage.health.DamageCounts.FileKind;
+import io.quorate.storage.replica.Replica;
+import io.quorate.storage.replica.Replicas;
+import io.quorate.storage.throttle.BackgroundThrottle;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads all files of this node's replicas in the background, one replica at a time, and checks
+ * them. A round begins with the log's segments, and continues with the log entries, the snapshots
+ * and the store of each replica that is due. Each part deals with the damage that it finds.
+ *
+ * <p>Thread-safe; the work runs on a thread of its own.
+ */
+public final class Scrubber implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
+  private static final long TICK_MS = 250;
+
+  /** The throttle is called once for this many bytes, since a call costs more than a small key. */
+  private static final int PIECE_BYTES = 256 << 10;
+
+  private final Replicas replicas;
+  private final LogScrub log;
+  private final PeerScrubs peers;
+  private final BackgroundThrottle throttle;
+  private final DamageCounts damage;
+  private final long intervalMs;
+  private final AtomicLong bytesRead = new AtomicLong();
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("scrub", true));
+  private volatile boolean closed;
+
+  // Guarded by this, as are the fields of its values.
+  private final Map<String, Progress> byGroup = new HashMap<>();
+
+  private final class Progress {
+    final ScrubSchedule schedule = new ScrubSchedule(intervalMs);
+    final ScrubStatus.Builder last = ScrubStatus.newBuilder();
+    long completedMs = monotonicMs();
+    boolean isRunning;
+  }
+
+  /**
+   * @param intervalMs the pause between two scrubs of a replica; 0: only on request
+   */
+  public Scrubber(
+      Replicas replicas,
+      LogScrub log,
+      PeerScrubs peers,
+      BackgroundThrottle throttle,
+      DamageCounts damage,
+      long intervalMs) {
+    this.replicas = replicas;
+    this.log = log;
+    this.peers = peers;
+    this.throttle = throttle;
+    this.damage = damage;
+    this.intervalMs = intervalMs;
+  }
+
+  public void start() {
+    var unused =
+        thread.scheduleWithFixedDelay(
+            new RepeatedTask("scrubbing", this::round), TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
+  }
+
+  /**
+   * Schedules the first scrub of a replica that was just opened.
+   *
+   * @param isNew whether it has no files from earlier
+   */
+  public synchronized void opened(String groupId, boolean isNew) {
+    progress(groupId).schedule.opened(monotonicMs(), isNew);
+  }
+
+  /** Scrubs a replica as soon as it serves and the running scrubs have ended. */
+  public synchronized void request(String groupId) {
+    progress(groupId).schedule.request();
+  }
+
+  public synchronized ScrubStatus status(String groupId) {
+    Progress progress = progress(groupId);
+    String waiting = progress.schedule.isDue(monotonicMs()) ? "queued" : "idle";
+    return progress.last.clone().setState(progress.isRunning ? "running" : waiting).build();
+  }
+
+  /** The bytes that all scrubs have read. */
+  public long bytesRead() {
+    return bytesRead.get();
+  }
+
+  /** The longest time since a replica's last complete scrub, or else since it was first opened. */
+  public synchronized double oldestAgeSeconds() {
+    long nowMs = monotonicMs();
+    return byGroup.values().stream()
+        .mapToDouble(progress -> (nowMs - progress.completedMs) / 1e3)
+        .max()
+        .orElse(0);
+  }
+
+  private Progress progress(String groupId) {
+    return byGroup.computeIfAbsent(groupId, unused -> new Progress());
+  }
+
+  private void round() {
+    Map<Replica, Progress> due = beginDue();
+    try {
+      boolean isLogDamaged = !due.isEmpty() && scrubSegments();
+      due.forEach((replica, progress) -> scrub(replica, progress, isLogDamaged));
+    } catch (CancellationException e) {
+      LOG.debug("scrub cancelled, the node is stopping", e);
+    } finally {
+      synchronized (this) {
+        due.values().forEach(progress -> progress.isRunning = false);
+      }
+    }
+  }
+
+  private synchronized Map<Replica, Progress> beginDue() {
+    byGroup.keySet().removeIf(groupId -> replicas.find(groupId).isEmpty());
+    Map<Replica, Progress> due = new LinkedHashMap<>();
+    for (Replica replica : replicas.all()) {
+      Progress progress = progress(replica.groupId());
+      if (replica.serving().isPresent() && progress.schedule.isDue(monotonicMs())) {
+        progress.schedule.begun(monotonicMs());
+        progress.isRunning = true;
+        due.put(replica, progress);
+      }
+    }
+    return due;
+  }
+
+  private boolean scrubSegments() {
+    return counted(FileKind.LOG, log.segments().test(new Pace()));
+  }
+
+  private void scrub(Replica replica, Progress progress, boolean isLogDamaged) {
+    long startMs = monotonicMs();
+    Pace pace = new Pace();
+    try {
+      Group group = replica.serving().orElseThrow(() -> new CancellationException("it stopped"));
+      boolean areEntriesDamaged = log.entries().test(group.groupId(), pace);
+      if (areEntriesDamaged && !isLogDamaged) {
+        damage.found(FileKind.LOG);
+      }
+      // Snapshots come before the store, because a damaged store is rebuilt from them.
+      boolean isSnapshotDamaged =
+          counted(FileKind.SNAPSHOT, new SnapshotScrub(group, peers).run(pace));
+      group.machine().scrubStore(pace);
+      boolean hasFailed = group.machine().failure() != null;
+      if (!hasFailed) {
+        replica.passedScrub();
+      }
+      boolean isDamaged = isLogDamaged || areEntriesDamaged || isSnapshotDamaged || hasFailed;
+      complete(replica.groupId(), progress, startMs, pace.bytes, isDamaged);
+    } catch (CancellationException e) {
+      LOG.info("scrub cancelled group={} reason={}", replica.groupId(), e.getMessage());
+      retry(progress);
+    } catch (RuntimeException e) {
+      LOG.warn("scrub failed group={}", replica.groupId(), e);
+      retry(progress);
+    }
+  }
+
+  private synchronized void retry(Progress progress) {
+    progress.isRunning = false;
+    progress.schedule.opened(monotonicMs(), false);
+  }
+
+  private synchronized void complete(
+      String groupId, Progress progress, long startMs, long bytes, boolean isDamaged) {
+    long nowMs = monotonicMs();
+    progress.isRunning = false;
+    progress.completedMs = nowMs;
+    progress.schedule.ended(nowMs);
+    progress
+        .last
+        .setEndedAtMs(System.currentTimeMillis())
+        .setDurationMs(nowMs - startMs)
+        .setBytes(bytes)
+        .setFoundDamage(isDamaged);
+    LOG.info(
+        "scrub ended group={} bytes={} duration_ms={} found_damage={}",
+        groupId,
+        bytes,
+        nowMs - startMs,
+        isDamaged);
+  }
+
+  private boolean counted(FileKind kind, boolean isDamaged) {
+    if (isDamaged) {
+      damage.found(kind);
+    }
+    return isDamaged;
+  }
+
+  /** Counts and throttles the bytes of one scrub, and cancels it when the node stops. */
+  private final class Pace implements IntConsumer {
+    long bytes;
+    private int pending;
+
+    @Override
+    public void accept(int read) {
+      if (closed) {
+        throw new CancellationException("the node stops");
+      }
+      bytes += read;
+      pending += read;
+      bytesRead.addAndGet(read);
+      if (pending >= PIECE_BYTES) {
+        throttle.pass(pending, () -> closed);
+        pending = 0;
+      }
+    }
+  }
+
+  private static long monotonicMs() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+  }
+
+  /** Cancels the running scrub. Its store stays open until the scrub has released it. */
+  @Override
+  public void close() {
+    closed = true;
+    thread.shutdown();
+  }
+}

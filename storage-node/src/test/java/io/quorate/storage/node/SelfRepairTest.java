@@ -1,0 +1,178 @@
+package io.quorate.storage.node;
+
+import static io.quorate.storage.node.ClusterRestartTest.get;
+import static io.quorate.storage.node.ClusterRestartTest.put;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.GroupRecord;
+import io.quorate.internal.v1.ScrubRequest;
+import io.quorate.internal.v1.ScrubStatus;
+import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.group.Group;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Damaged files of one node of three are repaired without an operator. */
+class SelfRepairTest {
+  private static final long PATIENCE_MS = 60_000;
+
+  private static TestCluster cluster;
+  private static CatalogView catalog;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) {
+    cluster = new TestCluster(directory, "dev", 3, 1).patient();
+    cluster.startAndAwaitReady();
+    catalog = cluster.catalog("n1");
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void aReadOfADamagedValueIsServedByAnotherReplica() throws IOException {
+    write("value for a read");
+    String leader = cluster.leaderOf("g1");
+    Group before = cluster.group(leader, "g1").orElseThrow();
+    flip(leader, ".mapdb", "value for a read");
+
+    assertThat(get(cluster, catalog, "key")).isEqualTo("value for a read");
+    awaitAgreement();
+    assertThat(cluster.group(leader, "g1").orElseThrow()).isNotSameAs(before);
+  }
+
+  @Test
+  void aScrubFindsDamageThatNoReadHasMet() throws IOException {
+    write("value for a scrub");
+    long joinedEpoch = group().getJoinedOrDefault("n2", 0);
+    flip("n2", ".mapdb", "value for a scrub");
+
+    assertThat(scrub("n2").getFoundDamage()).isTrue();
+    awaitAgreement();
+    assertThat(scrub("n2").getFoundDamage()).isFalse();
+    assertThat(group().getJoinedOrDefault("n2", 0)).as("no repair").isEqualTo(joinedEpoch);
+  }
+
+  @Test
+  void aDamagedLogEntryIsReplacedByASnapshot() throws IOException {
+    write("value in the log");
+    Group before = cluster.group("n2", "g1").orElseThrow();
+    flip("n2", ".wal", "value in the log");
+
+    assertThat(scrub("n2").getFoundDamage()).isTrue();
+    assertThat(scrub("n2").getFoundDamage()).isFalse();
+    assertThat(cluster.group("n2", "g1")).containsSame(before);
+  }
+
+  @Test
+  void anIdleFollowerReplacesItsDamagedSnapshot() throws IOException {
+    write("value in a snapshot");
+    String follower = cluster.leaderOf("g1").equals("n1") ? "n2" : "n1";
+    Group before = cluster.group(follower, "g1").orElseThrow();
+    before.replica().snapshot().toCompletableFuture().join();
+    flip(follower, ".qsnap", "g1");
+
+    assertThat(scrub(follower).getFoundDamage()).isTrue();
+    assertThat(scrub(follower).getFoundDamage()).isFalse();
+    assertThat(cluster.group(follower, "g1")).containsSame(before);
+  }
+
+  @Test
+  void aReplicaThatStartsWithADamagedLogIsCopiedAgain() throws IOException {
+    write("value before a stop");
+    long joinedEpoch = group().getJoinedOrDefault("n3", 0);
+    cluster.stop("n3");
+    flip("n3", ".wal", "value before a stop");
+    cluster.start("n3");
+
+    TestCluster.eventually(
+        PATIENCE_MS,
+        "repair",
+        () -> assertThat(group().getJoinedOrDefault("n3", 0)).isGreaterThan(joinedEpoch));
+    awaitAgreement();
+    assertThat(get(cluster, catalog, "key")).isEqualTo("value before a stop");
+  }
+
+  @Test
+  void smallFilesAreWrittenAgain() throws IOException {
+    for (String name : List.of("node.json", "node.json.copy", "format-level")) {
+      Path file = cluster.directoryOf("n1").resolve(name);
+      String before = TestCluster.eventually(PATIENCE_MS, name, () -> Files.readString(file));
+      Files.writeString(file, "9" + before.substring(1));
+
+      TestCluster.eventually(
+          PATIENCE_MS, name, () -> assertThat(Files.readString(file)).doesNotStartWith("9"));
+    }
+  }
+
+  private static void write(String value) {
+    put(cluster, catalog, "key", value);
+    awaitAgreement();
+  }
+
+  private static GroupRecord group() {
+    return Memberships.group(cluster.catalog(), "g1").orElseThrow();
+  }
+
+  private static void awaitAgreement() {
+    TestCluster.eventually(
+        PATIENCE_MS,
+        "agreement",
+        () -> {
+          assertThat(cluster.catalog().getJobsList()).isEmpty();
+          assertThat(cluster.runningNodes()).allMatch(id -> cluster.group(id, "meta").isPresent());
+          return assertThat(cluster.runningNodes())
+              .extracting(id -> cluster.group(id, "g1").orElseThrow().machine().position())
+              .containsOnly(cluster.group("n1", "g1").orElseThrow().machine().position());
+        });
+  }
+
+  private static ScrubStatus scrub(String nodeId) {
+    ScrubRequest status = ScrubRequest.newBuilder().setGroupId("g1").build();
+    var unused =
+        cluster.call(nodeId, Methods.NODE_SCRUB, status.toBuilder().setStart(true).build());
+    return TestCluster.eventually(
+        PATIENCE_MS,
+        "end of the scrub",
+        () -> {
+          ScrubStatus now = cluster.call(nodeId, Methods.NODE_SCRUB, status);
+          assertThat(now.getState()).isEqualTo("idle");
+          return now;
+        });
+  }
+
+  /** Flips a bit in every copy of a text in a node's files of one kind. */
+  private static void flip(String nodeId, String suffix, String text) throws IOException {
+    int flips = 0;
+    try (Stream<Path> files = Files.walk(cluster.directoryOf(nodeId))) {
+      for (Path file :
+          files
+              .filter(
+                  path -> path.toString().endsWith(suffix) && !path.toString().contains("/meta/"))
+              .toList()) {
+        String content = Files.readString(file, ISO_8859_1);
+        for (int at = content.indexOf(text); at >= 0; at = content.indexOf(text, at + 1)) {
+          try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
+            bytes.seek(at);
+            bytes.write(text.charAt(0) ^ 1);
+          }
+          flips++;
+        }
+      }
+    }
+    assertThat(flips).isPositive();
+  }
+}
