@@ -152,9 +152,19 @@ public final class StateSaver {
             needsFull = false;
           }
           if (snapshotIndex > increments.position().appliedIndex()) {
-            increments.adopt(directory);
+            adopt(directory);
           }
         });
+  }
+
+  /** The replica can serve without increments, so a full disk must not keep it from starting. */
+  private void adopt(Path directory) {
+    try {
+      increments.adopt(directory);
+    } catch (UncheckedIOException e) {
+      LOG.warn("group {}: it writes no increments until its next snapshot", groupId, e);
+      needsFull = true;
+    }
   }
 
   private void exclusively(Runnable change) {
@@ -228,8 +238,9 @@ public final class StateSaver {
       try {
         write(snapshot, directory);
         savedBytes = snapshot.appliedBytes();
-        keepChanges(snapshot.handle().store());
       } finally {
+        // Also after a failure: a replica that needs a full snapshot must not hoard its history.
+        keepChanges(snapshot.handle().store());
         lock.unlock();
         release(snapshot);
       }

@@ -101,6 +101,12 @@ public final class DurableFiles {
     }
   }
 
+  /** Creates a directory if it is missing, and makes its name durable. */
+  public static void createDirectory(Path directory) throws IOException {
+    Files.createDirectories(directory);
+    syncDirectory(directory.resolveSibling(""));
+  }
+
   /** Lists a directory's entries, in no particular order. */
   public static List<Path> list(Path directory) throws IOException {
     try (Stream<Path> entries = Files.list(directory)) {

@@ -34,6 +34,10 @@ public final class GroupMetrics implements AutoCloseable {
     gauge("quorate_group_keys", "Present keys", g -> position(g).keys());
     gauge("quorate_group_size_bytes", "Bytes of state", g -> g.machine().sizeBytes());
     gauge(
+        "quorate_group_unsaved_bytes",
+        "Bytes of applied log entries that are in no snapshot or increment yet",
+        g -> g.machine().saver().unsavedBytes());
+    gauge(
         "quorate_group_queued_operations",
         "Requests that wait for a log entry",
         Group::queuedOperations);

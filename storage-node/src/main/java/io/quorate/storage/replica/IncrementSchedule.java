@@ -38,11 +38,21 @@ public final class IncrementSchedule {
     long unsavedBytes;
     long changedMs;
     long attemptedMs;
+    long snapshotRequestedMs;
     boolean hasFailed;
 
     Activity(long nowMs) {
       changedMs = nowMs;
       attemptedMs = nowMs - RETRY_MS;
+      snapshotRequestedMs = nowMs - RETRY_MS;
+    }
+
+    boolean hasRested(long nowMs) {
+      return nowMs - attemptedMs >= RETRY_MS;
+    }
+
+    boolean isBackingOff(long nowMs) {
+      return hasFailed && !hasRested(nowMs);
     }
   }
 
@@ -78,7 +88,7 @@ public final class IncrementSchedule {
         requestFullSnapshot(group, nowMs);
       } else if (isDue(group, unsavedBytes > maxUnsavedBytes, nowMs)) {
         save(group, nowMs);
-      } else {
+      } else if (!activity(group).isBackingOff(nowMs)) {
         continue;
       }
       // A group that can't save now must not make all others save after each write.
@@ -92,7 +102,6 @@ public final class IncrementSchedule {
 
   private boolean isDue(Group group, boolean isOverLimit, long nowMs) {
     Activity activity = activity(group);
-    boolean hasRested = nowMs - activity.attemptedMs >= RETRY_MS;
     boolean isIdle =
         nowMs - activity.changedMs >= IDLE_MS
             && activity.unsavedBytes >= maxUnsavedBytes / FEW_WRITES_DIVISOR;
@@ -100,8 +109,8 @@ public final class IncrementSchedule {
     boolean holdsHistory =
         group.machine().highestCompactRevision()
             > group.machine().saver().savedPosition().revision();
-    return ((isOverLimit || isIdle) && (hasRested || !activity.hasFailed))
-        || (holdsHistory && hasRested);
+    return ((isOverLimit || isIdle) && !activity.isBackingOff(nowMs))
+        || (holdsHistory && activity.hasRested(nowMs));
   }
 
   private void save(Group group, long nowMs) {
@@ -118,11 +127,10 @@ public final class IncrementSchedule {
 
   private void requestFullSnapshot(Group group, long nowMs) {
     Activity activity = activity(group);
-    if (activity.hasFailed && nowMs - activity.attemptedMs < RETRY_MS) {
+    if (nowMs - activity.snapshotRequestedMs < RETRY_MS) {
       return;
     }
-    activity.attemptedMs = nowMs;
-    activity.hasFailed = true;
+    activity.snapshotRequestedMs = nowMs;
     var unused =
         group
             .replica()

@@ -64,7 +64,7 @@ public final class SnapshotArchive {
    * snapshot with the same applied index.
    */
   public synchronized Archived add(Path snapshot) throws IOException {
-    Files.createDirectories(directory);
+    DurableFiles.createDirectory(directory);
     Path temporary = directory.resolve("new.tmp");
     DurableFiles.deleteTree(temporary);
     Path target;
@@ -89,6 +89,7 @@ public final class SnapshotArchive {
     DurableFiles.deleteTree(temporary);
     if (Files.exists(snapshot)) {
       Files.move(snapshot, temporary, StandardCopyOption.ATOMIC_MOVE);
+      DurableFiles.syncDirectory(directory);
       DurableFiles.deleteTree(temporary);
     }
   }

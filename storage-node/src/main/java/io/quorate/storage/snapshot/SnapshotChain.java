@@ -56,7 +56,7 @@ public final class SnapshotChain {
 
   /** Opens the chain in a directory. A missing or damaged chain becomes an empty one. */
   public static SnapshotChain open(Path directory, BackgroundThrottle throttle) throws IOException {
-    Files.createDirectories(directory);
+    DurableFiles.createDirectory(directory);
     SnapshotChain chain = new SnapshotChain(directory, throttle);
     if (Files.exists(directory.resolve(SnapshotManifest.FILE))) {
       try {
@@ -161,7 +161,13 @@ public final class SnapshotChain {
       count--;
     }
     if (count < manifest.parts().size()) {
-      commit(manifest.first(count));
+      try {
+        commit(manifest.first(count));
+      } catch (IOException e) {
+        // The disk may be full.
+        LOG.warn("{} can't be shortened, so it is discarded: {}", directory, e.getMessage());
+        clear();
+      }
     }
   }
 

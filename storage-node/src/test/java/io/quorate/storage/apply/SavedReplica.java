@@ -1,5 +1,7 @@
 package io.quorate.storage.apply;
 
+import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.Operation;
 import io.quorate.storage.apply.InMemorySnapshots.Snapshot;
 import io.quorate.storage.apply.MachineFixture.Indexed;
 import io.quorate.storage.apply.MachineFixture.ListRun;
@@ -7,6 +9,7 @@ import io.quorate.storage.command.Command;
 import io.quorate.storage.command.LogEntry;
 import io.quorate.storage.file.DurableFiles;
 import io.quorate.storage.mvcc.MvccStore.PinnedView;
+import io.quorate.storage.mvcc.MvccStores;
 import io.quorate.storage.mvcc.MvccStores.Row;
 import io.quorate.storage.mvcc.Version;
 import io.quorate.storage.mvcc.mapdb.MapDbStores;
@@ -15,6 +18,7 @@ import io.quorate.storage.replica.GroupSnapshots;
 import io.quorate.storage.snapshot.SnapshotArchive;
 import io.quorate.storage.throttle.BackgroundThrottle;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,22 +27,35 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A replica with real stores and snapshot files, and a log in memory, on the test's thread. */
-final class SavedReplica implements AutoCloseable {
+/** A replica with stores and real snapshot files, and a log in memory, on the test's thread. */
+public final class SavedReplica implements AutoCloseable {
   final Path home;
   final List<LogEntry> log = new ArrayList<>();
   final SnapshotArchive archive;
-  GroupStateMachine machine;
+  private final MvccStores stores;
+  public GroupStateMachine machine;
 
   /** The directory of Raft's newest snapshot. */
   @Nullable Path snapshot;
 
   boolean mayBeIncremental = true;
 
-  SavedReplica(Path home) {
+  /** The first entry that Raft still has. */
+  long firstIndex;
+
+  private int snapshots;
+
+  public SavedReplica(Path home) {
+    this(home, new MapDbStores(), 1, 0);
+  }
+
+  /** Starts with a log that has the given range of entries. */
+  public SavedReplica(Path home, MvccStores stores, long firstIndex, long lastIndex) {
     this.home = home;
+    this.stores = stores;
+    this.firstIndex = firstIndex;
     this.archive = new SnapshotArchive(home, "g1", 3);
-    start(0);
+    start(lastIndex);
   }
 
   /** Starts as Raft does, with a log that ends at the given index, and replays nothing. */
@@ -52,10 +69,8 @@ final class SavedReplica implements AutoCloseable {
             storeBytes -> mayBeIncremental,
             BackgroundThrottle.unlimited(),
             () -> false);
-    machine =
-        GroupStateMachine.open(
-            "g1", home.resolve("state"), new MapDbStores(), files, Runnable::run);
-    machine.recover((index, term) -> index <= lastIndex);
+    machine = GroupStateMachine.open("g1", home.resolve("state"), stores, files, Runnable::run);
+    machine.recover((index, term) -> index >= firstIndex && index <= lastIndex);
     if (snapshot != null && !(machine.canStartFrom(snapshot) && machine.loadSnapshot(snapshot))) {
       throw new AssertionError("the snapshot is damaged");
     }
@@ -74,13 +89,30 @@ final class SavedReplica implements AutoCloseable {
     }
   }
 
-  void apply(Command... commands) {
+  public void apply(Command... commands) {
     log.add(new LogEntry(1_000L + log.size(), 0, List.of(commands)));
     replay();
   }
 
-  Path saveSnapshot() throws IOException {
-    Path directory = Files.createTempDirectory(home, "snapshot-");
+  /** Applies an entry that writes one key. */
+  public void put(String key, byte[] value) {
+    byte[] name = key.getBytes(StandardCharsets.UTF_8);
+    apply(
+        new Command.AssignShards(1, 0, 0, 1, true),
+        new Command.Data(new Operation.Put(1, 0, 1, Condition.ALWAYS, name, value)));
+  }
+
+  public Path saveSnapshot() throws IOException {
+    Path directory = Files.createDirectory(home.resolve("snapshot-" + ++snapshots));
+    writeSnapshot(directory);
+    if (snapshot != null) {
+      DurableFiles.deleteTree(snapshot);
+    }
+    snapshot = directory;
+    return directory;
+  }
+
+  void writeSnapshot(Path directory) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     machine.saveSnapshot(
         directory,
@@ -96,11 +128,6 @@ final class SavedReplica implements AutoCloseable {
           }
         });
     done.join();
-    if (snapshot != null) {
-      DurableFiles.deleteTree(snapshot);
-    }
-    snapshot = directory;
-    return directory;
   }
 
   /** The position and all readable versions, as text. */
@@ -110,7 +137,7 @@ final class SavedReplica implements AutoCloseable {
       Snapshot copy = InMemorySnapshots.copy(pinned);
       List<String> lines = new ArrayList<>(List.of(copy.position().toString()));
       for (Row row : copy.rows()) {
-        for (Version version : row.versions()) {
+        for (Version version : readable(row.versions(), copy.position().compactRevision())) {
           lines.add(
               Arrays.toString(row.key())
                   + List.of(version.modRevision(), version.createRevision(), version.version())
@@ -119,6 +146,16 @@ final class SavedReplica implements AutoCloseable {
       }
       return lines;
     }
+  }
+
+  /** A store may still hold compacted versions that it keeps for the next increment. */
+  private static List<Version> readable(List<Version> versions, long compactRevision) {
+    for (int i = 0; i < versions.size(); i++) {
+      if (versions.get(i).modRevision() <= compactRevision) {
+        return versions.subList(0, versions.get(i).isDeleted() ? i : i + 1);
+      }
+    }
+    return versions;
   }
 
   /** The files of the saved state, without its manifest, in no particular order. */

@@ -28,6 +28,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Three nodes in this process with one group: real Raft, real engine, real files. */
@@ -36,7 +37,7 @@ final class GroupCluster implements AutoCloseable {
 
   private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2));
   private final Path directory;
-  private final SnapshotFiles snapshots;
+  private final Function<String, SnapshotFiles> snapshots;
   private final ReplicaOptions options;
   private final GroupLimits limits;
   private final Map<String, SocketAddress> addresses = new ConcurrentHashMap<>();
@@ -49,6 +50,15 @@ final class GroupCluster implements AutoCloseable {
 
   GroupCluster(
       Path directory, SnapshotFiles snapshots, ReplicaOptions options, GroupLimits limits) {
+    this(directory, nodeId -> snapshots, options, limits);
+  }
+
+  /** Gives each node its own snapshot files, at each of its starts. */
+  GroupCluster(
+      Path directory,
+      Function<String, SnapshotFiles> snapshots,
+      ReplicaOptions options,
+      GroupLimits limits) {
     this.directory = directory;
     this.snapshots = snapshots;
     this.options = options;
@@ -101,7 +111,8 @@ final class GroupCluster implements AutoCloseable {
         engine.log().create(GROUP);
       }
       GroupStateMachine machine =
-          GroupStateMachine.open(GROUP, stores(id), new MapDbStores(), snapshots, workers);
+          GroupStateMachine.open(
+              GROUP, stores(id), new MapDbStores(), snapshots.apply(id), workers);
       group =
           new Group(
               engine.open(GROUP, members, machine, directory.resolve(id).resolve(GROUP)),

@@ -164,10 +164,13 @@ final class SnapshotBase {
   private static void link(Path from, Path to) throws IOException {
     Path partial = to.resolveSibling("partial");
     DurableFiles.deleteTree(partial);
-    Files.createDirectories(partial);
+    DurableFiles.createDirectory(to.resolveSibling(""));
+    Files.createDirectory(partial);
     for (Path file : DurableFiles.list(from)) {
       Files.createLink(partial.resolve(file.getFileName().toString()), file);
     }
+    DurableFiles.syncDirectory(partial);
     Files.move(partial, to);
+    DurableFiles.syncDirectory(to.resolveSibling(""));
   }
 }

@@ -1,0 +1,66 @@
+package io.quorate.storage.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.storage.command.Command;
+import io.quorate.storage.file.DurableFiles;
+import io.quorate.storage.file.SimulatedDisk;
+import io.quorate.storage.mvcc.InMemoryStores;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Increments only shorten a recovery, so a replica must start and serve when it can't write them.
+ */
+final class FullDiskSavingTest {
+  private final SimulatedDisk disk = new SimulatedDisk();
+  private final SavedReplica replica = new SavedReplica(disk.root(), new InMemoryStores(), 1, 0);
+
+  @Test
+  void aReplicaStartsWithASnapshotThatItCannotMakeTheBaseOfIncrements() throws IOException {
+    replica.put("a", new byte[1]);
+    replica.saveSnapshot();
+    replica.close();
+    // An earlier release left no such directory.
+    DurableFiles.deleteTree(disk.root().resolve("increments"));
+    disk.setFull(true);
+
+    replica.start(1);
+
+    assertThat(replica.machine.failure()).isNull();
+    assertThat(replica.machine.appliedIndex()).isEqualTo(1);
+    disk.setFull(false);
+    replica.put("b", new byte[1]);
+    replica.saveSnapshot();
+    assertThat(replica.machine.saver().savedPosition().appliedIndex()).isEqualTo(2);
+  }
+
+  @Test
+  void aFailedFullSnapshotLetsTheStoreDropCompactedHistory() {
+    replica.machine.saver().requireFullSnapshot();
+    replica.put("a", new byte[10_000]);
+    disk.setFull(true);
+    assertThatThrownBy(replica::saveSnapshot).hasRootCauseInstanceOf(IOException.class);
+
+    replica.put("a", new byte[1]);
+    replica.apply(new Command.Compact(replica.machine.position().revision()));
+
+    assertThat(replica.machine.sizeBytes()).isLessThan(10_000);
+  }
+
+  @Test
+  void incrementsBeyondTheLogAreDiscardedWhenTheirManifestCannotBeRewritten() {
+    for (String key : new String[] {"a", "b"}) {
+      replica.put(key, new byte[1]);
+      replica.machine.saver().saveIncrement();
+    }
+    replica.crash();
+    disk.setFull(true);
+
+    replica.start(1);
+
+    assertThat(replica.machine.failure()).isNull();
+    assertThat(replica.machine.appliedIndex()).isZero();
+  }
+}

@@ -1,0 +1,179 @@
+package io.quorate.storage.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.storage.apply.SavedReplica;
+import io.quorate.storage.apply.StateSaver;
+import io.quorate.storage.command.Command;
+import io.quorate.storage.file.SimulatedDisk;
+import io.quorate.storage.group.Group;
+import io.quorate.storage.group.GroupClock;
+import io.quorate.storage.group.GroupLimits;
+import io.quorate.storage.memory.MemoryBudget;
+import io.quorate.storage.mvcc.InMemoryStores;
+import io.quorate.storage.raft.LocalLog;
+import io.quorate.storage.raft.LocalReplica;
+import io.quorate.storage.raft.RaftReplica;
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+final class IncrementScheduleTest {
+  private static final int LIMIT = 64_000;
+
+  private long nowMs;
+  private boolean isDiskFull;
+  private final IncrementSchedule schedule = new IncrementSchedule(LIMIT, () -> nowMs);
+  private final Member large = new Member();
+  private final Member small = new Member();
+
+  /** A group whose entries the test applies itself, and whose Raft only counts snapshots. */
+  private static final class Member {
+    final SimulatedDisk disk = new SimulatedDisk();
+    final SavedReplica replica = new SavedReplica(disk.root(), new InMemoryStores(), 1, 0);
+    final StateSaver saver = replica.machine.saver();
+    final Group group;
+    int requestedSnapshots;
+
+    Member() {
+      RaftReplica local = new LocalReplica(new LocalLog(), replica.machine);
+      InvocationHandler counting =
+          (proxy, method, arguments) -> {
+            if (!method.getName().equals("snapshot")) {
+              return method.invoke(local, arguments);
+            }
+            requestedSnapshots++;
+            return CompletableFuture.completedFuture(null);
+          };
+      Class<?>[] types = {RaftReplica.class};
+      RaftReplica raft =
+          (RaftReplica) Proxy.newProxyInstance(Member.class.getClassLoader(), types, counting);
+      GroupClock clock = new GroupClock(1_000, () -> 0, () -> 0);
+      group =
+          new Group(
+              raft,
+              replica.machine,
+              GroupLimits.DEFAULT,
+              MemoryBudget.ofHeap(),
+              Runnable::run,
+              clock,
+              () -> false);
+    }
+
+    void write(int bytes) {
+      replica.put("key", new byte[bytes]);
+    }
+
+    boolean isSaved() {
+      return saver.savedPosition().equals(replica.machine.position());
+    }
+  }
+
+  @AfterEach
+  void close() {
+    large.group.close();
+    small.group.close();
+  }
+
+  private void tickAfter(long ms) {
+    nowMs += ms;
+    schedule.tick(List.of(small.group, large.group), isDiskFull);
+  }
+
+  @Test
+  void theLargestGroupSavesOnceAllTogetherPassTheLimit() {
+    large.write(40_000);
+    small.write(20_000);
+    tickAfter(1);
+    assertThat(large.isSaved()).isFalse();
+
+    small.write(10_000);
+    tickAfter(1);
+
+    assertThat(large.isSaved()).isTrue();
+    assertThat(small.isSaved()).isFalse();
+  }
+
+  @Test
+  void anIdleGroupSavesUnlessItsWritesAreVeryFew() {
+    large.write(2_000);
+    small.write(10);
+    tickAfter(1);
+    tickAfter(IncrementSchedule.IDLE_MS - 1);
+    assertThat(large.isSaved()).isFalse();
+
+    tickAfter(1);
+
+    assertThat(large.isSaved()).isTrue();
+    assertThat(small.isSaved()).isFalse();
+  }
+
+  @Test
+  void aCompactionCausesAnIncrementAtMostOnceAMinute() {
+    writeAndCompact();
+    tickAfter(1);
+    assertThat(small.isSaved()).isTrue();
+
+    writeAndCompact();
+    tickAfter(IncrementSchedule.RETRY_MS - 1);
+    assertThat(small.isSaved()).isFalse();
+    tickAfter(1);
+    assertThat(small.isSaved()).isTrue();
+  }
+
+  private void writeAndCompact() {
+    small.write(10);
+    small.replica.apply(new Command.Compact(small.replica.machine.position().revision()));
+  }
+
+  @Test
+  void aGroupPausesAfterAFailureWithoutMakingTheOthersSave() {
+    large.write(2 * LIMIT);
+    large.disk.setFull(true);
+    tickAfter(1);
+    large.disk.setFull(false);
+
+    small.write(10);
+    tickAfter(IncrementSchedule.RETRY_MS - 1);
+    assertThat(large.isSaved()).isFalse();
+    assertThat(small.isSaved()).isFalse();
+
+    tickAfter(1);
+    assertThat(large.isSaved()).isTrue();
+  }
+
+  @Test
+  void nothingIsWrittenWhileTheDiskIsFull() {
+    large.write(2 * LIMIT);
+    small.saver.requireFullSnapshot();
+    isDiskFull = true;
+    tickAfter(1);
+    assertThat(large.isSaved()).isFalse();
+    assertThat(small.requestedSnapshots).isZero();
+
+    isDiskFull = false;
+    tickAfter(1);
+    assertThat(large.isSaved()).isTrue();
+  }
+
+  @Test
+  void aFullSnapshotIsRequestedOnceAMinuteAndIncrementsResumeRightAfterIt() throws IOException {
+    large.write(10);
+    large.saver.requireFullSnapshot();
+    tickAfter(1);
+    tickAfter(IncrementSchedule.RETRY_MS - 1);
+    assertThat(large.requestedSnapshots).isEqualTo(1);
+    tickAfter(1);
+    assertThat(large.requestedSnapshots).isEqualTo(2);
+
+    large.replica.saveSnapshot();
+    large.write(2 * LIMIT);
+    tickAfter(1);
+
+    assertThat(large.isSaved()).isTrue();
+  }
+}
