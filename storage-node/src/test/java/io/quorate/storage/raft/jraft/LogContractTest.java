@@ -102,7 +102,7 @@ class LogContractTest {
 
     private void walk(Random random, String seed) {
       LogStorage log = log();
-      InMemoryLog reference = new InMemoryLog();
+      ReferenceLog reference = new ReferenceLog();
       long term = 1;
       for (int step = 0; step < 120; step++) {
         long first = reference.getFirstLogIndex();
@@ -141,7 +141,7 @@ class LogContractTest {
 
   @Nested
   class OfTheReference extends Contract {
-    private final InMemoryLog log = new InMemoryLog();
+    private final ReferenceLog log = new ReferenceLog();
 
     @Override
     LogStorage log() {

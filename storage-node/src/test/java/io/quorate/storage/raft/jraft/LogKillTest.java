@@ -29,9 +29,9 @@ class LogKillTest {
   @Test
   void aKilledProcessLosesNothingAndRaisesNoFalseAlarm() throws Exception {
     Random random = new Random(42);
-    Map<String, InMemoryLog> expected = new HashMap<>();
+    Map<String, ReferenceLog> expected = new HashMap<>();
     for (String group : List.of("g1", "g2")) {
-      expected.put(group, new InMemoryLog());
+      expected.put(group, new ReferenceLog());
     }
     for (int seed = 1; seed <= KILLS; seed++) {
       Map<String, Long> finished = runAndKill(seed, random.nextInt(400));
@@ -49,7 +49,7 @@ class LogKillTest {
 
   /** The log is as after the last finished step, or as after the one that was in flight. */
   private static void verify(
-      SharedLog shared, String group, InMemoryLog reference, int seed, long finished) {
+      SharedLog shared, String group, ReferenceLog reference, int seed, long finished) {
     String what = group + " after kill " + seed + " and " + finished + " steps";
     if (!shared.exists(group)) {
       assertThat(finished).as(what).isZero();
@@ -72,7 +72,7 @@ class LogKillTest {
     assertThat(same(storage, reference)).as(what).isTrue();
   }
 
-  private static boolean same(JRaftLogStorage log, InMemoryLog reference) {
+  private static boolean same(JRaftLogStorage log, ReferenceLog reference) {
     if (log.getFirstLogIndex() != reference.getFirstLogIndex()
         || log.getLastLogIndex() != reference.getLastLogIndex()) {
       return false;
