@@ -116,8 +116,13 @@ public final class ClusterProbe {
    */
   Optional<ClusterView> recent() {
     ClusterView last = seen;
+    // The view is from the future if the clock was set back.
     boolean recent =
-        last != null && Instant.parse(last.checkedAt()).plus(RECENT).isAfter(clock.instant());
+        last != null
+            && Duration.between(Instant.parse(last.checkedAt()), clock.instant())
+                    .abs()
+                    .compareTo(RECENT)
+                < 0;
     return recent ? Optional.ofNullable(last) : Optional.empty();
   }
 

@@ -112,7 +112,8 @@ record ApiKeySignIn(
 
   /** Records the key's last use in the background; after a failure, the next use retries. */
   private void note(String tenant, ApiKeyRecord key, RequestOrigin origin) {
-    if (clock.millis() - key.getLastUsedAtMs() < NOTED_EVERY_MS) {
+    // The recorded use is in the future if a clock was set back.
+    if (Math.abs(clock.millis() - key.getLastUsedAtMs()) < NOTED_EVERY_MS) {
       return;
     }
     IdentityChange use =

@@ -59,12 +59,13 @@ final class IssuerKeys {
   /** Whether the issuer signed a token; fails with ISSUER_UNAVAILABLE without its keys. */
   Future<Boolean> signed(SignedToken token) {
     long nowMs = clock.millis();
-    boolean isFresh = nowMs - fetchedAtMs < MAX_AGE_MS;
+    // The absolute values end both waits when the clock is set back.
+    boolean isFresh = Math.abs(nowMs - fetchedAtMs) < MAX_AGE_MS;
     if (isFresh && isSigned(token)) {
       return Future.succeededFuture(true);
     }
     Future<Void> running = inFlight;
-    if (running == null && nowMs - triedAtMs >= PAUSE_MS) {
+    if (running == null && Math.abs(nowMs - triedAtMs) >= PAUSE_MS) {
       triedAtMs = nowMs;
       running = refresh();
       inFlight = running.isComplete() ? null : running;

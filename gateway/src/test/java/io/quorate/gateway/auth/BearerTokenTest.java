@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.gateway.fake.MovableClock;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.GrantRecord;
@@ -20,9 +21,6 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -391,32 +389,5 @@ final class BearerTokenTest {
 
   private double count(String result) {
     return registry.get("quorate.gateway.tokens").tag("result", result).counter().count();
-  }
-
-  static final class MovableClock extends Clock {
-    private Instant now = Instant.now();
-
-    void advance(Duration by) {
-      now = now.plus(by);
-    }
-
-    long seconds() {
-      return now.getEpochSecond();
-    }
-
-    @Override
-    public Instant instant() {
-      return now;
-    }
-
-    @Override
-    public ZoneId getZone() {
-      return ZoneOffset.UTC;
-    }
-
-    @Override
-    public Clock withZone(ZoneId zone) {
-      return this;
-    }
   }
 }

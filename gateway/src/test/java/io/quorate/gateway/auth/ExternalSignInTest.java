@@ -3,9 +3,9 @@ package io.quorate.gateway.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.quorate.gateway.auth.BearerTokenTest.MovableClock;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.fake.FakeIdentity;
+import io.quorate.gateway.fake.MovableClock;
 import io.quorate.gateway.fake.RoutedServer;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.issuer.IssuerAccess;

@@ -2,7 +2,7 @@ package io.quorate.gateway.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.gateway.auth.BearerTokenTest.MovableClock;
+import io.quorate.gateway.fake.MovableClock;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.time.Duration;

@@ -134,7 +134,14 @@ public final class FakeIdentity {
           throw refusal(ErrorCode.NOT_FOUND);
         }
       }
-      case USE_API_KEY, CHANGE_NOT_SET -> {}
+      case USE_API_KEY ->
+          records.replaceAll(
+              (name, known) ->
+                  known instanceof ApiKeyRecord key
+                          && key.getKeyId().equals(change.getUseApiKey().getKeyId())
+                      ? key.toBuilder().setLastUsedAtMs(clock.millis()).build()
+                      : known);
+      case CHANGE_NOT_SET -> {}
     }
     return answer.build();
   }

@@ -198,6 +198,16 @@ final class TokenExchangeTest {
   }
 
   @Test
+  void keysAreFetchedAgainAfterTheClockHasGoneBack() {
+    clock.seconds.set(NOW + 86_400);
+    identify(issuer.token(claims().put("exp", NOW + 86_400 + 60)));
+    clock.seconds.set(NOW);
+    issuer.rotate("r2");
+
+    assertThat(identify(issuer.token(claims())).username()).isEqualTo("corp:ada");
+  }
+
+  @Test
   void aTokenNeedsNoKeyIdWhenItLeavesNoChoice() {
     String token = issuer.sign(new JsonObject().put("alg", "RS256"), claims());
     issuer.changeKeys(keys -> keys.getJsonObject(0).remove("kid"));

@@ -106,7 +106,9 @@ public final class MetricsHistory {
         () -> {
           double now = total.getAsDouble();
           double nowMs = clockMs.getAsLong();
-          double rate = (now - before[0]) * 1_000 / Math.max(1, nowMs - before[1]);
+          // There is no rate for a step in which the clock was set back.
+          double rate =
+              nowMs > before[1] ? (now - before[0]) * 1_000 / (nowMs - before[1]) : Double.NaN;
           before[0] = now;
           before[1] = nowMs;
           return rate;

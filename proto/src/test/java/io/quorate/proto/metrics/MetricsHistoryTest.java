@@ -53,6 +53,16 @@ class MetricsHistoryTest {
   }
 
   @Test
+  void aClockThatGoesBackMakesNoSpikeInARate() {
+    nowMs += 10 * STEP;
+    sample(10);
+    nowMs = START;
+    sample(20);
+    sample(30);
+    assertThat(values(history.read(START, STEP), "rate")).containsExactly(Float.NaN, 2f);
+  }
+
+  @Test
   void whatWasMissedIsEmptyAndWhatIsOldIsForgotten() {
     sample(1);
     nowMs += 2 * STEP;

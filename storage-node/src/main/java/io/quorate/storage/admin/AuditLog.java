@@ -123,7 +123,8 @@ final class AuditLog {
   }
 
   private static AuditShare used(AuditShare share, long nowMs) {
-    return nowMs - share.getBegunMs() >= SHARE_MS
+    // The absolute value ends the period when the clock is set back.
+    return Math.abs(nowMs - share.getBegunMs()) >= SHARE_MS
         ? AuditShare.newBuilder().setBegunMs(nowMs).setLines(1).build()
         : share.toBuilder().setLines(share.getLines() + 1).build();
   }

@@ -141,9 +141,10 @@ final class Jobs {
       catalog.audit().setTenant(catalog.actor().getTenant());
     }
     JobRecord present = find(jobId, catalog);
+    // The absolute value ends the wait when the clock is set back.
     boolean isStuck =
         present.getChangingCount() > 0
-            && catalog.nowMs() - present.getCancelledAtMs() > LONG_CANCELLATION_MS;
+            && Math.abs(catalog.nowMs() - present.getCancelledAtMs()) > LONG_CANCELLATION_MS;
     if (present.getEndedAtMs() > 0 || (!present.getResult().isEmpty() && !isStuck)) {
       return present;
     }

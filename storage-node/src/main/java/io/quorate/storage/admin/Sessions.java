@@ -87,8 +87,9 @@ final class Sessions {
       identity.catalog().put(name(renewed), renewed);
       return Optional.of(renewed);
     }
+    // The absolute value ends the grace period when the clock is set back.
     if (request.getGeneration() == session.getGeneration() - 1
-        && nowMs - session.getRenewedAtMs() < GRACE_MS) {
+        && Math.abs(nowMs - session.getRenewedAtMs()) < GRACE_MS) {
       return Optional.of(session);
     }
     identity.auditAs("session.reuse", "user/" + request.getUsername());

@@ -46,7 +46,6 @@ final class ArchiveWriter {
   private long lookedMs;
 
   private volatile @Nullable HistoryPoint archived;
-  private volatile long archivedMs;
   private volatile long gapAtMs;
   private volatile long rivalAtMs;
 
@@ -61,17 +60,11 @@ final class ArchiveWriter {
     this.throttle = throttle;
     this.cancelled = cancelled;
     this.segmentStartMs = nowMs;
-    this.archivedMs = nowMs;
   }
 
   /** The point up to which the group is archived; empty until the store has been read. */
   Optional<HistoryPoint> archived() {
     return Optional.ofNullable(archived);
-  }
-
-  /** The last time at which the archive had all changes, or else the start of this term. */
-  long archivedMs() {
-    return archivedMs;
   }
 
   /** The time before which backups do not reach the present; 0 if this writer found no gap. */
@@ -95,12 +88,12 @@ final class ArchiveWriter {
         write(view, last, to, nowMs);
       }
       archived = to;
-      archivedMs = nowMs;
       if (!cancelled.getAsBoolean()) {
         group.keepHistoryFrom(READER, to.getRevision());
       }
     }
-    if (nowMs - prunedMs > PRUNE_EVERY_MS) {
+    // The absolute value ends the wait when the clock is set back.
+    if (Math.abs(nowMs - prunedMs) > PRUNE_EVERY_MS) {
       archive.store().cleanUp(() -> prune(nowMs));
     }
   }
@@ -125,7 +118,7 @@ final class ArchiveWriter {
     // The store may have been unmounted meanwhile: then the changes are written again.
     archive.store().requireIdentity();
     segmentStartMs = nowMs;
-    if (last != null && archive.isMeta() && nowMs - lookedMs > LOOK_FOR_RIVALS_EVERY_MS) {
+    if (last != null && archive.isMeta() && Math.abs(nowMs - lookedMs) > LOOK_FOR_RIVALS_EVERY_MS) {
       lookForRivals(view, nowMs);
     }
   }

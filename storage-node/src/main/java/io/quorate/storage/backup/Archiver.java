@@ -21,6 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +50,7 @@ public final class Archiver {
   private final long intervalMs;
   private final BackgroundThrottle throttle;
   private final BooleanSupplier stopping;
+  private final LongSupplier wallClockMs;
   private final Map<String, LedGroup> led = new ConcurrentHashMap<>();
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(new DefaultThreadFactory("archive", true));
@@ -62,8 +64,12 @@ public final class Archiver {
     volatile boolean isBusy;
     volatile boolean hasEnded;
     volatile String failure = "";
-    // Confined to the thread that calls tick.
-    long startedMs;
+
+    /** When the archive last had all changes, or else the start of this term. */
+    volatile long archivedNanos = System.nanoTime();
+
+    // Confined to the thread that calls tick. The first attempt is due at once.
+    long startedNanos = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(intervalMs);
 
     LedGroup(Group group, ClusterRecord cluster, long nowMs) {
       this.group = group;
@@ -73,6 +79,10 @@ public final class Archiver {
       this.writer =
           new ArchiveWriter(
               archive, group, throttle, () -> hasEnded || stopping.getAsBoolean(), nowMs);
+    }
+
+    long lagMs() {
+      return millisSince(archivedNanos);
     }
 
     /** The number of revisions that wait. Compacted ones don't, which includes a raised range. */
@@ -97,6 +107,16 @@ public final class Archiver {
    */
   public Archiver(
       BackupStore store, long intervalMs, BackgroundThrottle throttle, BooleanSupplier stopping) {
+    this(store, intervalMs, throttle, stopping, System::currentTimeMillis);
+  }
+
+  Archiver(
+      BackupStore store,
+      long intervalMs,
+      BackgroundThrottle throttle,
+      BooleanSupplier stopping,
+      LongSupplier wallClockMs) {
+    this.wallClockMs = wallClockMs;
     this.store = store;
     this.intervalMs = intervalMs;
     this.throttle = throttle;
@@ -124,10 +144,10 @@ public final class Archiver {
     if (!leads) {
       return;
     }
-    long nowMs = System.currentTimeMillis();
+    long nowMs = wallClockMs.getAsLong();
     LedGroup current =
         led.computeIfAbsent(groupId, unused -> new LedGroup(group, view.getCluster(), nowMs));
-    if (nowMs - current.writer.archivedMs() > intervalMs + LONGEST_LAG_MS
+    if (current.lagMs() > intervalMs + LONGEST_LAG_MS
         || current.backlog() > LONGEST_LAG_REVISIONS) {
       group.releaseHistory(ArchiveWriter.READER);
     }
@@ -136,12 +156,15 @@ public final class Archiver {
             || current.writer.archived().isEmpty()
             || view.getJobsList().stream().anyMatch(Archiver::waitsForArchive);
     long waitMs = isUrgent ? Math.min(intervalMs, LEAST_INTERVAL_MS) : intervalMs;
-    // The absolute value keeps the archive going when the clock is set back.
-    if (Math.abs(nowMs - current.startedMs) >= waitMs && !current.isBusy) {
+    if (millisSince(current.startedNanos) >= waitMs && !current.isBusy) {
       current.isBusy = true;
-      current.startedMs = nowMs;
+      current.startedNanos = System.nanoTime();
       thread.execute(() -> run(current));
     }
+  }
+
+  private static long millisSince(long nanos) {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
   }
 
   /** Whether a restore is looking for its point in time, which may not be archived yet. */
@@ -160,7 +183,9 @@ public final class Archiver {
 
   private void run(LedGroup current) {
     try {
-      store.run(() -> current.writer.archive(System.currentTimeMillis()));
+      long beganNanos = System.nanoTime();
+      store.run(() -> current.writer.archive(wallClockMs.getAsLong()));
+      current.archivedNanos = beganNanos;
       current.failure = "";
     } catch (RuntimeException e) {
       Throwable cause = e instanceof CompletionException ? e.getCause() : e;
@@ -198,11 +223,8 @@ public final class Archiver {
 
   /** The group that lags most among those that this node leads. */
   public Optional<ArchiveLag> largestLag() {
-    long nowMs = System.currentTimeMillis();
     return led.values().stream()
-        .map(
-            one ->
-                new ArchiveLag(one.group.groupId(), nowMs - one.writer.archivedMs(), one.failure))
+        .map(one -> new ArchiveLag(one.group.groupId(), one.lagMs(), one.failure))
         .max(Comparator.comparingLong(ArchiveLag::lagMs));
   }
 

@@ -31,11 +31,20 @@ final class SigningKeyRotator {
     this.masterKeys = masterKeys;
   }
 
-  void tick(Group meta, CatalogContent catalog, long nowMs) {
-    if (!step.isDone() || nowMs < nextCheckMs) {
-      return;
+  /** Whether a check is due; if so, schedules the next one. */
+  boolean beginCheck(long nowMs) {
+    // The next check is further away than any wait if the clock was set back.
+    if (nowMs < nextCheckMs && nextCheckMs - nowMs <= RETRY_MS) {
+      return false;
     }
     nextCheckMs = nowMs + CHECK_INTERVAL_MS;
+    return true;
+  }
+
+  void tick(Group meta, CatalogContent catalog, long nowMs) {
+    if (!step.isDone() || !beginCheck(nowMs)) {
+      return;
+    }
     try {
       SigningKeyPlan.plan(catalog, masterKeys.keys(), nowMs)
           .ifPresent(change -> step.begin(meta.propose(change), "updating signing keys"));

@@ -49,7 +49,10 @@ public final class SnapshotSchedule {
   /** Whether a snapshot is due now; if so, records the attempt. */
   boolean isDue(String groupId, long snapshotIndex, long appliedIndex, long nowMs) {
     LastSnapshot last = groups.get(groupId);
-    if (last == null || last.index != snapshotIndex) {
+    // The waits begin again when the clock is set back.
+    if (last == null
+        || last.index != snapshotIndex
+        || nowMs < Math.max(last.sinceMs, last.attemptedMs)) {
       last = new LastSnapshot(snapshotIndex, nowMs, nowMs - RETRY_MS);
     }
     long entries = appliedIndex - snapshotIndex;

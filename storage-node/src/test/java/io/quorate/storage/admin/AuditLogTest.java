@@ -140,6 +140,19 @@ class AuditLogTest {
   }
 
   @Test
+  void aShareIsRenewedAfterTheClockHasGoneBack() {
+    nowMs += 24 * AuditLog.SHARE_MS;
+    record(STAFF, "system", "kv.delete_prefix", "a day ahead");
+    nowMs -= 24 * AuditLog.SHARE_MS;
+    for (int i = 0; i < AuditLog.KEYS_SHARE; i++) {
+      record(STAFF, "system", "kv.delete_prefix", "flood");
+    }
+    nowMs += AuditLog.SHARE_MS;
+    record(STAFF, "system", "kv.delete_prefix", "an hour later");
+    assertThat(log(CLUSTER)).extracting(AuditRecord::getTarget).endsWith("an hour later");
+  }
+
+  @Test
   void staffsLinesAboutKeysAreLimitedToo() {
     for (int i = 0; i < AuditLog.KEYS_SHARE + 5; i++) {
       record(STAFF, "system", "kv.delete_prefix", "flood");

@@ -107,6 +107,16 @@ class MemberChangesTest {
   }
 
   @Test
+  void aSecondCancellationWorksAfterTheClockHasGoneBack() {
+    JobRecord job = replaceN3();
+    catalog.put(
+        CatalogKeys.runningJob(job.getJobId()),
+        cancel(job).toBuilder().setCancelledAtMs(MapCatalog.NOW_MS + 3_600_000).build());
+    var unused = cancel(job);
+    assertThat(group().getChange().getWanted().getVotersList()).containsExactly("n1", "n2", "n4");
+  }
+
+  @Test
   void aCancelledRepairLeavesNoMemberLess() {
     JobRecord job =
         done(change(THREE, members("g1", List.of("n1", "n2")), members("g1", THREE))).getJob();

@@ -84,6 +84,16 @@ class SessionsTest {
   }
 
   @Test
+  void aClockThatGoesBackDoesNotExtendTheGrace() {
+    SessionRecord stolen = acme.signIn("ada");
+    acme.nowMs += 3_600_000;
+    var unused = acme.change(renewal(stolen));
+    acme.nowMs -= 1_800_000;
+
+    assertThat(acme.change(renewal(stolen)).hasSession()).isFalse();
+  }
+
+  @Test
   void aThiefWithinTheGraceIsFoundOutByTheNextRenewal() {
     SessionRecord stolen = acme.signIn("ada");
     SessionRecord victims = acme.change(renewal(stolen)).getSession();

@@ -25,11 +25,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ArchiverTest {
+  private static final long DAY_MS = 86_400_000;
+
   @TempDir Path directory;
 
   /** The group's leader was upgraded after the backup, and the other nodes were not. */
@@ -81,6 +84,55 @@ class ArchiverTest {
       assertThat(BackupStoreTest.failure(() -> search.find(PointInTime.LATEST, 0, false)))
           .isEqualTo(ErrorCode.ARCHIVE_INCOMPLETE);
     }
+  }
+
+  /** A lag of half an hour would release the history, and leave a gap in the archive. */
+  @Test
+  void aClockThatJumpsAheadIsNoLag() throws Exception {
+    BackupStore store = new BackupStore(new DirectoryFiles(directory), MasterKeySource.NONE);
+    AtomicLong wallMs = new AtomicLong(System.currentTimeMillis());
+    try (Group group = GroupHarness.group(directory.resolve("group"), () -> false)) {
+      Archiver archiver =
+          new Archiver(store, 600_000, BackgroundThrottle.unlimited(), () -> false, wallMs::get);
+      CatalogView.Builder catalog = CatalogView.newBuilder();
+      catalog.getClusterBuilder().setClusterId("c1c2c3c4");
+      put(group);
+      archiver.tick(group, catalog.build());
+      ChangeArchive archive = new ChangeArchive(store, "c1c2c3c4", "g1");
+      var unused =
+          TestCluster.eventually(20_000, "segment", () -> archive.list(0).segments().get(0));
+      archiver.stop();
+
+      wallMs.addAndGet(DAY_MS);
+      assertThat(archiver.lagSeconds()).isLessThan(1_800);
+    }
+  }
+
+  @Test
+  void oldChangesAreDeletedAfterTheClockHasGoneBack() throws Exception {
+    BackupStore store = new BackupStore(new DirectoryFiles(directory), MasterKeySource.NONE);
+    ChangeArchive archive = new ChangeArchive(store, "c1c2c3c4", "g1");
+    long nowMs = System.currentTimeMillis();
+    try (Group group = GroupHarness.group(directory.resolve("group"), () -> false)) {
+      ArchiveWriter writer =
+          new ArchiveWriter(archive, group, BackgroundThrottle.unlimited(), () -> false, 0);
+      for (int days : new int[] {100, 0, 1, 40}) {
+        put(group);
+        writer.archive(nowMs + days * DAY_MS);
+      }
+    }
+    // The newest of the old segments is kept.
+    assertThat(archive.list(0).segments())
+        .extracting(Segment::endMs)
+        .doesNotContain(nowMs)
+        .contains(nowMs + DAY_MS);
+  }
+
+  private static void put(Group group) {
+    byte[] key = {'k'};
+    Operation put =
+        new Operation.Put(GroupHarness.TENANT, 0, GroupHarness.EPOCH, Condition.ALWAYS, key, key);
+    var unused = group.propose(new Command.Data(put)).toCompletableFuture().join();
   }
 
   /** The group time is a day behind, and the key has an hour left. */

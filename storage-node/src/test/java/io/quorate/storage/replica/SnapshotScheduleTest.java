@@ -21,6 +21,17 @@ class SnapshotScheduleTest {
   }
 
   @Test
+  void snapshotsContinueAfterTheClockHasGoneBack() {
+    SnapshotSchedule schedule =
+        new SnapshotSchedule(new NodeConfig.Raft(1, 1, 1, 1, 100, 10 * MINUTE));
+    assertThat(schedule.isDue("g1", 5, 5, 600 * MINUTE)).isFalse();
+    assertThat(schedule.isDue("g2", 5, 5, 600 * MINUTE)).isFalse();
+    assertThat(schedule.isDue("g1", 5, 105, 0)).isTrue();
+    assertThat(schedule.isDue("g2", 5, 6, 0)).isFalse();
+    assertThat(schedule.isDue("g2", 5, 6, 10 * MINUTE)).isTrue();
+  }
+
+  @Test
   void aSnapshotIsDueAfterATimeWithEntries() {
     SnapshotSchedule schedule =
         new SnapshotSchedule(new NodeConfig.Raft(1, 1, 1, 1, 0, 10 * MINUTE));

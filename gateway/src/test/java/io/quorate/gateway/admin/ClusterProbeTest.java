@@ -1,0 +1,32 @@
+package io.quorate.gateway.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.gateway.fake.MovableClock;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+final class ClusterProbeTest {
+  @Test
+  void anOldViewIsNotRecentAfterTheClockHasGoneBack() {
+    Vertx vertx = Vertx.vertx();
+    try {
+      MovableClock clock = new MovableClock();
+      TestCluster cluster = new TestCluster(3);
+      ClusterProbe probe = new ClusterProbe(vertx, clock);
+      var unused =
+          probe
+              .view(new TestCatalogs(cluster.catalog()), new FakeNodes(cluster))
+              .toCompletionStage()
+              .toCompletableFuture()
+              .join();
+      assertThat(probe.recent()).isPresent();
+
+      clock.advance(Duration.ofHours(-1));
+      assertThat(probe.recent()).isEmpty();
+    } finally {
+      vertx.close().toCompletionStage().toCompletableFuture().join();
+    }
+  }
+}
