@@ -33,9 +33,9 @@ export function jobTable(jobs, open) {
     ['Progress', progress, 'whole'],
   ];
   if (open) {
-    columns.push(['Actions', (job) => (job.state === 'running' ? html`
+    columns.push(['Actions', (job) => (job.state === 'running' ? html`<span class="stacked">
       ${COPYING.test(job.kind) ? html`<button class="small" @click=${() => open(priorityAction(job))}>Prioritize job ${job.job_id}…</button>` : nothing}
-      <button class="small" @click=${() => open(cancelAction(job.job_id))}>Cancel job ${job.job_id}…</button>` : nothing), 'actions']);
+      <button class="small" @click=${() => open(cancelAction(job.job_id))}>Cancel job ${job.job_id}…</button></span>` : nothing), 'actions']);
   }
   return table('jobs', columns, jobs);
 }
