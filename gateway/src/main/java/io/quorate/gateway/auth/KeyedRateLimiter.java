@@ -13,6 +13,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class KeyedRateLimiter {
   private static final int MAX_KEYS = 100_000;
 
+  /** Far more than the times of concurrent callers differ, which must not reset a bucket. */
+  private static final long LARGE_STEP_MS = 60_000;
+
   private final long burstMs;
   private final long pauseMs;
   private final Cache<String, Long> fullAtMs;
@@ -36,12 +39,22 @@ public final class KeyedRateLimiter {
         .compute(
             key,
             (same, known) -> {
-              // After the clock has gone back, a key waits for one interval at most.
-              long from = known == null ? nowMs : Math.max(Math.min(known, nowMs + burstMs), nowMs);
+              long from = known == null ? nowMs : fullAt(known, nowMs);
               taken.set(from + pauseMs <= nowMs + burstMs);
               return taken.get() ? from + pauseMs : from;
             });
     return taken.get();
+  }
+
+  /**
+   * When a bucket is full. That is within one burst, unless the clock has gone back. After a small
+   * step the key waits for one interval at most, and after a large one its bucket is reset.
+   */
+  private long fullAt(long knownMs, long nowMs) {
+    if (knownMs > nowMs + burstMs + LARGE_STEP_MS) {
+      return nowMs;
+    }
+    return Math.max(Math.min(knownMs, nowMs + burstMs), nowMs);
   }
 
   /** Returns a try that was taken. */

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.password4j.Argon2Function;
 import com.password4j.types.Argon2;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.quorate.gateway.auth.BearerTokenTest.MovableClock;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.fake.Eventually;
 import io.quorate.gateway.fake.FakeIdentity;
+import io.quorate.gateway.fake.MovableClock;
 import io.quorate.gateway.fake.RoutedServer;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.metrics.GatewayMetrics;
@@ -375,6 +375,21 @@ final class AuthRoutesTest {
         .anyMatch(change -> change.getIdentity().hasUseApiKey());
     assertThat(registry.get("quorate.gateway.logins").tag("outcome", "accepted").counter().count())
         .isEqualTo(1);
+  }
+
+  @Test
+  void theUseOfAnApiKeyIsRecordedAfterTheClockHasGoneBack() {
+    ApiKey key = apiKey("reader");
+    clock.advance(Duration.ofDays(1));
+    assertThat(whoami(json(byApiKey(key.text())).getString("access_token")).statusCode())
+        .isEqualTo(200);
+    clock.advance(Duration.ofDays(-1));
+    assertThat(whoami(json(byApiKey(key.text())).getString("access_token")).statusCode())
+        .isEqualTo(200);
+
+    assertThat(directory.identity.changes())
+        .filteredOn(change -> change.getIdentity().hasUseApiKey())
+        .hasSize(2);
   }
 
   @Test
