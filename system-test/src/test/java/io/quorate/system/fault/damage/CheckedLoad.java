@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Writes and reads keys on a thread of its own, and checks every response. It is the only writer of
  * its keys, and a value is a function of its key and its generation. So a linearizable read has one
- * right result, or a few after a write whose outcome is unknown. A stale read may return any
+ * right result, or a few after a write whose outcome is unknown. A stale get may return any
  * generation that was written. No key is ever absent.
  */
 final class CheckedLoad implements Runnable {
@@ -100,7 +100,7 @@ final class CheckedLoad implements Runnable {
     switch (random.nextInt(10)) {
       case 0, 1, 2 -> put(key);
       case 3 -> getPast(key);
-      case 4, 5 -> scan(key / RANGE, isStale);
+      case 4, 5 -> scan(key / RANGE);
       default -> get(key, isStale);
     }
   }
@@ -112,7 +112,7 @@ final class CheckedLoad implements Runnable {
   /** Scans all keys, after the thread has ended; fails unless every scan is served. */
   void readAll() throws IOException {
     for (int range = 0; range < KEYS / RANGE; range++) {
-      scan(range, false);
+      scan(range);
     }
   }
 
@@ -149,12 +149,9 @@ final class CheckedLoad implements Runnable {
     checkedReads.incrementAndGet();
   }
 
-  private void scan(int range, boolean isStale) throws IOException {
+  private void scan(int range) throws IOException {
     String first = name(range * RANGE);
-    String target =
-        "/v1/kv?limit=1000&prefix="
-            + first.substring(0, first.length() - 2)
-            + (isStale ? "&consistency=stale" : "");
+    String target = "/v1/kv?limit=1000&prefix=" + first.substring(0, first.length() - 2);
     List<JsonNode> items = new ArrayList<>();
     String token = "";
     do {
@@ -172,7 +169,7 @@ final class CheckedLoad implements Runnable {
       if (!items.get(i).path("key").asText().equals(name(key))) {
         violations.add(target + " has " + items.get(i).path("key") + " in place of " + name(key));
       }
-      check(key, items.get(i).path("value").asText(), isStale);
+      check(key, items.get(i).path("value").asText(), false);
     }
   }
 
