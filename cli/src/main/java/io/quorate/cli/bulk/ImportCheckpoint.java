@@ -46,7 +46,11 @@ final class ImportCheckpoint {
 
   /** Advances the reader to the checkpoint, and verifies that the input is unchanged. */
   synchronized InputPosition start(LineReader reader, boolean restart) throws IOException {
-    Optional<ImportState> kept = file == null || restart ? Optional.empty() : file.load();
+    if (file != null && restart) {
+      // The first lines may overwrite later ones, which the old checkpoint would let a run skip.
+      file.delete();
+    }
+    Optional<ImportState> kept = file == null ? Optional.empty() : file.load();
     if (kept.isEmpty()) {
       return InputPosition.START;
     }

@@ -61,6 +61,20 @@ class BulkImportTest extends ImportTest {
   }
 
   @Test
+  void aRestartThatFailsEarlyLeavesNoOldCheckpoint() throws IOException {
+    Path file = numbered(3_000);
+    Files.writeString(file, Files.readString(file).replace("k00001500", "k00000005"));
+    stopInTheThirdWindow(file);
+    gateway.loseResponses(number -> true, ErrorCode.INTERNAL);
+    assertThat(cli.run("kv", "import", file.toString(), "--restart").code()).isNotZero();
+    assertThat(gateway.store().text("k00000005")).isEqualTo("v5");
+
+    gateway.loseResponses(number -> false, ErrorCode.INTERNAL);
+    assertThat(cli.run("kv", "import", file.toString()).code()).isZero();
+    assertThat(gateway.store().text("k00000005")).isEqualTo("v1500");
+  }
+
+  @Test
   void theLastLineOfAKeyWinsAfterAResumption() throws IOException {
     Path file = numbered(2_500);
     Files.writeString(
