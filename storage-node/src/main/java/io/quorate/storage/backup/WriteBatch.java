@@ -64,7 +64,7 @@ final class WriteBatch {
     }
   }
 
-  private final WriteWindow window;
+  private final InFlightBatches window;
   private final BackgroundThrottle throttle;
   private final BooleanSupplier cancelled;
 
@@ -88,7 +88,7 @@ final class WriteBatch {
    */
   WriteBatch(
       Group group, BackgroundThrottle throttle, BooleanSupplier cancelled, LongSupplier nanoTime) {
-    this.window = new WriteWindow(group, cancelled, nanoTime);
+    this.window = new InFlightBatches(group, cancelled, nanoTime);
     this.throttle = throttle;
     this.cancelled = cancelled;
   }
@@ -170,7 +170,7 @@ final class WriteBatch {
     }
     if (readKeys > READ_KEYS) {
       readKeys = 0;
-      throttle.pass(0, cancelled);
+      throttle.passReplicated(0, cancelled);
     }
   }
 
@@ -190,7 +190,7 @@ final class WriteBatch {
     if (givesWay) {
       window.drain();
     }
-    throttle.pass(bytes, cancelled);
+    throttle.passReplicated(bytes, cancelled);
     fullRows = Math.min(fullRows + FIRST_ROWS, givesWay ? MAX_ROWS_GIVING_WAY : MAX_ROWS);
     singles.clear();
     blocks.clear();

@@ -15,7 +15,8 @@ import java.util.function.Supplier;
  * time. The work needs at least that CPU time on an idle machine, so pauses never slow it down by
  * more than this factor. Time that the thread has spent waiting for a core, the disk or replicas
  * counts towards the pause. For example, a piece that needs 4 ms of CPU time is followed by a pause
- * of 6 ms if it took 4 ms, and by no pause if a busy machine made it take 10 ms.
+ * of 6 ms if it took 4 ms, and by no pause if a busy machine made it take 10 ms. A restore follows
+ * a {@link DutyCycle} instead.
  *
  * <p>Thread-safe. Each thread is paced by itself.
  */
@@ -43,8 +44,16 @@ public final class BackgroundThrottle {
   private final NodeLoad load;
   private final WorkClock clock;
   private final ThreadLocal<Account> accounts;
+  private final DutyCycle cycle;
   private final ByteLimit limit;
   private final Supplier<JobPriority> priority;
+
+  /** What a piece of work did, which decides how it is paced at normal priority. */
+  private enum Piece {
+    LOCAL,
+    FILE_BLOCK,
+    REPLICATED
+  }
 
   /** A thread's clocks at the end of its last piece, and the pause that it owes or has in hand. */
   private static final class Account {
@@ -77,6 +86,7 @@ public final class BackgroundThrottle {
         load,
         clock,
         ThreadLocal.withInitial(() -> new Account(clock)),
+        new DutyCycle(load, clock),
         new ByteLimit(0, new AtomicLong()),
         () -> JobPriority.JOB_PRIORITY_NORMAL);
   }
@@ -85,11 +95,13 @@ public final class BackgroundThrottle {
       NodeLoad load,
       WorkClock clock,
       ThreadLocal<Account> accounts,
+      DutyCycle cycle,
       ByteLimit limit,
       Supplier<JobPriority> priority) {
     this.load = load;
     this.clock = clock;
     this.accounts = accounts;
+    this.cycle = cycle;
     this.limit = limit;
     this.priority = priority;
   }
@@ -106,12 +118,12 @@ public final class BackgroundThrottle {
    */
   public BackgroundThrottle limitedTo(long bytesPerSecond) {
     ByteLimit rate = new ByteLimit(bytesPerSecond, new AtomicLong(clock.nanoTime()));
-    return new BackgroundThrottle(load, clock, accounts, rate, priority);
+    return new BackgroundThrottle(load, clock, accounts, cycle, rate, priority);
   }
 
   /** Returns a throttle that reads its priority after each piece. It shares this one's limit. */
   public BackgroundThrottle withPriority(Supplier<JobPriority> current) {
-    return new BackgroundThrottle(load, clock, accounts, limit, current);
+    return new BackgroundThrottle(load, clock, accounts, cycle, limit, current);
   }
 
   /**
@@ -120,7 +132,7 @@ public final class BackgroundThrottle {
    * @throws CancellationException as soon as {@code cancelled} returns true
    */
   public void pass(int bytes, BooleanSupplier cancelled) {
-    pace(bytes, false, cancelled);
+    pace(bytes, Piece.LOCAL, cancelled);
   }
 
   /**
@@ -128,7 +140,15 @@ public final class BackgroundThrottle {
    * priority as far as is needed to write the file faster than the node's log grows.
    */
   public void passBlock(int bytes, BooleanSupplier cancelled) {
-    pace(bytes, true, cancelled);
+    pace(bytes, Piece.FILE_BLOCK, cancelled);
+  }
+
+  /**
+   * Ends a piece of a restore, most of whose work is done by the replicas. Unlike {@link #pass}, it
+   * follows the {@link DutyCycle} at normal priority.
+   */
+  public void passReplicated(int bytes, BooleanSupplier cancelled) {
+    pace(bytes, Piece.REPLICATED, cancelled);
   }
 
   /** Whether the work should use small batches, which delay requests less but take longer. */
@@ -137,7 +157,7 @@ public final class BackgroundThrottle {
         && load.at(clock.nanoTime()).servesRequests();
   }
 
-  private void pace(int bytes, boolean staysAheadOfLog, BooleanSupplier cancelled) {
+  private void pace(int bytes, Piece piece, BooleanSupplier cancelled) {
     Account account = accounts.get();
     long nowNanos = clock.nanoTime();
     long elapsedNanos = nowNanos - account.nanos;
@@ -150,8 +170,11 @@ public final class BackgroundThrottle {
       account.owedNanos = 0;
     } else if (current == JobPriority.JOB_PRIORITY_LOW) {
       account.owedNanos = bounded((LOW_STRETCH - 1) * elapsedNanos);
+    } else if (piece == Piece.REPLICATED) {
+      account.owedNanos = 0;
+      cycle.pass(dueNanos -> await(dueNanos, cancelled));
     } else {
-      long allowed = allowedNanos(now, bytes, cpuNanos, staysAheadOfLog);
+      long allowed = allowedNanos(now, bytes, cpuNanos, piece == Piece.FILE_BLOCK);
       account.owedNanos = bounded(account.owedNanos + allowed - elapsedNanos);
     }
     try {

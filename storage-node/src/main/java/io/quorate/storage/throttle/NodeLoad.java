@@ -1,5 +1,6 @@
 package io.quorate.storage.throttle;
 
+import java.util.OptionalDouble;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
@@ -28,6 +29,7 @@ public final class NodeLoad {
   // Guarded by this.
   private Sample sample = new Sample(false, false, 0);
   private boolean started;
+  private boolean isMeasuring;
   private long sampledNanos;
   private long sampledFrames;
   private long sampledLogBytes;
@@ -57,13 +59,43 @@ public final class NodeLoad {
 
   /** Returns the latest sample, and first takes a new one if that is due. */
   synchronized Sample at(long nowNanos) {
-    double elapsedNanos = (double) (nowNanos - sampledNanos);
-    if (started && elapsedNanos < SAMPLE_NANOS) {
-      return sample;
+    if (!isMeasuring && (!started || nowNanos - sampledNanos >= SAMPLE_NANOS)) {
+      takeSample(nowNanos, cpuLoad.getAsDouble());
     }
+    return sample;
+  }
+
+  /**
+   * Runs a short wait, and returns the machine's CPU load during it. Returns empty without waiting
+   * if another thread is measuring, since each reading of the load begins a new interval.
+   */
+  OptionalDouble cpuLoadDuring(Runnable wait, WorkClock clock) {
+    synchronized (this) {
+      if (isMeasuring) {
+        return OptionalDouble.empty();
+      }
+      var unused = cpuLoad.getAsDouble();
+      isMeasuring = true;
+    }
+    try {
+      wait.run();
+      synchronized (this) {
+        double cpu = cpuLoad.getAsDouble();
+        takeSample(clock.nanoTime(), cpu);
+        // The JVM reports a negative load if it has none.
+        return cpu >= 0 ? OptionalDouble.of(cpu) : OptionalDouble.empty();
+      }
+    } finally {
+      synchronized (this) {
+        isMeasuring = false;
+      }
+    }
+  }
+
+  private void takeSample(long nowNanos, double cpu) {
+    double elapsedNanos = (double) (nowNanos - sampledNanos);
     long framesNow = frames.getAsLong();
     long logBytesNow = logBytes.getAsLong();
-    double cpu = cpuLoad.getAsDouble();
     if (started) {
       double background = backgroundCpuNanos / (elapsedNanos * cores);
       sample =
@@ -77,6 +109,5 @@ public final class NodeLoad {
     sampledFrames = framesNow;
     sampledLogBytes = logBytesNow;
     backgroundCpuNanos = 0;
-    return sample;
   }
 }

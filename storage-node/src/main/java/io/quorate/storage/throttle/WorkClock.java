@@ -16,6 +16,11 @@ public interface WorkClock {
         }
 
         @Override
+        public long wallMs() {
+          return System.currentTimeMillis();
+        }
+
+        @Override
         public long threadCpuNanos() {
           return threads.getCurrentThreadCpuTime();
         }
@@ -27,6 +32,9 @@ public interface WorkClock {
       };
 
   long nanoTime();
+
+  /** Unix time, on which the nodes roughly agree. */
+  long wallMs();
 
   /** The CPU time that the calling thread has used. */
   long threadCpuNanos();

@@ -136,7 +136,7 @@ class WriteBatchTest {
     restore.start();
     Await.until(
         () -> group.queuedOperations() > 0 && restore.getState() == Thread.State.WAITING, 30);
-    assertThat(group.queuedOperations()).isEqualTo(WriteWindow.MAX_BATCHES);
+    assertThat(group.queuedOperations()).isEqualTo(InFlightBatches.MAX_BATCHES);
     hold.release();
     restore.join();
     assertThat(group.machine().position().keys()).isEqualTo(5_000);

@@ -30,7 +30,10 @@ final class BackgroundThrottleTest {
 
   /** Two cores that requests keep busy, unless a test says otherwise. */
   private static final class Machine implements WorkClock {
-    long nanos = Long.MAX_VALUE - 1_000_000_000; // The clock wraps in each test.
+    /** The clock wraps in each test. */
+    static final long FIRST_NANOS = Long.MAX_VALUE - 1_000_000_000;
+
+    long nanos = FIRST_NANOS;
     long cpuNanos;
     long oversleepNanos;
     double cpuLoad = 1;
@@ -48,6 +51,11 @@ final class BackgroundThrottleTest {
     @Override
     public long nanoTime() {
       return nanos;
+    }
+
+    @Override
+    public long wallMs() {
+      return (nanos - FIRST_NANOS) / 1_000_000;
     }
 
     @Override
@@ -127,6 +135,46 @@ final class BackgroundThrottleTest {
     machine.logBytesPerSecond = logBytesPerSecond;
     assertThat(slowdown(() -> node.passBlock(pieceBytes, () -> false), piece -> 1))
         .isCloseTo(expected, within(0.05));
+  }
+
+  /**
+   * Returns the elapsed time of a restore as a multiple of its idle time. Its replicas use all CPU
+   * time that requests leave, and its own thread uses almost none.
+   */
+  private double restoreSlowdown(double requestShare) {
+    machine.cpuLoad = requestShare;
+    long idleNanos = 10_000_000;
+    long began = machine.nanos;
+    for (int piece = 0; piece < PIECES; piece++) {
+      machine.cpuNanos += idleNanos / 20;
+      machine.advance((long) (idleNanos / (1 - requestShare)));
+      job.passReplicated(pieceBytes, () -> false);
+    }
+    return (machine.nanos - began) / (double) (PIECES * idleNanos);
+  }
+
+  /** The last two loads leave room only for the pauses that measure them. */
+  @ParameterizedTest
+  @CsvSource({"0.02, 2.25", "0.2, 2.25", "0.4, 2.25", "0.5, 2.13", "0.6, 2.66"})
+  void aRestorePausesForTheWorkOfItsReplicas(double requestShare, double expected) {
+    assertThat(restoreSlowdown(requestShare)).isCloseTo(expected, within(0.08));
+  }
+
+  @Test
+  void aRestoreFollowsTheLoadAndItsPriority() {
+    assertThat(restoreSlowdown(0.1)).isCloseTo(2.25, within(0.08));
+    assertThat(restoreSlowdown(0.6)).isLessThan(2.75);
+    assertThat(restoreSlowdown(0.1)).isCloseTo(2.25, within(0.15));
+
+    priority = JOB_PRIORITY_LOW;
+    assertThat(restoreSlowdown(0)).isCloseTo(5, within(0.1));
+
+    priority = JOB_PRIORITY_HIGH;
+    assertThat(restoreSlowdown(0)).isEqualTo(1);
+
+    priority = JOB_PRIORITY_NORMAL;
+    machine.framesPerSecond = 0;
+    assertThat(restoreSlowdown(0)).isCloseTo(1, within(0.01));
   }
 
   @Test

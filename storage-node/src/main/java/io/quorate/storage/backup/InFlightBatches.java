@@ -24,7 +24,7 @@ import java.util.function.LongSupplier;
  * later batch. A disk that stays full fails the restore, whose keys take space that all tenants
  * need. Blocks; for one thread.
  */
-final class WriteWindow {
+final class InFlightBatches {
   /** Enough for the log, the followers and the apply thread to work at the same time. */
   static final int MAX_BATCHES = 4;
 
@@ -47,7 +47,7 @@ final class WriteWindow {
    * @param cancelled checked before each attempt; true makes it throw {@link
    *     java.util.concurrent.CancellationException}
    */
-  WriteWindow(Group group, BooleanSupplier cancelled, LongSupplier nanoTime) {
+  InFlightBatches(Group group, BooleanSupplier cancelled, LongSupplier nanoTime) {
     this.group = group;
     this.cancelled = cancelled;
     this.nanoTime = nanoTime;
