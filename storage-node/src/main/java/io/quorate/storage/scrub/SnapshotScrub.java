@@ -1,5 +1,7 @@
 package io.quorate.storage.scrub;
 
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.apply.StateSaver;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.raft.RaftReplica;
@@ -44,8 +46,21 @@ record SnapshotScrub(Group group, PeerScrubs peers) {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(PAUSE_MS));
         pace.accept(0);
       } while (!snapshot.isDone() && group.machine().failure() == null);
+      if (hasFailed(snapshot)) {
+        break; // On a full disk, each further attempt would take the space that the log needs.
+      }
     }
     return true;
+  }
+
+  /** A conflict is no failure: another snapshot was being written. */
+  private static boolean hasFailed(CompletableFuture<Void> snapshot) {
+    return snapshot
+        .handle(
+            (done, error) ->
+                error != null
+                    && !(error instanceof QuorateException e && e.code() == ErrorCode.CONFLICT))
+        .getNow(false);
   }
 
   private boolean isPending(StateSaver saver) {

@@ -15,16 +15,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks the stored entries of one replica. A damaged entry that the replica has applied is no
- * loss: snapshots take its place, and the log is truncated. If that fails, the replica stops.
+ * loss: snapshots take its place, and the log is truncated. If that fails, such as on a full disk,
+ * the replica continues to serve, because its store may be the only good copy. It stops only if it
+ * needs the entry before a later snapshot has replaced it.
  *
  * <p>Blocks; for a background thread.
  *
  * @param closed whether the replica is closed, which cancels the work
  */
-record EntryScrub(Node node, GroupLog log, JRaftLogStorage storage, BooleanSupplier closed) {
+record EntryScrub(Node node, GroupLog log, BooleanSupplier closed) {
   private static final Logger LOG = LoggerFactory.getLogger(EntryScrub.class);
 
-  /** JRaft keeps the log back to the previous snapshot, so two are needed; one more may fail. */
+  /** JRaft keeps the log back to the previous snapshot, so two are needed. A third is spare. */
   private static final int SNAPSHOTS = 3;
 
   private static final long POLL_MS = 20;
@@ -43,13 +45,15 @@ record EntryScrub(Node node, GroupLog log, JRaftLogStorage storage, BooleanSuppl
         node.getGroupId(),
         damaged);
     for (int taken = 0; taken < SNAPSHOTS && log.firstIndex() <= damaged; taken++) {
-      snapshot();
+      if (!snapshot()) {
+        break;
+      }
       for (int i = 0; taken > 0 && i < TRUNCATION_POLLS && log.firstIndex() <= damaged; i++) {
         pause();
       }
     }
     if (log.firstIndex() <= damaged) {
-      var unused = storage.damaged(damaged);
+      LOG.error("damaged log entry not replaced group={} index={}", node.getGroupId(), damaged);
     }
     return true;
   }
@@ -69,8 +73,11 @@ record EntryScrub(Node node, GroupLog log, JRaftLogStorage storage, BooleanSuppl
     return 0;
   }
 
-  /** Takes a snapshot, after the one that may be running. Without new entries, JRaft truncates. */
-  private void snapshot() {
+  /**
+   * Takes a snapshot, after the one that may be running, and returns whether that succeeded. If
+   * there are no new entries, JRaft only truncates the log.
+   */
+  private boolean snapshot() {
     while (true) {
       CompletableFuture<Status> done = new CompletableFuture<>();
       node.snapshot(done::complete);
@@ -82,7 +89,7 @@ record EntryScrub(Node node, GroupLog log, JRaftLogStorage storage, BooleanSuppl
         if (!status.isOk()) {
           LOG.warn("snapshot failed group={} error={}", node.getGroupId(), status);
         }
-        return;
+        return status.isOk();
       }
     }
   }

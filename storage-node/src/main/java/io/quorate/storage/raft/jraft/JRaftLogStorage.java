@@ -120,7 +120,7 @@ final class JRaftLogStorage implements LogStorage {
     }
     LogEntry entry = SealedEntries.open(stored);
     // JRaft reads a snapshot's last entry when it has saved or loaded the snapshot, and would never
-    // finish that after an exception. If the entry is absent, JRaft truncates the log after it.
+    // finish that after an exception. If the entry is absent, JRaft drops the log up to it.
     if (entry == null && index != snapshotIndex.getAsLong()) {
       throw damaged(index);
     }
@@ -128,7 +128,7 @@ final class JRaftLogStorage implements LogStorage {
   }
 
   /** Stops the replica, and keeps it from being opened again with this log. */
-  UncheckedIOException damaged(long index) {
+  private UncheckedIOException damaged(long index) {
     log.noteDamaged(index);
     UncheckedIOException failure =
         new UncheckedIOException(new IOException("entry " + index + " of the log is damaged"));

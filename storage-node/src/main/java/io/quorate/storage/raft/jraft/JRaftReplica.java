@@ -360,7 +360,7 @@ final class JRaftReplica implements RaftReplica {
   }
 
   EntryScrub entryScrub() {
-    return new EntryScrub(node, log, logStorage, closed::get);
+    return new EntryScrub(node, log, closed::get);
   }
 
   /** Periodic upkeep, called by the engine's timer. */

@@ -174,6 +174,13 @@ final class NodeLog implements AutoCloseable {
         return true;
       }
       try {
+        // Without a spare file, a full disk would fail the whole log when it begins a segment.
+        pool.prepare();
+      } catch (IOException e) {
+        LOG.warn("{} stays in use, since no new segment can be created", damaged.path(), e);
+        return true;
+      }
+      try {
         wal.leave(damaged);
       } catch (IOException e) {
         fail(e);
@@ -199,17 +206,23 @@ final class NodeLog implements AutoCloseable {
       try {
         OptionalLong first = segment.verify(end);
         if (first.isEmpty()) {
-          // Segments are freed oldest first.
-          return segment.isClosed() ? null : segment;
+          return unlessFreed(segment);
         }
         end = first.getAsLong();
       } catch (IOException e) {
-        LOG.error("{} can't be read", segment.path(), e);
-        return segment;
+        if (!segment.isClosed()) {
+          LOG.error("{} can't be read", segment.path(), e);
+        }
+        return unlessFreed(segment);
       }
       pace.accept(Math.toIntExact(segment.bytes()));
     }
     return null;
+  }
+
+  /** A segment may be freed while it is checked. All older ones were freed before it. */
+  private static @Nullable WalSegment unlessFreed(WalSegment segment) {
+    return segment.isClosed() ? null : segment;
   }
 
   private boolean isWasteful() {

@@ -56,13 +56,17 @@ final class WalSegment implements AutoCloseable {
   }
 
   /**
-   * Checks the header, and all records before a sequence number.
+   * Checks the header, and all records before a sequence number. It opens the file by itself, so
+   * that it delays no reader and leaves no descriptor open. The file of a segment that is closed
+   * meanwhile may be gone or reused.
    *
-   * @return the sequence number of the first record; empty if the segment is damaged or closed
+   * @return the sequence number of the first record; empty if the file is damaged
    */
   OptionalLong verify(long endSequence) throws IOException {
-    byte[] content = read(0, Math.toIntExact(bytes));
-    ByteBuffer segment = ByteBuffer.wrap(content == null ? new byte[0] : content);
+    ByteBuffer segment = ByteBuffer.allocate(Math.toIntExact(bytes));
+    try (RandomAccessFile whole = new RandomAccessFile(path.toFile(), "r")) {
+      whole.readFully(segment.array());
+    }
     WalFormat.Header header = WalFormat.header(segment);
     if (header == null) {
       return OptionalLong.empty();

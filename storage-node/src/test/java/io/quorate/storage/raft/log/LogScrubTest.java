@@ -2,13 +2,17 @@ package io.quorate.storage.raft.log;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorate.storage.file.DurableFiles;
+import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -103,6 +107,50 @@ class LogScrubTest {
     assertThat(log.scrubSegments(bytes -> {})).isFalse();
     restart();
     assertComplete();
+  }
+
+  @Test
+  void aScrubLeavesNoFileOpen() {
+    List<Path> before = openSegments();
+
+    assertThat(log.scrubSegments(bytes -> {})).isFalse();
+
+    assertThat(openSegments()).containsExactlyInAnyOrderElementsOf(before);
+  }
+
+  private List<Path> openSegments() {
+    File[] descriptors = new File("/proc/self/fd").listFiles();
+    assumeTrue(descriptors != null, "the system lists open files");
+    List<Path> open = new ArrayList<>();
+    for (File descriptor : descriptors) {
+      try {
+        open.add(Files.readSymbolicLink(descriptor.toPath()));
+      } catch (IOException closedMeanwhile) {
+        // The listing itself had a descriptor.
+      }
+    }
+    return open.stream().filter(file -> file.startsWith(directory)).toList();
+  }
+
+  @Test
+  void aFullDiskLeavesTheDamagedSegmentInUse() throws IOException {
+    Path segments = Files.createDirectories(directory.resolve("full/segments"));
+    AtomicBoolean isFull = new AtomicBoolean();
+    WalFile.Opener disk =
+        path -> {
+          if (path.toString().endsWith(WalPool.SPARE) && isFull.getAndSet(true)) {
+            throw new IOException("No space left on device");
+          }
+          return WalFile.open(path);
+        };
+    try (NodeLog full = new NodeLog(segments, disk, 256 << 10)) {
+      flip(DurableFiles.list(segments).get(0), 0);
+
+      assertThat(full.scrub(bytes -> {})).isTrue();
+
+      full.write(LogChange.create(1, "g1"));
+      assertThat(full.find("g1")).isNotNull();
+    }
   }
 
   /** The magic number; the first record's state, group, and slots. */

@@ -1,0 +1,57 @@
+package io.quorate.storage.raft.jraft;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.storage.file.DurableFiles;
+import io.quorate.storage.raft.jraft.TestCluster.TestNode;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class EntryScrubTest {
+  private static final String G = "g1";
+  private static final String ENTRY = "an applied entry";
+
+  @TempDir Path directory;
+
+  @Test
+  void theOnlyReplicaServesOnWhileNoSnapshotCanReplaceADamagedEntry() throws IOException {
+    try (TestCluster cluster =
+        new TestCluster(directory, 1, List.of(G), TestOptions.withElectionTimeoutMs(300))) {
+      cluster.write(G, ENTRY);
+      cluster.write(G, "a later entry");
+      TestNode node = cluster.leader(G);
+      ToyMachine machine = node.machines.get(G);
+      damageEntry(node);
+      machine.disk = CompletableFuture.failedFuture(new IOException("No space left on device"));
+
+      assertThat(node.engine.scrubEntries(G, bytes -> {})).isTrue();
+
+      assertThat(node.engine.log().damages()).isEmpty();
+      cluster.write(G, "an entry after the scrub");
+      assertThat(machine.failure()).isNull();
+
+      machine.disk = CompletableFuture.completedFuture(null);
+      assertThat(node.engine.scrubEntries(G, bytes -> {})).isTrue();
+      assertThat(node.engine.scrubEntries(G, bytes -> {})).isFalse();
+    }
+  }
+
+  private void damageEntry(TestNode node) throws IOException {
+    for (Path file : DurableFiles.list(directory.resolve(node.id).resolve("log/segments"))) {
+      int at = Files.readString(file, ISO_8859_1).indexOf(ENTRY);
+      if (at >= 0) {
+        try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
+          bytes.seek(at);
+          bytes.write(ENTRY.charAt(0) ^ 1);
+        }
+      }
+    }
+  }
+}
