@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The file {@code node.json}. It is replaced atomically by renaming a synced temporary file, so a
  * crash leaves the old or the new one. It has a checksum, except in files of earlier releases. A
- * copy beside it, which is written first, takes its place if it is damaged.
+ * copy beside it, which is written first, takes its place if it is damaged or missing.
  */
 final class IdentityFile {
   private static final Logger LOG = LoggerFactory.getLogger(IdentityFile.class);
@@ -40,7 +40,7 @@ final class IdentityFile {
 
   /** Reads the stored identity; empty when the directory is new. */
   Optional<NodeIdentity> read() {
-    if (!Files.exists(file)) {
+    if (!Files.exists(file) && !Files.exists(copy)) {
       return Optional.empty();
     }
     try {

@@ -90,6 +90,21 @@ class DataDirectoryTest {
   }
 
   @Test
+  void usesTheCopyOfAMissingFile() throws IOException {
+    NodeIdentity identity;
+    try (DataDirectory data = DataDirectory.open(directory, "n1", "dev")) {
+      data.recordReplica("g1", List.of("n1"), 0);
+      identity = data.identity();
+    }
+    Files.delete(directory.resolve("node.json"));
+
+    try (DataDirectory data = DataDirectory.open(directory, "n1", "dev")) {
+      assertThat(data.identity()).isEqualTo(identity);
+    }
+    assertThat(directory.resolve("node.json")).exists();
+  }
+
+  @Test
   void refusesADamagedFileWhoseCopyIsDamagedToo() throws IOException {
     DataDirectory.open(directory, "n1", "dev").close();
     Files.writeString(directory.resolve("node.json.copy"), "{");
