@@ -66,7 +66,8 @@ record TransferAssessment(ClusterObservation observation, List<GroupInfo> groups
 
   /** Subtracts what new replicas still lack from the plan's size. The rate is the job's mean. */
   private Optional<JobTransfer> ofReplicas(JobRecord job) {
-    if (job.getCopyBytes() == 0 || !job.getResult().isEmpty()) {
+    long planned = plannedBytes(job);
+    if (planned == 0 || !job.getResult().isEmpty()) {
       return Optional.empty();
     }
     long left = 0;
@@ -87,12 +88,23 @@ record TransferAssessment(ClusterObservation observation, List<GroupInfo> groups
       left += added * group(step.getGroupId()).map(GroupInfo::sizeBytes).orElse(0L);
       members.put(step.getGroupId(), wanted);
     }
-    long total = Math.max(job.getCopyBytes(), left);
+    long total = Math.max(planned, left);
     long elapsedMs = observation.at().toEpochMilli() - job.getStartedAtMs();
     long rate = elapsedMs <= 0 ? 0 : (total - left) * 1_000 / elapsedMs;
     return Optional.of(
         new JobTransfer(
             total - left, total, rate, rate == 0 || left == 0 ? null : seconds(left, rate)));
+  }
+
+  /** An automatic repair has no plan with a size. It copies one replica of its group. */
+  private long plannedBytes(JobRecord job) {
+    if (job.getCopyBytes() > 0 || !job.getKind().equals("member.repair")) {
+      return job.getCopyBytes();
+    }
+    return job.getChangingList().stream()
+        .flatMap(groupId -> group(groupId).stream())
+        .mapToLong(GroupInfo::sizeBytes)
+        .sum();
   }
 
   private Optional<GroupInfo> group(String groupId) {

@@ -72,11 +72,24 @@ final class TransferAssessmentTest {
   /** One group of 1,000 bytes has been moved, and n3 has 400 bytes of the second; n4 is next. */
   @Test
   void aMembershipChangeCountsWhatNewReplicasLack() {
+    job.setCopyBytes(3_000).addSteps(voters("n1", "n2", "n3", "n4"));
+
+    assertThat(transferWhileN3IsAdded()).isEqualTo(new JobTransfer(1_400, 3_000, 100, 16L));
+  }
+
+  @Test
+  void anAutomaticRepairCopiesTheSizeOfItsGroup() {
+    job.setKind("member.repair").addChanging("g1");
+
+    assertThat(transferWhileN3IsAdded()).isEqualTo(new JobTransfer(400, 1_000, 28, 22L));
+  }
+
+  /** After 14 seconds, n3 has 400 of the 1,000 bytes of g1. */
+  private @Nullable JobTransfer transferWhileN3IsAdded() {
     cluster
         .replica("g1", "n2", leader -> leader.setSizeBytes(1_000).setLogFirstIndex(50))
         .member("g1", "n2", 2, member -> member.setMatchIndex(0).setLagEntries(100))
         .replica("g1", "n3", added -> added.setAppliedIndex(0).setCopiedBytes(400));
-    job.setCopyBytes(3_000).addSteps(voters("n1", "n2", "n3", "n4"));
     CatalogView.Builder catalog = cluster.catalog().toBuilder().addJobs(job);
     catalog
         .getGroupsBuilder(1)
@@ -89,8 +102,7 @@ final class TransferAssessmentTest {
         new ClusterObservation(
             Instant.ofEpochSecond(14), catalog.build(), cluster.observe().nodes());
 
-    assertThat(ClusterView.assess(seen).jobs().get(0).transfer())
-        .isEqualTo(new JobTransfer(1_400, 3_000, 100, 16L));
+    return ClusterView.assess(seen).jobs().get(0).transfer();
   }
 
   private static WantedMembers voters(String... nodeIds) {
