@@ -50,6 +50,7 @@ final class OpenApiIT {
           "recoverGroup",
           "restartNodes",
           "getJob",
+          "updateJob",
           "cancelJob",
           "getBackup",
           "verifyBackup",

@@ -73,6 +73,7 @@ final class MembersIT {
     String job = learner.required("job_id").asText();
     JsonNode cancelled = answer("POST", "/admin/v1/jobs/" + job + ":cancel", "", 200);
     assertThat(cancelled.required("state").asText()).isEqualTo("ok");
+    answer("PATCH", "/admin/v1/jobs/" + job, "{\"priority\":\"high\"}", 409);
   }
 
   private static int write(AtomicBoolean ended) {
