@@ -11,6 +11,9 @@ public final class MemoryAccount implements AutoCloseable {
   /** An account may hold this much whatever its share, so small requests pass beside large ones. */
   public static final long GUARANTEED_BYTES = 64 << 10;
 
+  /** An account is under pressure when it holds more than one of so many parts of its share. */
+  private static final int PRESSURE_PARTS = 8;
+
   private static final long CLOSED = Long.MIN_VALUE;
 
   private final MemoryBudget budget;
@@ -40,15 +43,16 @@ public final class MemoryAccount implements AutoCloseable {
   /**
    * Whether the account may grow by this much. Counts a rejection if not.
    *
-   * @param isUrgent true to ignore the account's share and the limits of its use, so that only the
-   *     budget as a whole limits the request
+   * @param isUrgent true to ignore the account's share and the limits of its use, so that the
+   *     request passes unless the whole budget is full. It passes even if it is larger than the
+   *     free memory, because the rest may be held by writes that wait for it.
    */
   public boolean admits(long bytes, boolean isUrgent) {
     boolean isAdmitted;
     if (isExempt) {
       isAdmitted = true;
     } else if (isUrgent || heldBytes() + bytes <= GUARANTEED_BYTES) {
-      isAdmitted = budget.fits(bytes);
+      isAdmitted = !budget.isFull();
     } else {
       long free = budget.freeBytes(use);
       isAdmitted = bytes <= free && headroom(free) >= 0;
@@ -57,6 +61,13 @@ public final class MemoryAccount implements AutoCloseable {
       budget.countRejection(use);
     }
     return isAdmitted;
+  }
+
+  /** Whether the owner should slow down if it can, so that it does not run into rejections. */
+  public boolean isUnderPressure() {
+    return parent == null
+        ? !isExempt && PRESSURE_PARTS * heldBytes() > use.shareFactor * budget.freeBytes(use)
+        : parent.isUnderPressure();
   }
 
   private long headroom(long free) {

@@ -81,8 +81,8 @@ public final class MemoryBudget {
         (long) (use.cap * limitBytes) - usedBytes(use));
   }
 
-  boolean fits(long bytes) {
-    return totalBytes.get() + bytes <= limitBytes;
+  boolean isFull() {
+    return totalBytes.get() >= limitBytes;
   }
 
   void add(MemoryUse use, long bytes) {

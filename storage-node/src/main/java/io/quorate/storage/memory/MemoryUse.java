@@ -10,7 +10,7 @@ public enum MemoryUse {
   /** Writes that are queued or in flight at a leader. Each group has an account. */
   WRITES(0.75, 0.75, 4),
   /** Messages with entries that a follower has not acknowledged. Each peer has an account. */
-  REPLICATION(0.875, 0.5, 1),
+  REPLICATION(0.875, 0.5, 2),
   /** Log entries that are not yet both stored and applied. Each group has an account. */
   LOG(0.875, 0.5, 4),
   /** Responses that wait to be sent. Each gateway stream and each direct tenant has an account. */

@@ -96,13 +96,13 @@ public final class Watches {
    * @param request must name a revision that this replica has; the replica must be the leader
    */
   public void poll(ReadOperation.Changes request, Consumer<Reply<ReadResult>> done) {
+    LongPoll poll = new LongPoll(request, done);
     if (!memory.tryReserve(heapBytes(request))) {
       done.accept(
           new Reply.Failed<>(
               ErrorCode.OVERLOADED, "too many pending watches at this node; retry later"));
       return;
     }
-    LongPoll poll = new LongPoll(request, done);
     if (request.waitMs() > 0) {
       poll.register();
     }

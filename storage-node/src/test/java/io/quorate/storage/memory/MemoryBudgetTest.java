@@ -66,8 +66,30 @@ class MemoryBudgetTest {
     for (int group = 0; group < 64; group++) {
       fill(paused.child());
     }
-    assertThat(paused.heldBytes()).isBetween(LIMIT / 8, LIMIT / 4 + MIB);
+    assertThat(paused.heldBytes()).isBetween(LIMIT / 4, LIMIT / 3 + MIB);
     assertThat(budget.account(MemoryUse.REPLICATION).child().tryReserve(10 * MIB)).isTrue();
+  }
+
+  @Test
+  void theLargestMessageCompletesTheWritesThatFillTheSmallestBudget() {
+    MemoryBudget smallest = new MemoryBudget(MemoryBudget.MIN_BYTES);
+    smallest.account(MemoryUse.WRITES).reserve(MemoryBudget.MIN_BYTES / 4 * 3);
+    assertThat(smallest.account(MemoryUse.REPLICATION).admits(10 * MIB, true)).isTrue();
+  }
+
+  /** One node leads all groups, and neither follower has acknowledged any of the values. */
+  @Test
+  void sixteenOfTheLargestValuesFitIntoTheDefaultBudgetWithoutPriority() {
+    MemoryBudget node = new MemoryBudget(185 * MIB);
+    MemoryAccount writes = node.account(MemoryUse.WRITES);
+    MemoryAccount log = node.account(MemoryUse.LOG);
+    List<MemoryAccount> peers =
+        List.of(node.account(MemoryUse.REPLICATION), node.account(MemoryUse.REPLICATION));
+    for (int value = 0; value < 16; value++) {
+      assertThat(writes.tryReserve(3 * MIB)).isTrue();
+      log.reserve(MIB);
+      assertThat(peers).allMatch(peer -> peer.child().tryReserve(2 * MIB));
+    }
   }
 
   @Test

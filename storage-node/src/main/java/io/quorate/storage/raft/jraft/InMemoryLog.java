@@ -2,7 +2,6 @@ package io.quorate.storage.raft.jraft;
 
 import com.alipay.sofa.jraft.FSMCaller;
 import com.alipay.sofa.jraft.core.NodeImpl;
-import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.storage.LogManager;
@@ -25,12 +24,16 @@ import java.util.concurrent.locks.Lock;
  * version in use. Thread-safe.
  */
 final class InMemoryLog implements AutoCloseable {
-  /** Beside JRaft's entry there is first its message, and later its decoded commands. */
-  private static final int COPIES = 2;
+  /**
+   * Beside a follower's entry there is first its message, and later its decoded commands. A leader
+   * has charged its other copies as writes.
+   */
+  private static final int FOLLOWER_COPIES = 2;
 
   /** A follower that holds more than this is behind with applying, so no quorum waits for it. */
   private static final long BACKLOG_BYTES = 8L << 20;
 
+  private final NodeImpl node;
   private final MemoryAccount memory;
   private final JRaftLogStorage storage;
   private final ReplayLimit replay;
@@ -50,6 +53,7 @@ final class InMemoryLog implements AutoCloseable {
       JRaftLogStorage storage,
       MemoryAccount memory,
       ReplayLimit replay) {
+    this.node = node;
     this.memory = memory;
     this.storage = storage;
     this.replay = replay;
@@ -76,12 +80,12 @@ final class InMemoryLog implements AutoCloseable {
     boolean isAwaited =
         request.getPrevLogIndex() + request.getEntriesCount() > request.getCommittedIndex()
             && memory.heldBytes() <= BACKLOG_BYTES;
-    return bytes == 0 || memory.admits((long) COPIES * bytes, isAwaited);
+    return bytes == 0 || memory.admits((long) FOLLOWER_COPIES * bytes, isAwaited);
   }
 
   /** Updates the account, after entries were added or removed. */
   void measure() {
-    memory.resize(COPIES * entries.estimatedBytes());
+    memory.resize((node.isLeader(false) ? 1 : FOLLOWER_COPIES) * entries.estimatedBytes());
   }
 
   /** Evicts the entries if all are stored, and none was committed since the previous call. */
@@ -93,13 +97,14 @@ final class InMemoryLog implements AutoCloseable {
     if (!isStalled || memory.heldBytes() <= MemoryAccount.GUARANTEED_BYTES) {
       return;
     }
-    LogEntry lastStored = storage.getEntry(storage.getLastLogIndex());
+    long lastIndex = storage.getLastLogIndex();
+    LogId lastStored = new LogId(lastIndex, storage.term(lastIndex));
     nodeLock.lock();
     try {
       // Two logs with the same last index and term have the same entries.
-      if (lastStored != null && lastStored.getId().equals(log.getLastLogId(false))) {
-        replay.evictedUpTo(lastStored.getId().getIndex());
-        evictUpTo(lastStored.getId());
+      if (lastStored.equals(log.getLastLogId(false))) {
+        replay.evictedUpTo(lastIndex);
+        evictUpTo(lastStored);
       }
     } finally {
       nodeLock.unlock();

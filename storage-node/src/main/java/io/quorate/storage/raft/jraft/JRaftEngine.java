@@ -296,7 +296,7 @@ public final class JRaftEngine implements AutoCloseable {
   }
 
   private RaftOptions raftOptions() {
-    RaftOptions raft = new RaftOptions();
+    RaftOptions raft = new PipelineLimit();
     raft.setSync(true);
     // Our checksums are cheaper: see SealedEntries for the disk, RaftFrames for the wire.
     raft.setEnableLogEntryChecksum(false);

@@ -7,8 +7,7 @@ final class JRaftProcess {
     // input. They are only accepted from peers that proved the cluster key and their identity, and
     // protobuf would warn about each of them.
     System.setProperty("com.google.protobuf.use_unsafe_pre22_gencode", "true");
-    // JRaft would keep up to 256 message buffers of up to 4 MiB for each thread that replicates,
-    // and
+    // JRaft would keep up to 256 message buffers of up to 4 MiB for each replicating thread, and
     // each group has such a thread.
     System.setProperty("jraft.max_collector_size_per_thread", "0");
   }

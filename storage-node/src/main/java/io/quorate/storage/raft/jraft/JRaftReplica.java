@@ -1,6 +1,5 @@
 package io.quorate.storage.raft.jraft;
 
-import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.State;
@@ -13,11 +12,6 @@ import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.google.protobuf.ByteString;
 import io.quorate.storage.raft.RaftReplica;
-import io.quorate.storage.raft.RaftReplica.Member;
-import io.quorate.storage.raft.RaftReplica.Proposal;
-import io.quorate.storage.raft.RaftReplica.ReadCallback;
-import io.quorate.storage.raft.RaftReplica.Rejection;
-import io.quorate.storage.raft.RaftReplica.Replay;
 import io.quorate.storage.raft.log.GroupLog;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

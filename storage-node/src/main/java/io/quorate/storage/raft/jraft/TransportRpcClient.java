@@ -32,9 +32,6 @@ import org.jspecify.annotations.Nullable;
  * under its node lock, and a peer that is down must not stall a leader.
  */
 final class TransportRpcClient implements RpcClient {
-  /** The entries of a message are on the heap twice: in JRaft's request and in its frame. */
-  private static final int COPIES = 2;
-
   private final RaftTransport transport;
   private final RequestProcessors processors;
   private final FollowerProgress progress;
@@ -147,10 +144,8 @@ final class TransportRpcClient implements RpcClient {
     String nodeId = PeerIds.nodeId(endpoint);
     Message message = (Message) request;
     InvokeCallback observed = callback;
-    long heapBytes = 0;
     if (request instanceof AppendEntriesRequest append) {
-      heapBytes = reserve(nodeId, append);
-      observed = new Observed(nodeId, append, heapBytes, callback);
+      observed = new Observed(nodeId, append, callback);
       CommitBatching batching = commits.computeIfAbsent(nodeId, id -> new CommitBatching());
       message = batching.of(append, System.nanoTime());
     } else if (request instanceof GetFileRequest file) {
@@ -159,40 +154,27 @@ final class TransportRpcClient implements RpcClient {
     boolean urgent = RaftMessage.isUrgent(type, message);
     PendingCall call = new PendingCall(type, observed, executor(nodeId, message, urgent, callback));
     try {
-      transport.call(nodeId, type.number(), message, urgent, call, timeoutMs);
+      if (request instanceof AppendEntriesRequest append && !append.getData().isEmpty()) {
+        Message sent = message;
+        MemoryAccount memory = accounts.computeIfAbsent(nodeId, newAccount);
+        new ReservedCall(memory, append, call)
+            .send(
+                isAwaited(nodeId, append),
+                handler -> transport.call(nodeId, type.number(), sent, urgent, handler, timeoutMs));
+      } else {
+        transport.call(nodeId, type.number(), message, urgent, call, timeoutMs);
+      }
     } catch (IOException e) {
-      release(nodeId, heapBytes);
       throw new RemotingException(e.getMessage(), e);
     }
   }
 
-  /**
-   * Reserves the memory of a request until its reply. A voter that has all committed entries has
-   * priority, because the writes in flight wait for it, and they hold memory too.
-   *
-   * @throws RemotingException when there is no memory; JRaft retries after a heartbeat interval
-   */
-  private long reserve(String nodeId, AppendEntriesRequest append) throws RemotingException {
-    long heapBytes = (long) COPIES * append.getData().size();
-    if (heapBytes > 0) {
-      FollowerProgress.Position position = progress.of(nodeId);
-      boolean isAwaited =
-          position != null
-              && position.matchIndex() >= append.getCommittedIndex()
-              && !learners.test(nodeId);
-      MemoryAccount memory = accounts.computeIfAbsent(nodeId, newAccount);
-      if (!memory.admits(heapBytes, isAwaited)) {
-        throw new RemotingException("no memory for more messages to node " + nodeId);
-      }
-      memory.reserve(heapBytes);
-    }
-    return heapBytes;
-  }
-
-  private void release(String nodeId, long heapBytes) {
-    if (heapBytes > 0) {
-      Objects.requireNonNull(accounts.get(nodeId)).release(heapBytes);
-    }
+  /** Whether the writes in flight may wait for a node: it is a voter with all committed entries. */
+  private boolean isAwaited(String nodeId, AppendEntriesRequest append) {
+    FollowerProgress.Position position = progress.of(nodeId);
+    return position != null
+        && position.matchIndex() >= append.getCommittedIndex()
+        && !learners.test(nodeId);
   }
 
   private @Nullable Executor executor(
@@ -220,12 +202,10 @@ final class TransportRpcClient implements RpcClient {
     private final boolean isHeartbeat;
     private final long committedIndex;
     private final long sentNanos;
-    private final long heapBytes;
     private final InvokeCallback callback;
 
-    Observed(String nodeId, AppendEntriesRequest request, long heapBytes, InvokeCallback callback) {
+    Observed(String nodeId, AppendEntriesRequest request, InvokeCallback callback) {
       this.nodeId = nodeId;
-      this.heapBytes = heapBytes;
       this.term = request.getTerm();
       this.lastIndex = request.getPrevLogIndex() + request.getEntriesCount();
       this.isHeartbeat = RaftMessage.isHeartbeat(request);
@@ -236,7 +216,6 @@ final class TransportRpcClient implements RpcClient {
 
     @Override
     public void complete(@Nullable Object result, @Nullable Throwable error) {
-      release(nodeId, heapBytes);
       Object reply = result;
       if (result instanceof AppendEntriesResponse response && !response.hasErrorResponse()) {
         progress.replied(nodeId, term, response.getSuccess() ? lastIndex : 0);

@@ -60,7 +60,8 @@ class ReplicaMemoryTest {
         last = cluster.write(GROUP, LARGE);
       }
       Await.until(() -> follower.memory.rejections(MemoryUse.LOG) > 0);
-      assertThat(follower.memory.usedBytes(MemoryUse.LOG)).isBetween(1L, ROOM_BYTES + 4_096);
+      long oneEntry = 2L * LARGE.length() + 4_096;
+      assertThat(follower.memory.usedBytes(MemoryUse.LOG)).isBetween(1L, ROOM_BYTES + oneEntry);
     } finally {
       resumed.complete(null);
     }
@@ -77,6 +78,23 @@ class ReplicaMemoryTest {
       assertThat(written).isNotDone();
     }
     awaitAppliedAndReleased(written.join());
+  }
+
+  @Test
+  void aFollowerCatchesUpWithoutRejectionsWhenAFullPipelineDoesNotFit() {
+    TestNode leader = cluster.leader(GROUP);
+    String followerId = cluster.follower(GROUP).id;
+    cluster.stop(followerId);
+    long last = 0;
+    for (int i = 0; i < 20; i++) {
+      last = cluster.write(GROUP, LARGE);
+    }
+    long keptForUrgentUses = leader.memory.limitBytes() / 8;
+    try (MemoryAccount unused = occupy(leader, keptForUrgentUses + ROOM_BYTES)) {
+      cluster.start(followerId);
+      awaitAppliedAndReleased(last);
+    }
+    assertThat(leader.memory.rejections(MemoryUse.REPLICATION)).isZero();
   }
 
   @Test
