@@ -131,10 +131,12 @@ public interface MvccStore extends AutoCloseable {
   SortedMap<Long, HistoryUsage> historyUsage();
 
   /**
-   * A task that reclaims unused disk space and merges history files, to be run once on a background
-   * thread while the store stays in use; empty when there is little to gain, or while such a task
-   * is pending. The task stops early when the store is closed, and never throws: a failure leaves
-   * the store unchanged, except that damage poisons it. For any thread.
+   * Drops the history that pins and kept changes no longer hold.
+   *
+   * <p>Returns a task that reclaims unused disk space and merges history files, to be run once on a
+   * background thread while the store stays in use; empty when there is little to gain, or while
+   * such a task is pending. The task stops early when the store is closed, and never throws: a
+   * failure leaves the store unchanged, except that damage poisons it. For any thread.
    */
   Optional<Runnable> reclaim();
 

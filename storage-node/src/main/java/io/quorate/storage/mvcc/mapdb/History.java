@@ -43,9 +43,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link HistoryMaintenance} frees the space of a single compacted tenant.
  *
- * <p>The apply thread adds, drops and closes. Any thread reads, without locks, from the {@link
- * Generations} that it retains. A reader misses a record only if its revision was compacted
- * meanwhile, so the store checks the revision again after the read.
+ * <p>Changes take this object's lock. The apply thread adds and closes, and any thread drops. Any
+ * thread reads, without locks, from the {@link Generations} that it retains. A reader misses a
+ * record only if its revision was compacted meanwhile, so the store checks the revision again after
+ * the read.
  */
 final class History {
   static final String PREFIX = "history-";
@@ -60,10 +61,10 @@ final class History {
 
   private volatile HistoryRetention retention = HistoryRetention.EVERYTHING;
 
-  /** Guarded by this. */
+  // Guarded by this.
   private boolean isClosed;
-
   private @Nullable Generation active;
+
   private List<Path> closedFiles = List.of();
 
   private History(Path directory, Executor sealing, List<Generation> opened, long nextNumber) {
@@ -114,7 +115,8 @@ final class History {
    *
    * @param version null for an absent key that is created; only watches need these records
    */
-  void add(byte[] key, @Nullable Version version, long supersededBy) throws IOException {
+  synchronized void add(byte[] key, @Nullable Version version, long supersededBy)
+      throws IOException {
     int size = HistoryLog.recordBytes(key, version);
     Generation target = active;
     if (target == null || !target.fits(size)) {
@@ -135,7 +137,7 @@ final class History {
   }
 
   /** Seals all files; later records go to a new one. */
-  void seal() throws IOException {
+  synchronized void seal() throws IOException {
     endActive();
     sealer.finish();
   }
@@ -169,7 +171,7 @@ final class History {
   }
 
   /** Sets which records are needed, and drops the generations that are older than all of them. */
-  void keep(HistoryRetention needed) throws IOException {
+  synchronized void keep(HistoryRetention needed) throws IOException {
     retention = needed;
     long floor = needed.lowestFloor();
     List<Generation> gone =
@@ -268,7 +270,7 @@ final class History {
   }
 
   /** Drops all files; each is deleted when its last reader releases it. */
-  void discard() {
+  synchronized void discard() {
     active = null;
     sealer.cancel();
     end().close();

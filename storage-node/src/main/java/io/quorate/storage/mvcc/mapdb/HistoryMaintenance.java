@@ -3,12 +3,15 @@ package io.quorate.storage.mvcc.mapdb;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
 
 /**
  * The background work on a {@link History}: merging its files, and verifying them. It retains only
  * the files that it is reading, so that the others can be dropped meanwhile. Thread-safe.
+ *
+ * @param usableBytes the free space of the history's disk
  */
-record HistoryMaintenance(History history, MergePolicy policy) {
+record HistoryMaintenance(History history, MergePolicy policy, LongSupplier usableBytes) {
   private static final int STEP_BYTES = 64 << 10;
 
   boolean isMergeDue() {
@@ -18,7 +21,7 @@ record HistoryMaintenance(History history, MergePolicy policy) {
   }
 
   /**
-   * Does the merges that are due now; blocks. For one thread at a time.
+   * Does the merges that are due now and fit the disk; blocks. For one thread at a time.
    *
    * @param pace is called with the bytes that were copied, and may throw to end the work
    */
@@ -30,6 +33,10 @@ record HistoryMaintenance(History history, MergePolicy policy) {
     }
     IntConsumer progress = inSteps(pace);
     for (MergePolicy.Plan plan : plans) {
+      // Require twice the space of the copy: a write that finds the disk full stops the replica.
+      if (usableBytes.getAsLong() < 2 * plan.bytes()) {
+        continue;
+      }
       try (Generations sources = history.retain(plan.sources())) {
         history.replace(
             sources.list(),

@@ -71,8 +71,8 @@ final class MapDbStore implements MvccStore {
 
   private volatile Position position;
 
-  /** A pin was closed, or fewer changes are kept, since history was last dropped. */
-  private volatile boolean unpinned = true;
+  /** Whether a compaction, a closed pin or the kept changes have changed what is needed. */
+  private volatile boolean isRetentionStale = true;
 
   private volatile long keptAfter = Long.MAX_VALUE;
 
@@ -94,7 +94,7 @@ final class MapDbStore implements MvccStore {
     this.history = history;
     this.reader = new RevisionReader(history, position.revision());
     this.changes = new ChangeReader(history, reader);
-    this.maintenance = new HistoryMaintenance(history, merges);
+    this.maintenance = new HistoryMaintenance(history, merges, directory.toFile()::getUsableSpace);
     this.pace = rebuilds.pace();
     this.compact = storedCompactRevisions(current).withGroup(position.compactRevision());
     this.nextCompact = compact;
@@ -196,21 +196,33 @@ final class MapDbStore implements MvccStore {
     mutate(
         () -> {
           nextCompact = nextCompact.withGroup(next.compactRevision());
-          if (unpinned || !nextCompact.equals(compact)) {
-            history.keep(publishCompaction(next));
-          } else {
+          if (nextCompact.equals(compact)) {
             position = next;
+          } else {
+            synchronized (pins) {
+              position = next;
+              compact = nextCompact;
+              isRetentionStale = true;
+            }
           }
+          dropUnneededHistory();
         });
   }
 
-  /** Publishes a position with its compact revisions, and returns what readers still need. */
-  private HistoryRetention publishCompaction(Position next) {
+  private void dropUnneededHistory() throws IOException {
+    if (isRetentionStale) {
+      // The lock keeps an older retention from replacing a newer one.
+      synchronized (history) {
+        history.keep(retention());
+      }
+    }
+  }
+
+  /** What the store, its pins and the next increment still need. */
+  private HistoryRetention retention() {
     synchronized (pins) {
-      unpinned = false;
-      position = next;
-      compact = nextCompact;
-      List<CompactRevisions> readers = new ArrayList<>(List.of(nextCompact));
+      isRetentionStale = false;
+      List<CompactRevisions> readers = new ArrayList<>(List.of(compact));
       pins.forEach(pin -> readers.add(pin.compact));
       return new HistoryRetention(readers, keptAfter);
     }
@@ -270,7 +282,7 @@ final class MapDbStore implements MvccStore {
   public void keepChangesAfter(long revision) {
     synchronized (pins) {
       keptAfter = revision;
-      unpinned = true;
+      isRetentionStale = true;
     }
   }
 
@@ -300,6 +312,8 @@ final class MapDbStore implements MvccStore {
 
   @Override
   public Optional<Runnable> reclaim() {
+    // An idle store publishes nothing after a pin or an increment has released its history.
+    mutate(this::dropUnneededHistory);
     boolean merges = read(tree -> maintenance.isMergeDue()) && !isMergePlanned.getAndSet(true);
     Optional<Runnable> rebuild = read(current::reclaim);
     if (!merges) {
@@ -530,7 +544,7 @@ final class MapDbStore implements MvccStore {
     @Override
     public void close() {
       if (pins.remove(this)) {
-        unpinned = true;
+        isRetentionStale = true;
       }
     }
   }

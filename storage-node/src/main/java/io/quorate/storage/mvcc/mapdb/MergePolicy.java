@@ -68,8 +68,9 @@ record MergePolicy(int maxSmallFiles) {
    * The files of one merge.
    *
    * @param records an upper bound of the records that the merge keeps
+   * @param bytes an estimate of their size
    */
-  record Plan(List<Generation> sources, int records) {}
+  record Plan(List<Generation> sources, int records, long bytes) {}
 
   /** The merges that are worth doing now. No file is in two of them. */
   List<Plan> plan(List<Generation> generations, HistoryRetention retention) {
@@ -130,6 +131,7 @@ record MergePolicy(int maxSmallFiles) {
   private static Plan planOf(List<Candidate> run) {
     return new Plan(
         run.stream().map(Candidate::generation).toList(),
-        run.stream().mapToInt(Candidate::records).sum());
+        run.stream().mapToInt(Candidate::records).sum(),
+        run.stream().mapToLong(Candidate::neededBytes).sum());
   }
 }

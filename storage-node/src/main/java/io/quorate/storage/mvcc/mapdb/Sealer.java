@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Seals the full files of one history on another thread, so that writes don't wait for the sort. At
  * most one file is pending: if the other thread has not begun when the next file is full, the
- * writer seals the pending one itself. For the thread that adds to the history.
+ * writer seals the pending one itself. Guarded by the lock of its history.
  */
 final class Sealer {
   private static final Logger LOG = LoggerFactory.getLogger(Sealer.class);

@@ -35,7 +35,7 @@ final class HistoryDamageTest {
   @BeforeEach
   void write() throws IOException {
     history = History.create(directory, Runnable::run);
-    maintenance = new HistoryMaintenance(history, new MergePolicy(1));
+    maintenance = new HistoryMaintenance(history, new MergePolicy(1), () -> Long.MAX_VALUE);
     for (int revision = 1; revision <= WRITES; revision++) {
       Version previous =
           revision <= KEYS ? null : new Version(revision - KEYS, 1, 1, 0, 0, key(revision, 0));

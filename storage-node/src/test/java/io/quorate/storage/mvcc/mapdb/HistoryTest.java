@@ -186,6 +186,41 @@ final class HistoryTest {
   }
 
   @Test
+  void anIdleStoreDropsTheHistoryThatAnIncrementAndAPinHaveReleased() throws IOException {
+    try (MvccStore store = stores.create(directory)) {
+      store.keepChangesAfter(0);
+      long last = fill(store, 100);
+      try (MvccStore.PinnedView view = store.pin()) {
+        store.publish(view.position().withCompactRevision(last));
+        store.keepChangesAfter(last);
+        store.reclaim().ifPresent(Runnable::run);
+        assertThat(files()).isEqualTo(1);
+      }
+      store.keepChangesAfter(0);
+      store.reclaim().ifPresent(Runnable::run);
+      assertThat(files()).isEqualTo(1);
+
+      store.keepChangesAfter(last);
+      store.reclaim().ifPresent(Runnable::run);
+      assertThat(files()).isZero();
+    }
+  }
+
+  @Test
+  void aMergeWaitsUntilTheDiskHasRoomForIt() throws IOException {
+    History history = History.create(directory, Runnable::run);
+    for (int revision = 1; revision <= 2; revision++) {
+      history.add(key(QUIET, 1), new Version(revision, 1, 1, 0, 0, new byte[1_000]), revision + 1);
+      history.seal();
+    }
+    new HistoryMaintenance(history, new MergePolicy(1), () -> 3_000).merge(bytes -> {});
+    assertThat(files()).isEqualTo(2);
+    new HistoryMaintenance(history, new MergePolicy(1), () -> 5_000).merge(bytes -> {});
+    assertThat(files()).isEqualTo(1);
+    history.discard();
+  }
+
+  @Test
   void aKeyThatIsShorterThanATenantIdHasItsHistoryToo() {
     MvccStore first = stores.create(directory);
     Mutator write = new Mutator(first);
