@@ -157,7 +157,10 @@ final class MapDbStore implements MvccStore {
     mutate(
         () -> {
           archive(key, previous, next.modRevision());
-          if (next.isDeleted()) {
+          // A transaction that deletes a key and creates it again writes only the new version.
+          boolean isCreatedAgain =
+              previous != null && next.createRevision() > previous.createRevision();
+          if (next.isDeleted() || isCreatedAgain) {
             reader.deleting(next.modRevision());
           }
           current.put(key, previous, next);

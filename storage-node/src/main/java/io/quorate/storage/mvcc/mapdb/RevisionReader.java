@@ -43,7 +43,7 @@ final class RevisionReader {
 
   private final History history;
 
-  /** No key was removed from the tree by a revision above this. */
+  /** No revision above this has removed a key from the tree, or created one again in place. */
   private volatile long lastDeletion;
 
   RevisionReader(History history, long lastDeletion) {
@@ -51,7 +51,7 @@ final class RevisionReader {
     this.lastDeletion = lastDeletion;
   }
 
-  /** To be called by the writer before it removes a key. */
+  /** To be called by the writer before it removes a key, or gives it a new create revision. */
   void deleting(long revision) {
     lastDeletion = revision;
   }

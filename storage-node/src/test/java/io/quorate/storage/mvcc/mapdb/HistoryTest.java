@@ -221,6 +221,25 @@ final class HistoryTest {
   }
 
   @Test
+  void aKeyThatOneTransactionDeletesAndCreatesAgainKeepsItsPast() {
+    byte[] key = key(QUIET, 1);
+    Version old = new Version(1, 1, 1, 0, 0, Mutator.bytes("old"));
+    try (MvccStore store = stores.create(directory)) {
+      store.put(key, null, old);
+      store.put(key, old, new Version(2, 2, 1, 0, 0, Mutator.bytes("new")));
+      store.publish(new Position(2, 1, 2, 0, 0, 1, 0));
+
+      assertThat(Mutator.show(store.get(key, 1))).isEqualTo(Mutator.show(old));
+      MvccStore.Change first =
+          store
+              .changes(List.of(range(QUIET, 0, 9)), 0, new MvccStore.ChangeBudget(9, 1_000, 0))
+              .changes()
+              .get(0);
+      assertThat(Mutator.show(first.next())).isEqualTo(Mutator.show(old));
+    }
+  }
+
+  @Test
   void aKeyThatIsShorterThanATenantIdHasItsHistoryToo() {
     MvccStore first = stores.create(directory);
     Mutator write = new Mutator(first);
