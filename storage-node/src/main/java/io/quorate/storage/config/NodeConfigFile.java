@@ -66,8 +66,8 @@ public final class NodeConfigFile {
           Setting.number("raft.snapshot_log_bytes", 64L << 20, 1 << 20, 1L << 40)
               .means(
                   "A replica makes a snapshot when its log has grown by this much, and by as much as its"
-                      + " last snapshot, up to 8 times this. A node saves an increment when all its groups"
-                      + " together have this much log that is in none"),
+                      + " last snapshot, up to 8 times this. A node also saves an increment whenever"
+                      + " its groups together have applied this much since their last ones"),
           Setting.number("raft.snapshot_entries", 0, 0, 1L << 40)
               .means("New log entries that trigger a snapshot; 0: no limit"),
           Setting.number("raft.snapshot_interval_ms", 0, 0, 365L * 24 * 3_600 * 1_000)
