@@ -1,5 +1,7 @@
 package io.quorate.storage.apply;
 
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 import io.quorate.storage.apply.SavedRows.IncompleteChangesException;
 import io.quorate.storage.apply.SnapshotFiles.Increments;
 import io.quorate.storage.mvcc.MvccStore;
@@ -68,6 +70,9 @@ public final class StateSaver {
   private final AtomicInteger pendingSnapshots = new AtomicInteger();
 
   private final AtomicBoolean isMergeQueued = new AtomicBoolean();
+
+  /** Why the last merge failed, until {@link #saveIncrement} has reported it. */
+  private final AtomicReference<@Nullable UncheckedIOException> mergeFailure = new AtomicReference<>();
 
   /** Set to cancel increments and merges: while a snapshot is loaded, and from the close on. */
   private volatile boolean isInterrupted;
@@ -313,10 +318,15 @@ public final class StateSaver {
   /**
    * Writes an increment on the calling thread, unless a snapshot or a merge is in progress.
    *
-   * @throws UncheckedIOException when the file can't be written; the store then stops keeping
+   * @throws UncheckedIOException when the file can't be written, or the last merge has failed; the store then stops keeping
    *     changes for it, since the disk may be full
    */
   public void saveIncrement() {
+    UncheckedIOException failure = mergeFailure.getAndSet(null);
+    if (failure != null) {
+      stopKeepingChanges();
+      throw failure;
+    }
     if (needsFull || !lock.tryLock()) {
       return;
     }
@@ -382,7 +392,7 @@ public final class StateSaver {
     } catch (CancellationException e) {
       LOG.debug("group {}: a merge of increments was cancelled", groupId, e);
     } catch (UncheckedIOException e) {
-      LOG.warn("group {}: its increments were not merged", groupId, e);
+      mergeFailure.set(e);
     } finally {
       isMergeQueued.set(false);
       lock.unlock();

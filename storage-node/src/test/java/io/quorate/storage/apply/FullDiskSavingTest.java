@@ -1,5 +1,7 @@
 package io.quorate.storage.apply;
 
+import java.util.ArrayList;
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -47,6 +49,25 @@ final class FullDiskSavingTest {
     replica.apply(new Command.Compact(replica.machine.position().revision()));
 
     assertThat(replica.machine.sizeBytes()).isLessThan(10_000);
+  }
+
+  @Test
+  void aFailedMergeIsReportedSoThatItsRetryWaits() {
+    List<Runnable> merges = new ArrayList<>();
+    replica.background = merges::add;
+    while (merges.isEmpty()) {
+      replica.put("a", new byte[1]);
+      replica.machine.saver().saveIncrement();
+    }
+    disk.setFull(true);
+    merges.remove(0).run();
+    disk.setFull(false);
+
+    assertThatThrownBy(replica.machine.saver()::saveIncrement).hasMessageContaining("not merged");
+
+    assertThat(merges).isEmpty();
+    replica.machine.saver().saveIncrement();
+    assertThat(merges).hasSize(1);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.quorate.storage.apply;
 
+import java.util.concurrent.Executor;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.storage.apply.InMemorySnapshots.Snapshot;
@@ -39,6 +40,7 @@ public final class SavedReplica implements AutoCloseable {
   @Nullable Path snapshot;
 
   boolean mayBeIncremental = true;
+  Executor background = Runnable::run;
 
   /** The first entry that Raft still has. */
   long firstIndex;
@@ -69,7 +71,7 @@ public final class SavedReplica implements AutoCloseable {
             storeBytes -> mayBeIncremental,
             BackgroundThrottle.unlimited(),
             () -> false);
-    machine = GroupStateMachine.open("g1", home.resolve("state"), stores, files, Runnable::run);
+    machine = GroupStateMachine.open("g1", home.resolve("state"), stores, files, task -> background.execute(task));
     machine.recover((index, term) -> index >= firstIndex && index <= lastIndex);
     if (snapshot != null && !(machine.canStartFrom(snapshot) && machine.loadSnapshot(snapshot))) {
       throw new AssertionError("the snapshot is damaged");
