@@ -1,7 +1,5 @@
 package io.quorate.storage.apply;
 
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 import io.quorate.storage.apply.SavedRows.IncompleteChangesException;
 import io.quorate.storage.apply.SnapshotFiles.Increments;
 import io.quorate.storage.mvcc.MvccStore;
@@ -19,7 +17,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,7 +72,8 @@ public final class StateSaver {
   private final AtomicBoolean isMergeQueued = new AtomicBoolean();
 
   /** Why the last merge failed, until {@link #saveIncrement} has reported it. */
-  private final AtomicReference<@Nullable UncheckedIOException> mergeFailure = new AtomicReference<>();
+  private final AtomicReference<@Nullable UncheckedIOException> mergeFailure =
+      new AtomicReference<>();
 
   /** Set to cancel increments and merges: while a snapshot is loaded, and from the close on. */
   private volatile boolean isInterrupted;
@@ -318,8 +319,8 @@ public final class StateSaver {
   /**
    * Writes an increment on the calling thread, unless a snapshot or a merge is in progress.
    *
-   * @throws UncheckedIOException when the file can't be written, or the last merge has failed; the store then stops keeping
-   *     changes for it, since the disk may be full
+   * @throws UncheckedIOException when the file can't be written, or the last merge has failed; the
+   *     store then stops keeping changes for it, since the disk may be full
    */
   public void saveIncrement() {
     UncheckedIOException failure = mergeFailure.getAndSet(null);

@@ -1,7 +1,5 @@
 package io.quorate.storage.apply;
 
-import java.util.ArrayList;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +8,8 @@ import io.quorate.storage.file.DurableFiles;
 import io.quorate.storage.file.SimulatedDisk;
 import io.quorate.storage.mvcc.InMemoryStores;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**

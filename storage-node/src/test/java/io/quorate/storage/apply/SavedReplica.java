@@ -1,6 +1,5 @@
 package io.quorate.storage.apply;
 
-import java.util.concurrent.Executor;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
 import io.quorate.storage.apply.InMemorySnapshots.Snapshot;
@@ -26,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** A replica with stores and real snapshot files, and a log in memory, on the test's thread. */
@@ -71,7 +71,9 @@ public final class SavedReplica implements AutoCloseable {
             storeBytes -> mayBeIncremental,
             BackgroundThrottle.unlimited(),
             () -> false);
-    machine = GroupStateMachine.open("g1", home.resolve("state"), stores, files, task -> background.execute(task));
+    machine =
+        GroupStateMachine.open(
+            "g1", home.resolve("state"), stores, files, task -> background.execute(task));
     machine.recover((index, term) -> index >= firstIndex && index <= lastIndex);
     if (snapshot != null && !(machine.canStartFrom(snapshot) && machine.loadSnapshot(snapshot))) {
       throw new AssertionError("the snapshot is damaged");
