@@ -52,7 +52,7 @@ final class ReplicaNode extends NodeImpl {
   }
 
   @Override
-  public void join() throws InterruptedException {
+  public synchronized void join() throws InterruptedException {
     super.join();
     InMemoryLog entries = inMemory;
     if (entries != null) {
