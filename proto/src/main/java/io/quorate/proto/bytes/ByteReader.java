@@ -90,14 +90,27 @@ public final class ByteReader {
   public int boundedVarint(String what, int max) {
     long value = varint();
     if (value < 0 || value > max) {
-      throw new MalformedException(what + " is " + Long.toUnsignedString(value) + ", limit " + max);
+      throw aboveLimit(what, value, max);
     }
     return (int) value;
   }
 
+  /** As {@link #boundedVarint}, but builds the name of the length only for the error. */
+  private int length(String what, int max) {
+    long value = varint();
+    if (value < 0 || value > max) {
+      throw aboveLimit("length of " + what, value, max);
+    }
+    return (int) value;
+  }
+
+  private static MalformedException aboveLimit(String what, long value, int max) {
+    return new MalformedException(what + " is " + Long.toUnsignedString(value) + ", limit " + max);
+  }
+
   /** Length-prefixed bytes of at most {@code maxLength}, copied. */
   public byte[] bytes(String what, int maxLength) {
-    int length = boundedVarint("length of " + what, maxLength);
+    int length = length(what, maxLength);
     need(length);
     byte[] copy = Arrays.copyOfRange(bytes, position, position + length);
     position += length;
@@ -106,7 +119,7 @@ public final class ByteReader {
 
   /** Length-prefixed UTF-8 of at most {@code maxLength} bytes. */
   public String string(String what, int maxLength) {
-    int length = boundedVarint("length of " + what, maxLength);
+    int length = length(what, maxLength);
     need(length);
     String value = new String(bytes, position, length, StandardCharsets.UTF_8);
     if (value.indexOf(REPLACEMENT) >= 0

@@ -11,6 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,9 @@ final class LogReplay {
   private final List<Path> unused = new ArrayList<>();
   private final List<Segment> segments = new ArrayList<>();
   private long greatestNumber;
+
+  /** Holds one segment after the other. A buffer on the heap would cost a second copy of each. */
+  private ByteBuffer segmentBuffer = ByteBuffer.allocate(0);
 
   LogReplay(Path directory) throws IOException {
     for (Path file :
@@ -109,7 +113,7 @@ final class LogReplay {
   private long read(Segment segment, LogIndex index, WalFile.@Nullable Opener opener, long end)
       throws IOException {
     WalFormat.Header header = segment.header();
-    ByteBuffer bytes = read(segment.path(), Integer.MAX_VALUE, opener != null);
+    ByteBuffer bytes = read(segment.path(), this::segmentBuffer, opener != null);
     long next = header.firstSequence();
     int at = WalFormat.HEADER_BYTES;
     while (next < end) {
@@ -138,6 +142,14 @@ final class LogReplay {
       settle(segment.path(), bytes, at, opener);
     }
     return next;
+  }
+
+  private ByteBuffer segmentBuffer(long fileBytes) {
+    int bytes = Math.toIntExact(fileBytes);
+    if (segmentBuffer.capacity() < bytes) {
+      segmentBuffer = ByteBuffer.allocateDirect(bytes);
+    }
+    return segmentBuffer.clear().limit(bytes);
   }
 
   /** Finds the first valid record after a bad one. */
@@ -179,8 +191,13 @@ final class LogReplay {
    *     is left out
    */
   static ByteBuffer read(Path file, int limit, boolean whole) throws IOException {
+    return read(file, size -> ByteBuffer.allocate((int) Math.min(size, limit)), whole);
+  }
+
+  private static ByteBuffer read(Path file, LongFunction<ByteBuffer> buffers, boolean whole)
+      throws IOException {
     try (var channel = Files.newByteChannel(file)) {
-      ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(channel.size(), limit));
+      ByteBuffer bytes = buffers.apply(channel.size());
       try {
         int count = 0;
         while (bytes.hasRemaining() && count >= 0) {
