@@ -16,11 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,33 +34,12 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GroupStateMachine.class);
   private static final long CLOSE_TIMEOUT_MS = 30_000;
 
-  /** Receives state machine events on the apply thread; must not block or throw. */
-  public interface Listener {
-    /** A tenant's key was written or deleted; the change is published with the current batch. */
-    default void changed(byte[] storeKey) {}
-
-    /** Everything up to this position is visible to readers now. */
-    default void published(Position position) {}
-
-    /**
-     * This replica became leader. A listener added later is notified too, on the thread that adds
-     * it; it may be notified twice for one term.
-     *
-     * @param stampMs the group's time as of the last entry before that term
-     */
-    default void leaderStarted(long term, long stampMs) {}
-
-    /** This replica lost leadership. */
-    default void leaderStopped() {}
-
-    default void failed(Throwable error) {}
-  }
-
   private final String groupId;
   private final StoreOpener opener;
   private final StateSaver saver;
-  private final Executor background;
-  private volatile Listener listener = new Listener() {};
+  private final StateLoader loader;
+  private final StoreUpkeep upkeep;
+  private volatile StateListener listener = new StateListener() {};
   private volatile @Nullable Throwable failure;
   private volatile boolean closed;
 
@@ -93,10 +68,12 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
       SnapshotFiles files,
       Executor background,
       StoreHandle handle) {
-    this.background = background;
     this.groupId = groupId;
     this.opener = opener;
-    this.saver = new StateSaver(groupId, new SaverOwner(), opener, files, background);
+    StoreOwner owner = new Owner();
+    this.saver = new StateSaver(groupId, owner, files, background);
+    this.loader = new StateLoader(groupId, owner, opener, files, saver);
+    this.upkeep = new StoreUpkeep(groupId, owner, background);
     this.applier = new Applier(handle.store(), handle.usage(), this::changed);
     this.published = publication(handle);
   }
@@ -121,7 +98,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   }
 
   /** Sets the only listener; notifies it at once if the replica has already failed. */
-  public void listen(Listener newListener) {
+  public void listen(StateListener newListener) {
     synchronized (leadershipLock) {
       listener = newListener;
       if (leadership != null) {
@@ -137,6 +114,11 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   /** Saves the state in increments; for any thread. */
   public StateSaver saver() {
     return saver;
+  }
+
+  /** Measures, checks and defragments the store; for any thread. */
+  public StoreUpkeep upkeep() {
+    return upkeep;
   }
 
   /** The last published position. */
@@ -187,87 +169,6 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   /** The {@link #usage} of every tenant that has keys in this group. */
   public SortedMap<Integer, Usage> usageByTenant() {
     return published.handle().usage().byTenant();
-  }
-
-  /** The highest compact revision of the group or of one of its tenants; 0 when it is not open. */
-  public long highestCompactRevision() {
-    StoreHandle handle = published.handle();
-    if (failure != null || !handle.acquire()) {
-      return 0;
-    }
-    try {
-      return handle.store().compactRevisions().highest();
-    } catch (StoreFailedException e) {
-      fail(e);
-      return 0;
-    } finally {
-      handle.release();
-    }
-  }
-
-  /** The store's size in bytes; 0 when it is not open. A failed store stops the replica. */
-  public long sizeBytes() {
-    StoreHandle handle = published.handle();
-    if (failure != null || !handle.acquire()) {
-      return 0;
-    }
-    try {
-      return handle.store().sizeBytes();
-    } catch (StoreFailedException e) {
-      fail(e);
-      return 0;
-    } finally {
-      handle.release();
-    }
-  }
-
-  /** Stops the replica if a reader in the background, such as a backup, has failed its store. */
-  public void checkStore() {
-    useStore(handle -> handle.store().position());
-  }
-
-  /**
-   * Runs a {@link StoreScrub} on the caller's thread. Damage stops the replica.
-   *
-   * @throws CancellationException if the store is closed or replaced meanwhile
-   */
-  public void scrubStore(IntConsumer pace) {
-    useStore(
-        handle ->
-            StoreScrub.run(
-                handle.store(),
-                bytes -> {
-                  if (closed || published.handle() != handle) {
-                    throw new CancellationException("the store was closed");
-                  }
-                  pace.accept(bytes);
-                }));
-  }
-
-  private void useStore(Consumer<StoreHandle> use) {
-    StoreHandle handle = published.handle();
-    if (failure != null || !handle.acquire()) {
-      return;
-    }
-    try {
-      use.accept(handle);
-    } catch (StoreFailedException e) {
-      fail(e);
-    } finally {
-      handle.release();
-    }
-  }
-
-  /**
-   * Reclaims the store's unused disk space in the background; closing the store cancels the work.
-   * For any thread.
-   */
-  public void reclaimSpace() {
-    try {
-      useStore(handle -> handle.store().reclaim().ifPresent(background::execute));
-    } catch (RejectedExecutionException e) {
-      LOG.debug("group {}: the node stops, so no space is reclaimed", groupId, e);
-    }
   }
 
   /**
@@ -373,7 +274,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
   @Override
   public void recover(LogEntries log) {
-    saver.recover(log);
+    loader.recover(log);
   }
 
   @Override
@@ -392,7 +293,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   public boolean loadSnapshot(Path directory) {
     requireServing();
     try {
-      saver.load(directory, applier.appliedIndex());
+      loader.load(directory, applier.appliedIndex());
       return true;
     } catch (SnapshotDamagedException e) {
       LOG.error("group {}: the snapshot in {} is damaged", groupId, directory, e);
@@ -406,25 +307,15 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
 
   @Override
   public boolean canStartFrom(Path directory) {
-    return isIntact(directory, () -> saver.checkAtStart(directory, appliedIndex()));
+    return loader.canStartFrom(directory, appliedIndex());
   }
 
   @Override
   public boolean verifySnapshot(Path directory) {
-    return isIntact(directory, () -> saver.scrub(directory));
+    return loader.verify(directory);
   }
 
-  private boolean isIntact(Path directory, Runnable check) {
-    try {
-      check.run();
-      return true;
-    } catch (SnapshotDamagedException e) {
-      LOG.warn("group {}: the snapshot in {} is damaged", groupId, directory, e);
-      return false;
-    }
-  }
-
-  private final class SaverOwner implements StateSaver.Owner {
+  private final class Owner implements StoreOwner {
     @Override
     public StoreHandle handle() {
       return published.handle();
@@ -442,6 +333,16 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     @Override
     public void fail(Throwable error) {
       GroupStateMachine.this.fail(error);
+    }
+
+    @Override
+    public boolean hasFailed() {
+      return failure != null;
+    }
+
+    @Override
+    public boolean isClosed() {
+      return closed;
     }
   }
 

@@ -6,7 +6,6 @@ import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStore.PinnedView;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.StoreFailedException;
-import io.quorate.storage.raft.StateMachine;
 import io.quorate.storage.raft.StateMachine.SnapshotDone;
 import io.quorate.storage.snapshot.SnapshotDamagedException;
 import java.io.UncheckedIOException;
@@ -24,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves a replica's state in snapshots and increments, and loads it from them.
+ * Saves a replica's state in snapshots and increments, from which {@link StateLoader} loads it.
  *
  * <p>An increment has the versions since the previous one. The replica writes one often, so that
  * little of the log must be replayed after a crash. Raft's snapshots truncate the log, and stay
@@ -45,20 +44,8 @@ import org.slf4j.LoggerFactory;
 public final class StateSaver {
   private static final Logger LOG = LoggerFactory.getLogger(StateSaver.class);
 
-  /** The state machine's side. */
-  interface Owner {
-    /** The store that is in use; it may be closed. */
-    StoreHandle handle();
-
-    /** Puts a loaded store into use; on the apply thread. */
-    void replaceBy(StoreHandle loaded);
-
-    void fail(Throwable error);
-  }
-
   private final String groupId;
-  private final Owner owner;
-  private final StoreOpener opener;
+  private final StoreOwner owner;
   private final SnapshotFiles files;
   private final Increments increments;
   private final Executor background;
@@ -85,11 +72,9 @@ public final class StateSaver {
   private final AtomicLong appliedBytes = new AtomicLong();
   private volatile long savedBytes;
 
-  StateSaver(
-      String groupId, Owner owner, StoreOpener opener, SnapshotFiles files, Executor background) {
+  StateSaver(String groupId, StoreOwner owner, SnapshotFiles files, Executor background) {
     this.groupId = groupId;
     this.owner = owner;
-    this.opener = opener;
     this.files = files;
     this.increments = files.increments();
     this.background = background;
@@ -115,65 +100,19 @@ public final class StateSaver {
     return needsFull;
   }
 
-  /**
-   * Loads the saved state into an empty store, as far as the log reaches. A replica must not get
-   * ahead of its log: after a lost quorum, it would skip new entries at those indexes.
-   */
-  void recover(StateMachine.LogEntries log) {
-    exclusively(
-        () -> {
-          long appliedIndex = owner.handle().store().position().appliedIndex();
-          if (appliedIndex > 0) {
-            increments.truncateTo(saved -> saved.appliedIndex() <= appliedIndex);
-          } else {
-            increments.truncateTo(saved -> log.has(saved.appliedIndex(), saved.appliedTerm()));
-            loadIncrements();
-          }
-        });
+  /** The saved state; change it only within {@link #exclusively}. */
+  Increments increments() {
+    return increments;
   }
 
-  private void loadIncrements() {
-    if (increments.position().appliedIndex() == 0) {
-      return;
-    }
-    try (SnapshotFiles.Contents contents = increments.open()) {
-      owner.replaceBy(opener.load(contents));
-      LOG.info("group {}: loaded the state at {}", groupId, contents.position().appliedIndex());
-    } catch (SnapshotDamagedException e) {
-      LOG.warn("group {}: its increments are damaged; it starts from snapshot and log", groupId, e);
-      increments.clear();
-    }
+  /** Records that the store was replaced by a snapshot, so that all of it is saved. */
+  void snapshotLoaded() {
+    savedBytes = appliedBytes.get();
+    needsFull = false;
   }
 
-  /** Replaces the store by a snapshot that is newer; on the apply thread. */
-  void load(Path directory, long appliedIndex) {
-    long snapshotIndex = files.position(directory).appliedIndex();
-    exclusively(
-        () -> {
-          if (snapshotIndex > appliedIndex) {
-            try (SnapshotFiles.Contents contents = files.open(directory)) {
-              owner.replaceBy(opener.load(contents));
-            }
-            savedBytes = appliedBytes.get();
-            needsFull = false;
-          }
-          if (snapshotIndex > increments.position().appliedIndex()) {
-            adopt(directory);
-          }
-        });
-  }
-
-  /** The replica can serve without increments, so a full disk must not keep it from starting. */
-  private void adopt(Path directory) {
-    try {
-      increments.adopt(directory);
-    } catch (UncheckedIOException e) {
-      LOG.warn("group {}: it writes no increments until its next snapshot", groupId, e);
-      needsFull = true;
-    }
-  }
-
-  private void exclusively(Runnable change) {
+  /** Cancels increments and merges, and runs a change of the store or the saved state alone. */
+  void exclusively(Runnable change) {
     isInterrupted = true;
     lock.lock();
     try {
@@ -191,13 +130,6 @@ public final class StateSaver {
 
   private void keepChanges(MvccStore store) {
     store.keepChangesAfter(needsFull ? Long.MAX_VALUE : increments.position().revision());
-  }
-
-  /** Throws if a snapshot that the state needs is damaged; reads little of one that it doesn't. */
-  void checkAtStart(Path directory, long appliedIndex) {
-    if (files.position(directory).appliedIndex() > appliedIndex) {
-      files.open(directory).close();
-    }
   }
 
   /**
@@ -398,11 +330,6 @@ public final class StateSaver {
       isMergeQueued.set(false);
       lock.unlock();
     }
-  }
-
-  /** Verifies a snapshot of Raft as background work; throws {@link SnapshotDamagedException}. */
-  void scrub(Path directory) {
-    files.scrub(directory);
   }
 
   /**

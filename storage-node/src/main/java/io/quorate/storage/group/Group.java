@@ -15,6 +15,7 @@ import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Refusals;
 import io.quorate.storage.apply.GroupStateMachine;
+import io.quorate.storage.apply.StateListener;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.TimeMark;
 import io.quorate.storage.command.Command;
@@ -413,7 +414,7 @@ public final class Group implements AutoCloseable {
     watches.failAll(code, detail);
   }
 
-  private final class Events implements GroupStateMachine.Listener {
+  private final class Events implements StateListener {
     @Override
     public void changed(byte[] storeKey) {
       watches.changed(storeKey);

@@ -148,7 +148,7 @@ public final class Housekeeping implements AutoCloseable {
     long nowMs = monotonicMs.getAsLong();
     Position position = group.machine().position();
     window.sample(nowMs, position.revision());
-    group.machine().reclaimSpace();
+    group.machine().upkeep().reclaimSpace();
     if (group.machine().failure() != null) {
       return;
     }

@@ -32,7 +32,7 @@ public final class GroupMetrics implements AutoCloseable {
         "quorate_group_applied_index", "Last log index applied", g -> position(g).appliedIndex());
     counter("quorate_group_revision", "Writes applied to the group", g -> position(g).revision());
     gauge("quorate_group_keys", "Present keys", g -> position(g).keys());
-    gauge("quorate_group_size_bytes", "Bytes of state", g -> g.machine().sizeBytes());
+    gauge("quorate_group_size_bytes", "Bytes of state", g -> g.machine().upkeep().sizeBytes());
     gauge(
         "quorate_group_unsaved_bytes",
         "Bytes of applied log entries that are in no snapshot or increment yet",

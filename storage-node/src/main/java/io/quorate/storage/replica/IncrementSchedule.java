@@ -107,7 +107,7 @@ public final class IncrementSchedule {
             && activity.unsavedBytes >= maxUnsavedBytes / FEW_WRITES_DIVISOR;
     // The store keeps compacted history until it is in an increment.
     boolean holdsHistory =
-        group.machine().highestCompactRevision()
+        group.machine().upkeep().highestCompactRevision()
             > group.machine().saver().savedPosition().revision();
     return ((isOverLimit || isIdle) && !activity.isBackingOff(nowMs))
         || (holdsHistory && activity.hasRested(nowMs));

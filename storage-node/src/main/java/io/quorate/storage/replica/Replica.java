@@ -121,7 +121,7 @@ public final class Replica {
   void retireIfFailed() {
     // Checked without the lock, which a replica that is opening may hold for minutes.
     if (state instanceof Serving serving) {
-      serving.group().machine().checkStore();
+      serving.group().machine().upkeep().checkStore();
       if (serving.group().machine().failure() != null) {
         retire();
       }

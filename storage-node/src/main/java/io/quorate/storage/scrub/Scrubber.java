@@ -162,7 +162,7 @@ public final class Scrubber implements AutoCloseable {
       // Snapshots come before the store, because a damaged store is rebuilt from them.
       boolean isSnapshotDamaged =
           counted(FileKind.SNAPSHOT, new SnapshotScrub(group, peers).run(pace));
-      group.machine().scrubStore(pace);
+      group.machine().upkeep().scrubStore(pace);
       boolean hasFailed = group.machine().failure() != null;
       if (!hasFailed) {
         replica.passedScrub();

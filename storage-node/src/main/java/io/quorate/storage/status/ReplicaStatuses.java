@@ -56,7 +56,7 @@ final class ReplicaStatuses {
         .setKeys(position.keys())
         .setChecksum(position.checksum())
         .setVerifiedRevision(verifiedRevision(group.machine().lastCheckpoint()))
-        .setSizeBytes(group.machine().sizeBytes());
+        .setSizeBytes(group.machine().upkeep().sizeBytes());
     for (RaftReplica.Member member : raft.members()) {
       MemberStatus.Builder status =
           into.addMembersBuilder()

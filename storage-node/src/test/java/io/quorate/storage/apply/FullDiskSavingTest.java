@@ -48,7 +48,7 @@ final class FullDiskSavingTest {
     replica.put("a", new byte[1]);
     replica.apply(new Command.Compact(replica.machine.position().revision()));
 
-    assertThat(replica.machine.sizeBytes()).isLessThan(10_000);
+    assertThat(replica.machine.upkeep().sizeBytes()).isLessThan(10_000);
   }
 
   @Test

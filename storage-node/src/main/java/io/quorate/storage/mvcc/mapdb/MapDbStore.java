@@ -1,6 +1,5 @@
 package io.quorate.storage.mvcc.mapdb;
 
-import io.quorate.storage.file.DurableFiles;
 import io.quorate.storage.mvcc.CompactRevisions;
 import io.quorate.storage.mvcc.HistoryUsage;
 import io.quorate.storage.mvcc.Keyspaces;
@@ -8,7 +7,6 @@ import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStore.ChangeBudget;
 import io.quorate.storage.mvcc.MvccStore.ChangePage;
 import io.quorate.storage.mvcc.MvccStore.KeyRange;
-import io.quorate.storage.mvcc.MvccStore.KeySink;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.mvcc.MvccStore.PinnedView;
 import io.quorate.storage.mvcc.MvccStore.ScanBudget;
@@ -46,22 +44,21 @@ import org.slf4j.LoggerFactory;
 final class MapDbStore implements MvccStore {
   private static final Logger LOG = LoggerFactory.getLogger(MapDbStore.class);
 
-  /** How long a close waits for reads in flight; after that the shutdown is not marked clean. */
-  private static final long CLOSE_TIMEOUT_MS = 10_000;
-
   private static final ScanBudget PIN_CHUNK = new ScanBudget(1_024, 1 << 20, false, false);
 
   private final Path directory;
+  private final StoreGuard guard;
   private final LiveTree current;
   private final History history;
   private final RevisionReader reader;
   private final ChangeReader changes;
   private final HistoryMaintenance maintenance;
+  private final StoreCloser closer;
   private final BackgroundRateLimit pace;
   private final AtomicBoolean isMergePlanned = new AtomicBoolean();
 
   /** Its lock orders new pins and kept changes with compactions. */
-  private final Set<Pin> pins = ConcurrentHashMap.newKeySet();
+  private final Set<StorePin> pins = ConcurrentHashMap.newKeySet();
 
   /** Written after the position, so that it is never above the position's revision. */
   private volatile CompactRevisions compact;
@@ -76,8 +73,6 @@ final class MapDbStore implements MvccStore {
 
   private volatile long keptAfter = Long.MAX_VALUE;
 
-  private volatile @Nullable Throwable failure;
-
   /** Used by the closing thread only; other threads check the failure. */
   private boolean closed;
 
@@ -89,12 +84,14 @@ final class MapDbStore implements MvccStore {
       RebuildPolicy rebuilds,
       MergePolicy merges) {
     this.directory = directory;
+    this.guard = new StoreGuard(directory);
     this.position = position;
-    this.current = new LiveTree(directory, current, rebuilds, () -> failure != null);
+    this.current = new LiveTree(directory, current, rebuilds, guard::hasFailed);
     this.history = history;
     this.reader = new RevisionReader(history, position.revision());
     this.changes = new ChangeReader(history, reader);
     this.maintenance = new HistoryMaintenance(history, merges, directory.toFile()::getUsableSpace);
+    this.closer = new StoreCloser(directory, this.current, history);
     this.pace = rebuilds.pace();
     this.compact = storedCompactRevisions(current).withGroup(position.compactRevision());
     this.nextCompact = compact;
@@ -114,13 +111,13 @@ final class MapDbStore implements MvccStore {
 
   @Override
   public CompactRevisions compactRevisions() {
-    requireUsable();
+    guard.requireUsable();
     return compact;
   }
 
   @Override
   public Position position() {
-    requireUsable();
+    guard.requireUsable();
     return position;
   }
 
@@ -154,7 +151,7 @@ final class MapDbStore implements MvccStore {
     if (previous == null && next.isDeleted()) {
       return;
     }
-    mutate(
+    guard.mutate(
         () -> {
           archive(key, previous, next.modRevision());
           // A transaction that deletes a key and creates it again writes only the new version.
@@ -182,7 +179,7 @@ final class MapDbStore implements MvccStore {
           }
           return next;
         };
-    mutate(() -> current.putSorted(keys, archiving));
+    guard.mutate(() -> current.putSorted(keys, archiving));
   }
 
   /** Adds the version that a revision supersedes to the history. */
@@ -196,7 +193,7 @@ final class MapDbStore implements MvccStore {
 
   @Override
   public void publish(Position next) {
-    mutate(
+    guard.mutate(
         () -> {
           nextCompact = nextCompact.withGroup(next.compactRevision());
           if (nextCompact.equals(compact)) {
@@ -226,7 +223,7 @@ final class MapDbStore implements MvccStore {
     synchronized (pins) {
       isRetentionStale = false;
       List<CompactRevisions> readers = new ArrayList<>(List.of(compact));
-      pins.forEach(pin -> readers.add(pin.compact));
+      pins.forEach(pin -> readers.add(pin.compactRevisions()));
       return new HistoryRetention(readers, keptAfter);
     }
   }
@@ -255,27 +252,34 @@ final class MapDbStore implements MvccStore {
 
   @Override
   public PinnedView pin() {
-    requireUsable();
+    guard.requireUsable();
     synchronized (pins) {
-      Pin pin = new Pin(position, compact);
+      long revision = position.revision();
+      PinnedRows rows =
+          new PinnedRows(history, revision, compact, from -> liveKeys(from, revision));
+      StorePin pin = new StorePin(position, rows, guard, pins, () -> isRetentionStale = true);
       pins.add(pin);
       return pin;
     }
+  }
+
+  private List<KeyVersion> liveKeys(byte[] from, long revision) {
+    return read(tree -> reader.scan(tree, from, RevisionReader.NO_END, revision, PIN_CHUNK));
   }
 
   @Override
   public void verifyFiles(IntConsumer pace) {
     IntConsumer whileUsable =
         bytes -> {
-          requireUsable();
+          guard.requireUsable();
           pace.accept(bytes);
         };
-    CurrentTree tree = retained();
+    CurrentTree tree = guard.retain(current);
     try {
       tree.verifyDirectories(whileUsable);
       maintenance.verify(whileUsable);
     } catch (StoreDamagedException | InternalError e) {
-      throw poison(e);
+      throw guard.poison(e);
     } finally {
       tree.release();
     }
@@ -291,13 +295,13 @@ final class MapDbStore implements MvccStore {
 
   @Override
   public void forEachChanged(long after, long upTo, ChangedKeySink sink) {
-    CurrentTree tree = retained();
+    CurrentTree tree = guard.retain(current);
     try {
       new ChangedRows(tree, reader, after, upTo).forEach(history, sink);
       // A concurrent close may have hidden history that the rows needed.
-      requireUsable();
+      guard.requireUsable();
     } catch (StoreDamagedException e) {
-      throw poison(e);
+      throw guard.poison(e);
     } finally {
       tree.release();
     }
@@ -316,7 +320,7 @@ final class MapDbStore implements MvccStore {
   @Override
   public Optional<Runnable> reclaim() {
     // An idle store publishes nothing after a pin or an increment has released its history.
-    mutate(this::dropUnneededHistory);
+    guard.mutate(this::dropUnneededHistory);
     boolean merges = read(tree -> maintenance.isMergeDue()) && !isMergePlanned.getAndSet(true);
     Optional<Runnable> rebuild = read(current::reclaim);
     if (!merges) {
@@ -331,14 +335,14 @@ final class MapDbStore implements MvccStore {
 
   private void mergeHistory() {
     try {
-      requireUsable();
+      guard.requireUsable();
       maintenance.merge(
           bytes -> {
-            requireUsable();
-            pace.pass(bytes, () -> failure != null);
+            guard.requireUsable();
+            pace.pass(bytes, guard::hasFailed);
           });
     } catch (StoreDamagedException e) {
-      var unused = poison(e);
+      var unused = guard.poison(e);
     } catch (CancellationException | StoreFailedException e) {
       LOG.debug("{}: the history is not merged, because the store is closed", directory, e);
     } catch (IOException | RuntimeException | InternalError e) {
@@ -355,13 +359,13 @@ final class MapDbStore implements MvccStore {
       return;
     }
     closed = true;
-    boolean isSound = failure == null;
-    poison(new IllegalStateException("closed"));
-    boolean isAlone = current.endRebuilds(CLOSE_TIMEOUT_MS);
+    boolean isSound = !guard.hasFailed();
+    guard.poison(new IllegalStateException("closed"));
+    boolean isAlone = closer.endRebuilds();
     if (isSound && isAlone) {
-      closeCleanly();
+      closer.closeCleanly(position);
     } else {
-      release();
+      closer.release();
     }
   }
 
@@ -369,49 +373,10 @@ final class MapDbStore implements MvccStore {
   public void abandon() {
     if (!closed) {
       closed = true;
-      poison(new IllegalStateException("abandoned"));
-      current.endRebuilds(CLOSE_TIMEOUT_MS);
-      release();
+      guard.poison(new IllegalStateException("abandoned"));
+      closer.endRebuilds();
+      closer.release();
     }
-  }
-
-  private void closeCleanly() {
-    try {
-      boolean isTreeClosed;
-      boolean isHistoryClosed;
-      try {
-        isTreeClosed = current.close(position, CLOSE_TIMEOUT_MS);
-      } finally {
-        isHistoryClosed = history.close(CLOSE_TIMEOUT_MS);
-      }
-      if (isTreeClosed && isHistoryClosed) {
-        writeMarker();
-      } else {
-        LOG.warn("{}: a read is still in flight, so the shutdown is not marked clean", directory);
-      }
-    } catch (IOException | RuntimeException e) {
-      throw new StoreFailedException("can't close " + directory.getFileName() + " cleanly", e);
-    }
-  }
-
-  /** Releases the files of a failed store, which cannot be reused. */
-  private void release() {
-    try {
-      history.discard();
-      current.release();
-    } catch (RuntimeException | InternalError e) {
-      // InternalError: a full disk cannot back a page of a mapped file.
-      LOG.warn("{}: the files of the failed store can't be closed", directory, e);
-    }
-  }
-
-  private void writeMarker() throws IOException {
-    List<String> names = new ArrayList<>();
-    names.add(current.file().getFileName().toString());
-    history.files().forEach(file -> names.add(file.getFileName().toString()));
-    CleanShutdownMarker.syncFile(current.file());
-    DurableFiles.syncDirectory(directory);
-    CleanShutdownMarker.of(position, directory, names).write(directory);
   }
 
   /**
@@ -421,7 +386,7 @@ final class MapDbStore implements MvccStore {
    */
   private <T extends @Nullable Object> T readAt(
       long revision, ToLongFunction<CompactRevisions> oldest, Function<CurrentTree, T> read) {
-    requireUsable();
+    guard.requireUsable();
     requireReadable(revision, oldest);
     T result = read(read);
     // The result is valid only if the revision was not compacted during the read.
@@ -440,115 +405,6 @@ final class MapDbStore implements MvccStore {
   }
 
   private <T extends @Nullable Object> T read(Function<CurrentTree, T> read) {
-    CurrentTree tree = retained();
-    try {
-      T result = read.apply(tree);
-      // A concurrent close may have hidden history that the read needed.
-      requireUsable();
-      return result;
-    } catch (StoreFailedException e) {
-      throw e;
-    } catch (RuntimeException | AssertionError | InternalError e) {
-      // InternalError: a full disk cannot back a page of a mapped file.
-      throw poison(e);
-    } finally {
-      tree.release();
-    }
-  }
-
-  /** Retains the current tree, which the caller must release. */
-  private CurrentTree retained() {
-    requireUsable();
-    @Nullable CurrentTree tree = current.tryRetain();
-    if (tree == null) {
-      throw failed();
-    }
-    return tree;
-  }
-
-  private interface Mutation {
-    void run() throws IOException;
-  }
-
-  private void mutate(Mutation mutation) {
-    requireUsable();
-    try {
-      mutation.run();
-    } catch (Throwable e) {
-      throw poison(e);
-    }
-  }
-
-  /** Marks the store as failed, keeping the first cause. */
-  private StoreFailedException poison(Throwable cause) {
-    synchronized (this) {
-      if (failure == null) {
-        failure = cause;
-      }
-    }
-    return failed();
-  }
-
-  private void requireUsable() {
-    if (failure != null) {
-      throw failed();
-    }
-  }
-
-  private StoreFailedException failed() {
-    Throwable cause = failure;
-    return new StoreFailedException(
-        "the store in " + directory.getFileName() + " is not usable",
-        cause == null ? new IllegalStateException("closed") : cause);
-  }
-
-  private final class Pin implements PinnedView {
-    private final Position position;
-    private final CompactRevisions compact;
-
-    Pin(Position position, CompactRevisions compact) {
-      this.position = position;
-      this.compact = compact;
-    }
-
-    @Override
-    public Position position() {
-      return position;
-    }
-
-    @Override
-    public void forEach(KeySink sink) {
-      try {
-        new PinnedRows(history, position.revision(), compact, this::liveKeys)
-            .forEach(
-                (key, versions) -> {
-                  requireHeld();
-                  return sink.accept(key, versions);
-                });
-      } catch (StoreDamagedException | InternalError e) {
-        throw poison(e);
-      }
-      requireHeld();
-    }
-
-    /** After a failure or an unpin, the row may have been read from incomplete history. */
-    private void requireHeld() {
-      requireUsable();
-      if (!pins.contains(this)) {
-        throw new IllegalStateException("the view was closed");
-      }
-    }
-
-    private List<KeyVersion> liveKeys(byte[] from) {
-      return read(
-          tree -> reader.scan(tree, from, RevisionReader.NO_END, position.revision(), PIN_CHUNK));
-    }
-
-    @Override
-    public void close() {
-      if (pins.remove(this)) {
-        isRetentionStale = true;
-      }
-    }
+    return guard.read(current, read);
   }
 }

@@ -116,7 +116,7 @@ public final class MapDbStores implements MvccStores {
     History history = History.open(directory, sealing, logs);
     try {
       Path file = directory.resolve(treeEntry.name());
-      CurrentTree tree = CurrentTree.reopen(file, treeEntry.bytes(), marker.position());
+      CurrentTree tree = TreeFiles.reopen(file, treeEntry.bytes(), marker.position());
       return new MapDbStore(directory, marker.position(), tree, history, rebuilds, merges);
     } catch (Throwable e) {
       history.discard();
@@ -136,7 +136,7 @@ public final class MapDbStores implements MvccStores {
   public MvccStore create(Path directory) {
     try {
       clear(directory);
-      CurrentTree tree = CurrentTree.create(directory.resolve(FIRST_TREE));
+      CurrentTree tree = TreeFiles.create(directory.resolve(FIRST_TREE));
       return new MapDbStore(
           directory, Position.EMPTY, tree, History.create(directory, sealing), rebuilds, merges);
     } catch (IOException e) {
@@ -151,7 +151,7 @@ public final class MapDbStores implements MvccStores {
       History history = History.create(directory, sealing);
       try {
         Past past = new Past(history, position);
-        CurrentTree tree = CurrentTree.load(directory.resolve(FIRST_TREE), rows, past::add);
+        CurrentTree tree = TreeFiles.load(directory.resolve(FIRST_TREE), rows, past::add);
         past.endKey();
         history.seal();
         return new MapDbStore(directory, position, tree, history, rebuilds, merges);

@@ -86,7 +86,7 @@ final class TreeRebuild {
    *     then deleted, as after any other failure
    */
   void run(Consumer<CurrentTree> takeOver) {
-    CurrentTree fresh = CurrentTree.load(file, paced(old.rows()), row -> {});
+    CurrentTree fresh = TreeFiles.load(file, paced(old.rows()), row -> {});
     boolean isTaken = false;
     try {
       for (int round = 0; round < limits.rounds() && !isTaken; round++) {

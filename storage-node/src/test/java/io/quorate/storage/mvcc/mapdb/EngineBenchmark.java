@@ -99,7 +99,7 @@ final class EngineBenchmark {
           });
     }
     history.discard();
-    CurrentTree tree = CurrentTree.create(directory.resolve("history.mapdb"));
+    CurrentTree tree = TreeFiles.create(directory.resolve("history.mapdb"));
     for (int round = 0; round < 2; round++) {
       int base = round * OPERATIONS;
       time(

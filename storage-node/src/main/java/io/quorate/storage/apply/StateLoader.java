@@ -1,0 +1,117 @@
+package io.quorate.storage.apply;
+
+import io.quorate.storage.apply.SnapshotFiles.Increments;
+import io.quorate.storage.raft.StateMachine;
+import io.quorate.storage.snapshot.SnapshotDamagedException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Loads a replica's state from snapshots and increments, and checks whether a snapshot can be
+ * loaded. The {@link StateSaver} writes nothing during a load.
+ */
+final class StateLoader {
+  private static final Logger LOG = LoggerFactory.getLogger(StateLoader.class);
+
+  private final String groupId;
+  private final StoreOwner owner;
+  private final StoreOpener opener;
+  private final SnapshotFiles files;
+  private final Increments increments;
+  private final StateSaver saver;
+
+  StateLoader(
+      String groupId, StoreOwner owner, StoreOpener opener, SnapshotFiles files, StateSaver saver) {
+    this.groupId = groupId;
+    this.owner = owner;
+    this.opener = opener;
+    this.files = files;
+    this.increments = saver.increments();
+    this.saver = saver;
+  }
+
+  /**
+   * Loads the saved state into an empty store, as far as the log reaches. A replica must not get
+   * ahead of its log: after a lost quorum, it would skip new entries at those indexes.
+   */
+  void recover(StateMachine.LogEntries log) {
+    saver.exclusively(
+        () -> {
+          long appliedIndex = owner.handle().store().position().appliedIndex();
+          if (appliedIndex > 0) {
+            increments.truncateTo(saved -> saved.appliedIndex() <= appliedIndex);
+          } else {
+            increments.truncateTo(saved -> log.has(saved.appliedIndex(), saved.appliedTerm()));
+            loadIncrements();
+          }
+        });
+  }
+
+  private void loadIncrements() {
+    if (increments.position().appliedIndex() == 0) {
+      return;
+    }
+    try (SnapshotFiles.Contents contents = increments.open()) {
+      owner.replaceBy(opener.load(contents));
+      LOG.info("group {}: loaded the state at {}", groupId, contents.position().appliedIndex());
+    } catch (SnapshotDamagedException e) {
+      LOG.warn("group {}: its increments are damaged; it starts from snapshot and log", groupId, e);
+      increments.clear();
+    }
+  }
+
+  /** Replaces the store by a snapshot that is newer; on the apply thread. */
+  void load(Path directory, long appliedIndex) {
+    long snapshotIndex = files.position(directory).appliedIndex();
+    saver.exclusively(
+        () -> {
+          if (snapshotIndex > appliedIndex) {
+            try (SnapshotFiles.Contents contents = files.open(directory)) {
+              owner.replaceBy(opener.load(contents));
+            }
+            saver.snapshotLoaded();
+          }
+          if (snapshotIndex > increments.position().appliedIndex()) {
+            adopt(directory);
+          }
+        });
+  }
+
+  /** The replica can serve without increments, so a full disk must not keep it from starting. */
+  private void adopt(Path directory) {
+    try {
+      increments.adopt(directory);
+    } catch (UncheckedIOException e) {
+      LOG.warn("group {}: it writes no increments until its next snapshot", groupId, e);
+      saver.requireFullSnapshot();
+    }
+  }
+
+  /** False if a snapshot that the state needs is damaged; reads little of one that it doesn't. */
+  boolean canStartFrom(Path directory, long appliedIndex) {
+    return isIntact(
+        directory,
+        () -> {
+          if (files.position(directory).appliedIndex() > appliedIndex) {
+            files.open(directory).close();
+          }
+        });
+  }
+
+  /** Verifies a snapshot of Raft as background work; false if it is damaged. */
+  boolean verify(Path directory) {
+    return isIntact(directory, () -> files.scrub(directory));
+  }
+
+  private boolean isIntact(Path directory, Runnable check) {
+    try {
+      check.run();
+      return true;
+    } catch (SnapshotDamagedException e) {
+      LOG.warn("group {}: the snapshot in {} is damaged", groupId, directory, e);
+      return false;
+    }
+  }
+}

@@ -1,0 +1,16 @@
+package io.quorate.storage.apply;
+
+/** The {@link GroupStateMachine}, as the classes that save, load and maintain its store see it. */
+interface StoreOwner {
+  /** The store that is in use; it may be closed. */
+  StoreHandle handle();
+
+  /** Puts a loaded store into use; on the apply thread. */
+  void replaceBy(StoreHandle loaded);
+
+  void fail(Throwable error);
+
+  boolean hasFailed();
+
+  boolean isClosed();
+}

@@ -1,0 +1,130 @@
+package io.quorate.storage.mvcc.mapdb;
+
+import io.quorate.storage.mvcc.MvccStores.Row;
+import io.quorate.storage.mvcc.Position;
+import io.quorate.storage.mvcc.Version;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.mapdb.DB;
+import org.mapdb.StoreDirect;
+
+/** Creates, reopens and bulk-loads the file of a {@link CurrentTree}. Methods block. */
+final class TreeFiles {
+  /**
+   * The smallest increment by which the file is mapped and grown. MapDB prefers 16 MiB or more,
+   * since each increment uses one of the process's 65,530 mappings; a node with 64 mostly small
+   * groups needs less. Larger files use larger increments from the next open on.
+   */
+  private static final long SMALLEST_STEP_BYTES = 4L << 20;
+
+  private static final long LARGEST_STEP_BYTES = 64L << 20;
+
+  private static final int LOCK_STRIPES = 64;
+  private static final String TREE = "current";
+
+  private TreeFiles() {}
+
+  static CurrentTree create(Path file) {
+    DB db = open(file, 0);
+    return new CurrentTree(file, db, maker(db).create());
+  }
+
+  /** Opens a file that was closed cleanly at this position. */
+  static CurrentTree reopen(Path file, long fileBytes, Position position) {
+    DB db = open(file, fileBytes);
+    try {
+      FreeSpaceField.set(
+          ((CheckedStore) db.getStore()).unchecked(), ClosingRecord.take(db, position));
+      return new CurrentTree(file, db, maker(db).open());
+    } catch (Throwable e) {
+      db.close();
+      throw e;
+    }
+  }
+
+  /**
+   * Bulk-loads a tree with the newest versions of rows in ascending key order.
+   *
+   * @param older receives every row, so that the caller can keep the older versions
+   */
+  static CurrentTree load(Path file, Iterator<Row> rows, Consumer<Row> older) {
+    DB db = open(file, 0);
+    try {
+      LargeValues large = new LargeValues((CheckedStore) db.getStore());
+      DB.TreeMapSink<byte[], byte[]> sink = maker(db).createFromSink();
+      byte @Nullable [] last = null;
+      while (rows.hasNext()) {
+        Row row = rows.next();
+        int order = last == null ? -1 : Arrays.compareUnsigned(last, row.key());
+        if (order > 0) {
+          throw new IllegalArgumentException("rows do not ascend");
+        }
+        last = row.key();
+        older.accept(row);
+        if (order == 0) {
+          continue; // A further row of the same key holds only older versions.
+        }
+        Version newest = row.versions().get(0);
+        if (!newest.isDeleted()) {
+          sink.put(row.key(), CurrentTree.encode(large, row.key(), newest));
+        }
+      }
+      return new CurrentTree(file, db, sink.create());
+    } catch (Throwable e) {
+      db.close();
+      deleteQuietly(file, e);
+      throw e;
+    }
+  }
+
+  private static void deleteQuietly(Path file, Throwable why) {
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException e) {
+      why.addSuppressed(e);
+    }
+  }
+
+  private static DB open(Path file, long fileBytes) {
+    long step = Long.highestOneBit(Math.max(1, fileBytes / 16));
+    step = Math.min(LARGEST_STEP_BYTES, Math.max(SMALLEST_STEP_BYTES, step));
+    while (step > SMALLEST_STEP_BYTES && fileBytes % step != 0) {
+      // A mapping beyond the end of the file would extend it with unallocated blocks.
+      step /= 2;
+    }
+    StoreDirect store =
+        StoreDirect.Companion.make(
+            file.toString(),
+            TreeVolume.FACTORY,
+            /* fileLockWait= */ 0,
+            /* isReadOnly= */ false,
+            /* isThreadSafe= */ true,
+            Integer.numberOfTrailingZeros(LOCK_STRIPES),
+            step,
+            SMALLEST_STEP_BYTES,
+            /* fileDeleteAfterClose= */ false,
+            /* fileDeleteAfterOpen= */ false,
+            /* checksum= */ false,
+            /* checksumHeader= */ true,
+            /* checksumHeaderBypass= */ false);
+    try {
+      FreeSpaceField.set(store, 0);
+      return new DB(new CheckedStore(store), fileBytes > 0, true, DB.class.getClassLoader(), 0);
+    } catch (Throwable e) {
+      store.close();
+      throw e;
+    }
+  }
+
+  private static DB.TreeMapMaker<byte[], byte[]> maker(DB db) {
+    return db.treeMap(TREE)
+        .keySerializer(new KeySerializer())
+        .valueSerializer(new RecordSerializer())
+        .maxNodeSize(CurrentTree.NODE_SIZE);
+  }
+}
