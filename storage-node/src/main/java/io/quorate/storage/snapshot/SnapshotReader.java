@@ -19,9 +19,9 @@ import net.jpountz.xxhash.StreamingXXHash64;
 
 /**
  * Reads a snapshot file ({@link SnapshotFormat}). Opening checks the header and the trailer;
- * reading rows checks their blocks; {@link #verify} checks the whole file, and must run before a
- * snapshot replaces a state. Any corruption throws {@link SnapshotDamagedException}, and
- * allocations are bounded by the file's size. Not thread-safe.
+ * reading rows checks their blocks; {@link #verify} checks the whole file. Any corruption throws
+ * {@link SnapshotDamagedException}, and allocations are bounded by the file's size. Not
+ * thread-safe.
  */
 public final class SnapshotReader implements AutoCloseable {
   private final SeekableByteChannel channel;

@@ -11,8 +11,8 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * In-memory index of one group's log: its first and last index, its vote, and the location of each
- * entry.
+ * Index of one group's log: its first and last index, its vote, and the location of each entry. It
+ * is rebuilt at each start, and a large one is kept outside the heap.
  *
  * <p>Thread-safe: the writer changes it, and any thread may read it.
  */
