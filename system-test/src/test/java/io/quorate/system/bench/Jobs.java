@@ -22,9 +22,11 @@ public record Jobs(AdminApi admin) {
   /** Starts a job, and returns it when it has ended. */
   public JsonNode run(String path, String body) throws IOException, InterruptedException {
     String id = start(path, body);
+    long begun = System.nanoTime();
     JsonNode job;
     do {
-      Thread.sleep(CHECK_INTERVAL_MS);
+      // A check asks every node, so checks become rarer; they overstate the time by 2 % at most.
+      Thread.sleep(Math.max(CHECK_INTERVAL_MS, (System.nanoTime() - begun) / 1_000_000 / 50));
       job = get(id);
     } while (!hasEnded(job));
     return job;
