@@ -1,5 +1,10 @@
 package io.quorate.storage.replica;
 
+import io.quorate.storage.apply.SnapshotFiles.Contents;
+import io.quorate.storage.apply.SnapshotFiles.Increments;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import io.quorate.storage.apply.SnapshotFiles;
 import io.quorate.storage.mvcc.MvccStore.KeySink;
 import io.quorate.storage.mvcc.MvccStore.PinnedView;
@@ -29,8 +34,13 @@ import java.util.function.Supplier;
  * are linked into the archive, which operators see. Increments go into a {@link SnapshotChain}.
  */
 public final class GroupSnapshots implements SnapshotFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupSnapshots.class);
+
   /** A snapshot is a full one once the saved files are this many times as large as the store. */
   private static final double MAX_FILES_TO_STORE = 1.5;
+
+  /** A snapshot is also a full one once the oldest file has this age, so that deleted data goes. */
+  private static final long MAX_FILE_AGE_MS = TimeUnit.DAYS.toMillis(7);
 
   private final String groupId;
   private final Supplier<String> clusterId;
@@ -181,7 +191,17 @@ public final class GroupSnapshots implements SnapshotFiles {
       SnapshotManifest saved = chain.manifest();
       return mayBeIncremental.test(storeBytes)
           && !saved.parts().isEmpty()
-          && saved.rawBytes() <= MAX_FILES_TO_STORE * storeBytes;
+          && saved.rawBytes() <= MAX_FILES_TO_STORE * storeBytes
+          && isOldestRecent();
+    }
+
+    private boolean isOldestRecent() {
+      try {
+        return System.currentTimeMillis() - chain.oldestInfo().createdAtMs() < MAX_FILE_AGE_MS;
+      } catch (IOException | SnapshotDamagedException e) {
+        LOG.warn("group {}: its oldest saved file is unusable: {}", groupId, e.getMessage());
+        return false;
+      }
     }
 
     @Override

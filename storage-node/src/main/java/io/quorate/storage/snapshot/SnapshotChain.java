@@ -81,6 +81,13 @@ public final class SnapshotChain {
     return SnapshotParts.open(directory, manifest);
   }
 
+  /** The header of the oldest part, which must exist. */
+  public SnapshotMetadata oldestInfo() throws IOException {
+    try (SnapshotParts oldest = SnapshotParts.open(directory, manifest.first(1))) {
+      return oldest.info();
+    }
+  }
+
   /** Whether an increment must wait for a merge. */
   public boolean isAtLimit() {
     return manifest.parts().size() >= MAX_PARTS;

@@ -1,5 +1,9 @@
 package io.quorate.storage.apply;
 
+import io.quorate.storage.mvcc.MvccStore.PinnedView;
+import io.quorate.storage.snapshot.SnapshotWriter;
+import io.quorate.storage.throttle.BackgroundThrottle;
+import java.util.concurrent.TimeUnit;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -141,6 +145,26 @@ final class StateSaverTest {
 
     assertThat(isFull(replica.saveSnapshot())).isTrue();
     assertThat(replica.parts()).hasSize(1);
+  }
+
+  @Test
+  void aSnapshotSharesNoFileThatIsOlderThanAWeek() throws IOException {
+    put(0, 10);
+    Path old = Files.createDirectory(directory.resolve("old"));
+    long createdAtMs = System.currentTimeMillis() - TimeUnit.DAYS.toMillis(8);
+    try (StateView view = replica.machine.view();
+        PinnedView pinned = view.handle().store().pin()) {
+      Path file = old.resolve(SnapshotParts.FULL_FILE);
+      SnapshotWriter.write(
+          pinned, file, "cluster", "g1", createdAtMs, BackgroundThrottle.unlimited(), () -> false);
+    }
+    assertThat(replica.machine.loadSnapshot(old)).isTrue();
+    put(10, 1);
+
+    assertThat(isFull(replica.saveSnapshot())).isTrue();
+
+    put(11, 1);
+    assertThat(isFull(replica.saveSnapshot())).isFalse();
   }
 
   @Test
