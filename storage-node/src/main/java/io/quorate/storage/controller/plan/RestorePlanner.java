@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 record RestorePlanner(CatalogView catalog, PlanRestore request, BackupInfo backup) {
   // A restore takes time for each key and for each byte. These rates are those of three replicas
   // that share two idle cores.
-  private static final long KEYS_PER_SECOND = 100_000;
+  private static final long KEYS_PER_SECOND = 40_000;
   private static final long BYTES_PER_SECOND = 48L << 20;
 
   /** Below the format level of sorted blocks, each key is a put. */

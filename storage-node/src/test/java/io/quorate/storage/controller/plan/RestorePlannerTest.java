@@ -20,7 +20,7 @@ final class RestorePlannerTest {
   @Test
   void theKindFollowsFromTheBackupAndTheRequest() {
     assertThat(plan(OF_TENANT, into("acme")))
-        .isEqualTo(new RestorePlan("b", "new_tenant", "default", "acme", AT, 20_000, 9, 0, 3));
+        .isEqualTo(new RestorePlan("b", "new_tenant", "default", "acme", AT, 20_000, 9, 0, 2));
     assertThat(plan(OF_TENANT, new PlanRestore("b", null, null, "default", "latest", "users/")))
         .extracting(RestorePlan::kind, RestorePlan::target, RestorePlan::at, RestorePlan::prefix)
         .containsExactly("in_place", "default", "latest", "users/");
