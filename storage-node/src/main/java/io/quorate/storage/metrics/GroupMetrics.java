@@ -30,7 +30,10 @@ public final class GroupMetrics implements AutoCloseable {
         g -> g.replica().leaderId() == null ? 0 : 1);
     counter(
         "quorate_group_applied_index", "Last log index applied", g -> position(g).appliedIndex());
-    counter("quorate_group_revision", "Writes applied to the group", g -> position(g).revision());
+    counter(
+        "quorate_group_revision",
+        "Writes applied to the group. A transaction or a sorted block counts as one",
+        g -> position(g).revision());
     gauge("quorate_group_keys", "Present keys", g -> position(g).keys());
     gauge("quorate_group_size_bytes", "Bytes of state", g -> g.machine().upkeep().sizeBytes());
     gauge(

@@ -23,7 +23,7 @@ public final class FrameMeters {
     this.began = counter(registry, kind);
     this.operations =
         DistributionSummary.builder("quorate_data_frame_operations")
-            .description("Operations in a frame")
+            .description("Operations in a frame. Each key of a sorted block counts as one")
             .tag("kind", kind)
             .serviceLevelObjectives(1, 4, 16, 64, 256, 1_024)
             .register(registry);
