@@ -1,11 +1,8 @@
 package io.quorate.storage.replica;
 
+import io.quorate.storage.apply.SnapshotFiles;
 import io.quorate.storage.apply.SnapshotFiles.Contents;
 import io.quorate.storage.apply.SnapshotFiles.Increments;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.quorate.storage.apply.SnapshotFiles;
 import io.quorate.storage.mvcc.MvccStore.KeySink;
 import io.quorate.storage.mvcc.MvccStore.PinnedView;
 import io.quorate.storage.mvcc.MvccStores.Row;
@@ -23,11 +20,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The snapshot files of one group. Snapshots are written for Raft, which keeps the newest only, and
