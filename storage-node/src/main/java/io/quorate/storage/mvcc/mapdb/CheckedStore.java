@@ -36,6 +36,7 @@ final class CheckedStore implements StoreBinary {
 
   private final StoreDirect store;
   private final RecordBuffer writerBuffer = new RecordBuffer();
+  private final WriterCache cache = new WriterCache();
 
   CheckedStore(StoreDirect store) {
     this.store = store;
@@ -79,13 +80,26 @@ final class CheckedStore implements StoreBinary {
 
   /** As {@link #getBinaryLong}, for the writer: the input is valid until its next such call. */
   long getForUpdate(long recid, StoreBinaryGetLong reader) {
-    return read(recid, reader, writerBuffer);
+    DataInput2.ByteBuffer cached = cache.get(recid);
+    if (cached == null) {
+      return read(recid, reader, writerBuffer);
+    }
+    try {
+      return reader.get(cached, cached.buf.capacity());
+    } catch (IOException e) {
+      throw new DBException.SerializationError(e);
+    }
   }
 
   private long read(long recid, StoreBinaryGetLong reader, RecordBuffer buffer) {
     try {
       long size = store.getBinaryLong(recid, buffer);
-      return reader.get(buffer.checked(recid, size), (int) size - CHECKSUM_BYTES);
+      DataInput2 record = buffer.checked(recid, size);
+      int length = (int) size - CHECKSUM_BYTES;
+      if (buffer == writerBuffer) {
+        cache.offer(recid, buffer.copy.buf.array(), length);
+      }
+      return reader.get(record, length);
     } catch (DBException | IndexOutOfBoundsException e) {
       throw damaged(recid, e);
     } catch (IOException e) {
@@ -111,6 +125,7 @@ final class CheckedStore implements StoreBinary {
 
   @Override
   public <R> void update(long recid, @Nullable R record, Serializer<R> serializer) {
+    cache.remove(recid);
     try {
       store.update(recid, record, new Checked<>(recid, serializer));
     } catch (DBException.DataCorruption | DBException.VolumeEOF | DBException.GetVoid e) {
@@ -121,11 +136,13 @@ final class CheckedStore implements StoreBinary {
   @Override
   public <R> boolean compareAndSwap(
       long recid, @Nullable R expected, @Nullable R next, Serializer<R> serializer) {
+    cache.remove(recid);
     return store.compareAndSwap(recid, expected, next, new Checked<>(recid, serializer));
   }
 
   @Override
   public <R> void delete(long recid, Serializer<R> serializer) {
+    cache.remove(recid);
     try {
       store.delete(recid, serializer);
     } catch (DBException.DataCorruption | DBException.VolumeEOF | DBException.GetVoid e) {
