@@ -18,6 +18,7 @@ public final class HistoryMetrics implements AutoCloseable {
   private final String groupId;
   private final List<Family> families = new ArrayList<>();
   private boolean isClosed;
+  private volatile HistoryReport shown = HistoryReport.EMPTY;
 
   public HistoryMetrics(MeterRegistry registry, String groupId) {
     this.registry = registry;
@@ -46,7 +47,7 @@ public final class HistoryMetrics implements AutoCloseable {
     add(
         name,
         what,
-        report -> List.of(MultiGauge.Row.of(Tags.empty(), value.applyAsDouble(report))));
+        report -> List.of(MultiGauge.Row.of(Tags.empty(), () -> value.applyAsDouble(shown))));
   }
 
   private void ofTenants(String name, String what, ToDoubleFunction<TenantHistory> value) {
@@ -59,8 +60,16 @@ public final class HistoryMetrics implements AutoCloseable {
                     tenant ->
                         MultiGauge.Row.of(
                             Tags.of("tenant_id", Integer.toString(tenant.tenantId())),
-                            value.applyAsDouble(tenant)))
+                            () -> valueOf(tenant.tenantId(), value)))
                 .toList());
+  }
+
+  private double valueOf(int tenantId, ToDoubleFunction<TenantHistory> value) {
+    return shown.tenants().stream()
+        .filter(tenant -> tenant.tenantId() == tenantId)
+        .mapToDouble(value)
+        .findAny()
+        .orElse(Double.NaN);
   }
 
   private void add(
@@ -72,7 +81,9 @@ public final class HistoryMetrics implements AutoCloseable {
 
   public synchronized void show(HistoryReport report) {
     if (!isClosed) {
-      families.forEach(family -> family.gauge().register(family.rows().apply(report), true));
+      shown = report;
+      // Existing meters stay: a scrape fails if it meets both a meter and its replacement.
+      families.forEach(family -> family.gauge().register(family.rows().apply(report), false));
     }
   }
 

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.certs.CertificateAuthority;
 import io.quorate.cli.certs.CertificateKind;
-import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.LongTest;
 import io.quorate.system.harness.MarkedText;
@@ -68,15 +67,13 @@ final class TlsIT {
     for (Map.Entry<String, JsonNode> process :
         Map.of("node", processes.at("/nodes/0"), "gateway", processes.at("/gateway")).entrySet()) {
       String address = process.getValue().required("metrics").asText();
-      HttpRequest scrape =
-          HttpRequest.newBuilder(URI.create("http://" + address + "/metrics")).build();
-      HttpClient http = HttpClient.newHttpClient();
-      // A node has the metrics of tenants only after it has first measured its history.
       String table =
-          Await.until(
-              "all metrics exist",
-              () -> MetricsTable.of(http.send(scrape, HttpResponse.BodyHandlers.ofString()).body()),
-              all -> process.getKey().equals("gateway") || all.contains("quorate_tenant_history"));
+          MetricsTable.of(
+              HttpClient.newHttpClient()
+                  .send(
+                      HttpRequest.newBuilder(URI.create("http://" + address + "/metrics")).build(),
+                      HttpResponse.BodyHandlers.ofString())
+                  .body());
       MarkedText documented = new MarkedText(page, process.getKey());
       if (Boolean.getBoolean("docs.write")) {
         documented.replace(table);
