@@ -19,9 +19,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the blocks of one bulk write to their groups. A block that its group rejects for good, such
- * as one above a quota, is reported in the result. Any other failure fails the whole request, so
- * that clients retry it by their usual rules. On its event loop only.
+ * Sends the blocks of one bulk write to their groups. A block that its group rejects permanently,
+ * such as one above a quota, is reported in the result. Any other failure fails the whole request,
+ * so that clients retry it by their usual rules. On its event loop only.
  */
 final class BulkExecution {
   /** With many shards, one request has more blocks than its tenant may have in flight. */
