@@ -1,5 +1,6 @@
 package io.quorate.storage.group;
 
+import io.quorate.storage.Await;
 import io.quorate.storage.apply.GroupStateMachine;
 import io.quorate.storage.apply.SnapshotFiles;
 import io.quorate.storage.identity.ClusterKey;
@@ -157,8 +158,7 @@ final class GroupCluster implements AutoCloseable {
   }
 
   Node leader() {
-    await("a leader", () -> findLeader().isPresent());
-    return findLeader().orElseGet(this::leader);
+    return Await.value(this::findLeader);
   }
 
   static void await(String what, BooleanSupplier condition) {

@@ -21,6 +21,7 @@ import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.Await;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.command.Command;
@@ -140,7 +141,7 @@ abstract class BackupCalls {
   }
 
   static Group leader(String groupId) {
-    return cluster.group(cluster.leaderOf(groupId), groupId).orElseThrow();
+    return Await.value(() -> cluster.group(cluster.leaderOf(groupId), groupId));
   }
 
   /** Leaderships move soon after the start. */

@@ -155,11 +155,10 @@ final class TestCluster implements AutoCloseable {
   }
 
   TestNode leader(String group) {
-    Await.until(() -> findLeader(group).isPresent());
-    return findLeader(group).orElseThrow();
+    return Await.value(() -> findLeader(group));
   }
 
-  Optional<TestNode> findLeader(String group) {
+  private Optional<TestNode> findLeader(String group) {
     return nodes.values().stream().filter(n -> n.replicas.get(group).isLeader()).findFirst();
   }
 
