@@ -19,8 +19,6 @@ final class CommittedRun implements EntryRun {
   static final int MAX_BYTES = 4 << 20;
 
   private final Iterator entries;
-  // Entries up to this index are already applied.
-  private final long appliedIndex;
   private final List<Proposal> taken = new ArrayList<>();
   private final BooleanSupplier stopped;
   private long bytes;
@@ -30,17 +28,14 @@ final class CommittedRun implements EntryRun {
   private byte[] entry = new byte[0];
   private @Nullable Proposal proposal;
 
-  CommittedRun(Iterator entries, long appliedIndex, BooleanSupplier stopped) {
+  CommittedRun(Iterator entries, BooleanSupplier stopped) {
     this.entries = entries;
-    this.appliedIndex = appliedIndex;
+
     this.stopped = stopped;
   }
 
   @Override
   public boolean next() {
-    while (!stopped.getAsBoolean() && entries.hasNext() && entries.getIndex() <= appliedIndex) {
-      entries.next();
-    }
     if (stopped.getAsBoolean() || !entries.hasNext() || bytes >= MAX_BYTES) {
       ended = true;
       return false;

@@ -193,7 +193,8 @@ public final class JRaftEngine implements AutoCloseable {
         new AppliedWaiters(node::getLastAppliedLogIndex, MAX_READ_INDEX_LAG, this::lookLater);
     ReplayLimit replay = memory.replayLimit(groupId, log.lastIndex());
     ReplicaStateMachine adapter =
-        new ReplicaStateMachine(groupId, selfId, machine, snapshots, waiters, replay, closed::get);
+        new ReplicaStateMachine(
+            groupId, selfId, machine, logStorage, snapshots, waiters, replay, closed::get);
     logStorage.serve(
         adapter::snapshotIndex, damage -> scheduler.execute(() -> machine.failed(damage)));
     TransportNodeOptions nodeOptions =

@@ -1,5 +1,6 @@
 package io.quorate.storage.raft.jraft;
 
+import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
@@ -30,6 +31,9 @@ final class JRaftLogStorage implements LogStorage {
   private volatile LongSupplier snapshotIndex = () -> 0;
   private final RecentEntries recent = new RecentEntries();
   private final LastTerm lastTerm = new LastTerm();
+
+  /** The apply thread, while it passes over entries that the state already has. */
+  private volatile @Nullable Thread skipping;
 
   /**
    * Reads the group's configurations from the log. This may fail, so it is not done in init: a
@@ -104,6 +108,11 @@ final class JRaftLogStorage implements LogStorage {
 
   @Override
   public @Nullable LogEntry getEntry(long index) {
+    if (Thread.currentThread().equals(skipping)) {
+      LogEntry unread = new LogEntry(EntryType.ENTRY_TYPE_DATA);
+      unread.setId(new LogId(index, 0));
+      return unread;
+    }
     LogEntry known = recent.get(index);
     if (known != null && index >= log.firstIndex()) {
       return known;
@@ -125,6 +134,27 @@ final class JRaftLogStorage implements LogStorage {
       throw damaged(index);
     }
     return entry;
+  }
+
+  /**
+   * Moves the iterator to the first entry after an index. After a start, JRaft delivers all entries
+   * since the snapshot, and would read and verify those that the state already has.
+   */
+  void skipUpTo(long index, Iterator entries) {
+    if (!entries.hasNext() || entries.getIndex() > index) {
+      return;
+    }
+    skipping = Thread.currentThread();
+    try {
+      while (entries.hasNext() && entries.getIndex() < index) {
+        entries.next();
+      }
+    } finally {
+      skipping = null;
+    }
+    if (entries.hasNext()) {
+      entries.next();
+    }
   }
 
   /** Stops the replica, and keeps it from being opened again with this log. */

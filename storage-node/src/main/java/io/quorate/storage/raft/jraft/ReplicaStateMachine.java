@@ -45,6 +45,7 @@ final class ReplicaStateMachine extends StateMachineAdapter {
   private final String groupId;
   private final String selfId;
   private final StateMachine machine;
+  private final JRaftLogStorage log;
   private final SnapshotBase snapshots;
   private final AppliedWaiters waiters;
   private final ReplayLimit replay;
@@ -67,6 +68,7 @@ final class ReplicaStateMachine extends StateMachineAdapter {
       String groupId,
       String selfId,
       StateMachine machine,
+      JRaftLogStorage log,
       SnapshotBase snapshots,
       AppliedWaiters waiters,
       ReplayLimit replay,
@@ -74,6 +76,7 @@ final class ReplicaStateMachine extends StateMachineAdapter {
     this.groupId = groupId;
     this.selfId = selfId;
     this.machine = machine;
+    this.log = log;
     this.snapshots = snapshots;
     this.waiters = waiters;
     this.replay = replay;
@@ -149,7 +152,8 @@ final class ReplicaStateMachine extends StateMachineAdapter {
   @Override
   public void onApply(Iterator entries) {
     while (!stopped.getAsBoolean() && entries.hasNext()) {
-      CommittedRun run = new CommittedRun(entries, machine.appliedIndex(), stopped);
+      log.skipUpTo(machine.appliedIndex(), entries);
+      CommittedRun run = new CommittedRun(entries, stopped);
       replay.apply(entries.getIndex(), () -> apply(run));
     }
     if (entries.hasNext()) {

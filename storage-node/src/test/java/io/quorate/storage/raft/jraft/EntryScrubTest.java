@@ -43,6 +43,25 @@ class EntryScrubTest {
     }
   }
 
+  /** The damage shows whether the entry is read. */
+  @Test
+  void aStartDoesNotReadTheEntriesThatTheStateHas() throws IOException {
+    try (TestCluster cluster =
+        new TestCluster(directory, 1, List.of(G), TestOptions.withElectionTimeoutMs(300))) {
+      List<String> entries = List.of("the first entry", ENTRY, "a later entry");
+      entries.forEach(entry -> cluster.write(G, entry));
+      TestNode node = cluster.leader(G);
+      ToyMachine machine = node.machines.get(G);
+      node.replicas.remove(G).close();
+      damageEntry(node);
+
+      node.replicas.put(G, node.open(G, machine));
+      cluster.write(G, "a new entry");
+      assertThat(machine.entries()).hasSize(4).containsAll(entries).endsWith("a new entry");
+      assertThat(node.engine.scrubEntries(G, bytes -> {})).isTrue();
+    }
+  }
+
   private void damageEntry(TestNode node) throws IOException {
     for (Path file : DurableFiles.list(directory.resolve(node.id).resolve("log/segments"))) {
       int at = Files.readString(file, ISO_8859_1).indexOf(ENTRY);
