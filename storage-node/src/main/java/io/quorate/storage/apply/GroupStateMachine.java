@@ -11,6 +11,8 @@ import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.StoreFailedException;
 import io.quorate.storage.raft.RaftReplica.Proposal;
 import io.quorate.storage.raft.StateMachine;
+import io.quorate.storage.raft.StateMachine.EntryRun;
+import io.quorate.storage.raft.StateMachine.SnapshotDone;
 import io.quorate.storage.snapshot.SnapshotDamagedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -79,7 +81,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   }
 
   /**
-   * Opens the store that a clean shutdown left in the directory, or an empty one; blocks.
+   * Opens the store that the previous process left in the directory, or an empty one; blocks.
    *
    * @param directory holds this replica's stores
    * @param background writes snapshots and runs the stores' background work
@@ -378,6 +380,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
       }
       failure = error;
     }
+    published.handle().store().distrust();
     LOG.error("group {}: this replica stops serving", groupId, error);
     listener.failed(error);
   }
@@ -402,7 +405,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     saver.close(failure instanceof DivergenceException);
     StoreHandle handle = published.handle();
     // After a failure, a clean close would mark files as trusted that may hold a partial batch.
-    boolean isSound = failure == null;
+    boolean isSound = failure == null && !handle.mayBeAheadOfLog();
     handle.retire(() -> end(handle, isSound));
     try {
       if (!handle.awaitUnused(CLOSE_TIMEOUT_MS)) {

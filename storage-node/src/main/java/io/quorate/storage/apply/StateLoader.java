@@ -1,6 +1,7 @@
 package io.quorate.storage.apply;
 
 import io.quorate.storage.apply.SnapshotFiles.Increments;
+import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.raft.StateMachine;
 import io.quorate.storage.snapshot.SnapshotDamagedException;
 import java.io.UncheckedIOException;
@@ -14,6 +15,9 @@ import org.slf4j.LoggerFactory;
  */
 final class StateLoader {
   private static final Logger LOG = LoggerFactory.getLogger(StateLoader.class);
+
+  /** Stands for the entries that a killed process had not saved, so that an increment follows. */
+  private static final long ASSUMED_BACKLOG_BYTES = 4 << 20;
 
   private final String groupId;
   private final StoreOwner owner;
@@ -39,6 +43,9 @@ final class StateLoader {
   void recover(StateMachine.LogEntries log) {
     saver.exclusively(
         () -> {
+          if (owner.handle().mayBeAheadOfLog()) {
+            checkRolledBack(owner.handle(), log);
+          }
           long appliedIndex = owner.handle().store().position().appliedIndex();
           if (appliedIndex > 0) {
             increments.truncateTo(saved -> saved.appliedIndex() <= appliedIndex);
@@ -47,6 +54,20 @@ final class StateLoader {
             loadIncrements();
           }
         });
+  }
+
+  /** A replica applies an entry that the others have stored before its own log has it. */
+  private void checkRolledBack(StoreHandle handle, StateMachine.LogEntries log) {
+    Position position = handle.store().position();
+    if (position.appliedIndex() > 0 && !log.has(position.appliedIndex(), position.appliedTerm())) {
+      LOG.info("group {}: the log lacks the store's last entry, so the store is rebuilt", groupId);
+      owner.replaceBy(opener.empty());
+      return;
+    }
+    handle.confirmByLog();
+    if (position.revision() > increments.position().revision()) {
+      saver.applied(ASSUMED_BACKLOG_BYTES);
+    }
   }
 
   private void loadIncrements() {

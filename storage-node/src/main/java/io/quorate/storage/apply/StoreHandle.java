@@ -14,6 +14,7 @@ final class StoreHandle {
   private final MvccStore store;
   private final Path directory;
   private final UsageCounts usage;
+  private volatile boolean mayBeAheadOfLog;
   // One reference for the state machine until it retires the store, one per reader; 0 is final.
   private final AtomicInteger users = new AtomicInteger(1);
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -23,6 +24,21 @@ final class StoreHandle {
     this.store = store;
     this.directory = directory;
     this.usage = usage;
+  }
+
+  static StoreHandle rolledBack(MvccStore store, Path directory, UsageCounts usage) {
+    StoreHandle handle = new StoreHandle(store, directory, usage);
+    handle.mayBeAheadOfLog = true;
+    return handle;
+  }
+
+  /** Whether a killed process left the store, and it was not yet compared with the log. */
+  boolean mayBeAheadOfLog() {
+    return mayBeAheadOfLog;
+  }
+
+  void confirmByLog() {
+    mayBeAheadOfLog = false;
   }
 
   MvccStore store() {

@@ -3,6 +3,7 @@ package io.quorate.storage.apply;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStores;
 import io.quorate.storage.mvcc.StoreFailedException;
+import io.quorate.storage.snapshot.SnapshotDamagedException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,21 +17,45 @@ record StoreOpener(MvccStores stores, StoreDirectories directories, UsageFile us
   private static final Logger LOG = LoggerFactory.getLogger(StoreOpener.class);
 
   /**
-   * Opens the newest store if it can be trusted, else an empty one. Removes all others: a store
-   * that a snapshot replaced is useless, even when it was closed cleanly.
+   * Opens the newest store if it was closed cleanly or can be rolled back, else an empty one.
+   * Removes all others: a store that a snapshot replaced is useless, even when it was closed
+   * cleanly.
    */
   StoreHandle open() {
     List<Path> existing = directories.newestFirst();
-    Optional<StoreHandle> trusted =
-        existing.stream()
-            .findFirst()
-            .flatMap(newest -> stores.openTrusted(newest).map(store -> trusted(store, newest)));
+    Optional<StoreHandle> trusted = existing.stream().findFirst().flatMap(this::reopen);
     // Never reuse an old store's name: its last reader deletes the files under that name.
     Path fresh = directories.next();
     existing.stream()
         .filter(path -> trusted.isEmpty() || !path.equals(trusted.get().directory()))
         .forEach(StoreDirectories::delete);
     return trusted.orElseGet(() -> create(fresh));
+  }
+
+  private Optional<StoreHandle> reopen(Path directory) {
+    return stores
+        .openTrusted(directory)
+        .map(store -> trusted(store, directory))
+        .or(() -> stores.rollBack(directory).flatMap(store -> verified(store, directory)));
+  }
+
+  /** Reads all keys, since a disk that failed in between may have lost some writes. */
+  private static Optional<StoreHandle> verified(MvccStore store, Path directory) {
+    try {
+      VerifyingRows rows = new VerifyingRows(store.position(), new CurrentRows(store));
+      rows.forEachRemaining(row -> {});
+      LOG.info("{}: rolled back to index {}", directory, store.position().appliedIndex());
+      return Optional.of(StoreHandle.rolledBack(store, directory, rows.usage()));
+    } catch (SnapshotDamagedException | StoreFailedException e) {
+      LOG.warn("{}: was rolled back, but is damaged", directory, e);
+      store.abandon();
+      return Optional.empty();
+    }
+  }
+
+  /** Makes an empty store in a directory of its own. */
+  StoreHandle empty() {
+    return create(directories.next());
   }
 
   private StoreHandle trusted(MvccStore store, Path directory) {

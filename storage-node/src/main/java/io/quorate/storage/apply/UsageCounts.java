@@ -1,11 +1,7 @@
 package io.quorate.storage.apply;
 
 import io.quorate.storage.mvcc.MvccStore;
-import io.quorate.storage.mvcc.MvccStore.KeyVersion;
-import io.quorate.storage.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.mvcc.Version;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,9 +21,6 @@ import org.jspecify.annotations.Nullable;
  * before they are published.
  */
 final class UsageCounts {
-  private static final ScanBudget STEP = new ScanBudget(1_000, 1 << 20, false, false);
-  private static final int FIRST_TENANT = StoreKeys.OWN_TENANT + 1;
-
   private final Map<Integer, Count> counts = new ConcurrentHashMap<>();
 
   /** Caches the last changed tenant, since the next change is most likely for the same one. */
@@ -45,19 +38,14 @@ final class UsageCounts {
   /** Counts usage with a full scan of the store. */
   static UsageCounts of(MvccStore store) {
     UsageCounts counts = new UsageCounts();
-    long revision = store.position().revision();
-    byte[] start = StoreKeys.of(FIRST_TENANT, 0, new byte[0]);
-    while (true) {
-      List<KeyVersion> rows = store.scan(start, new byte[0], revision, STEP);
-      if (rows.isEmpty()) {
-        return counts;
-      }
-      for (KeyVersion row : rows) {
-        counts.changed(row.key(), null, row.version());
-      }
-      byte[] last = rows.get(rows.size() - 1).key();
-      start = Arrays.copyOf(last, last.length + 1);
-    }
+    new CurrentRows(store)
+        .forEachRemaining(
+            row -> {
+              if (!StoreKeys.isOwn(row.key())) {
+                counts.changed(row.key(), null, row.versions().get(0));
+              }
+            });
+    return counts;
   }
 
   static UsageCounts of(Map<Integer, Usage> usages) {

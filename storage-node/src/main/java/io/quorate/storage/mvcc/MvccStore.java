@@ -150,6 +150,9 @@ public interface MvccStore extends AutoCloseable {
    */
   void abandon();
 
+  /** Keeps {@link MvccStores#rollBack} from reusing this store after a kill; for any thread. */
+  void distrust();
+
   /** Decides what {@link #putSorted} writes. */
   interface NextVersion {
     /**

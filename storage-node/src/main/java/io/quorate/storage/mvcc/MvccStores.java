@@ -10,10 +10,17 @@ public interface MvccStores {
 
   /**
    * Opens the store that a clean shutdown left. Empty when there is none, or it cannot be trusted:
-   * not closed cleanly, incomplete, or of another format. The caller then rebuilds from a snapshot.
-   * Damaged records are found later, when they are read.
+   * not closed cleanly, incomplete, or of another format. Damaged records are found later, when
+   * they are read.
    */
   Optional<MvccStore> openTrusted(Path directory);
+
+  /**
+   * Opens the store of a killed process at the position that it published last. Empty when that is
+   * not possible, as after a restart of the machine. The files were never synced, so the caller
+   * must compare the keys with the position's checksum.
+   */
+  Optional<MvccStore> rollBack(Path directory);
 
   /** Makes an empty store, removing whatever the directory held. */
   MvccStore create(Path directory);

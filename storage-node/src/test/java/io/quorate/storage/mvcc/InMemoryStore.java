@@ -3,9 +3,11 @@ package io.quorate.storage.mvcc;
 import io.quorate.storage.mvcc.MvccStore.Change;
 import io.quorate.storage.mvcc.MvccStore.ChangeBudget;
 import io.quorate.storage.mvcc.MvccStore.ChangePage;
+import io.quorate.storage.mvcc.MvccStore.ChangedKeySink;
 import io.quorate.storage.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.mvcc.MvccStore.KeySink;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
+import io.quorate.storage.mvcc.MvccStore.NextVersion;
 import io.quorate.storage.mvcc.MvccStore.PinnedView;
 import io.quorate.storage.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.mvcc.MvccStores.Row;
@@ -336,6 +338,11 @@ final class InMemoryStore implements MvccStore {
       closed = true;
       onClose.accept(this);
     }
+  }
+
+  @Override
+  public void distrust() {
+    // Nothing of this store outlives its process.
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.quorate.storage.mvcc;
 
+import io.quorate.storage.mvcc.MvccStores.Row;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -14,6 +15,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class InMemoryStores implements MvccStores {
   private final Map<Path, InMemoryStore> closed = new HashMap<>();
+
+  @Override
+  public Optional<MvccStore> rollBack(Path directory) {
+    return Optional.empty();
+  }
 
   @Override
   public synchronized Optional<MvccStore> openTrusted(Path directory) {

@@ -6,12 +6,16 @@ import io.quorate.system.checker.HistoryJudge;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
+import io.quorate.system.harness.Reboot;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.system.workload.LoadKeys;
 import io.quorate.system.workload.RegisterLoad;
 import io.quorate.system.workload.history.Operation;
 import io.quorate.system.workload.history.Recorder;
 import io.quorate.system.workload.history.Result;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -22,9 +26,9 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
 /**
- * Kills processes with SIGKILL under load: a group's leader, any node, and then all at once. It
- * checks the clients' history against the stored data. Unlike {@link FaultIT}, it needs no root and
- * runs in every build.
+ * Kills processes with SIGKILL under load: a group's leader, any node as by a reboot, and then all
+ * at once. It checks the clients' history against the stored data. Unlike {@link FaultIT}, it needs
+ * no root and runs in every build.
  *
  * <p>{@code -Dcrash.rounds=5} runs more rounds, and {@code -Dcrash.seed=N} replays the choices.
  */
@@ -46,10 +50,12 @@ final class CrashIT {
     try (load) {
       for (int round = 0; round < ROUNDS; round++) {
         awaitSteadyLoad(recorder, keys);
-        killAndRestart(pick(cluster.admin().dataGroups()).leader(), recorder, keys);
-        killAndRestart(pick(cluster.nodeIds()), recorder, keys);
+        killAndRestart(pick(cluster.admin().dataGroups()).leader(), false, recorder, keys);
+        killAndRestart(pick(cluster.nodeIds()), true, recorder, keys);
+        long rollbacks = rollbacks();
         cluster.killAll();
         cluster.startAgain();
+        assertThat(rollbacks()).as("stores that were used again").isGreaterThan(rollbacks);
       }
       awaitSteadyLoad(recorder, keys);
     }
@@ -63,12 +69,25 @@ final class CrashIT {
         .allSatisfy(group -> assertThat(group.members()).hasSameSizeAs(cluster.nodeIds()));
   }
 
+  private long rollbacks() throws IOException {
+    long count = 0;
+    for (String nodeId : cluster.nodeIds()) {
+      String log = Files.readString(cluster.node(nodeId).log(), StandardCharsets.ISO_8859_1);
+      count += log.lines().filter(line -> line.contains("rolled back to index")).count();
+    }
+    return count;
+  }
+
   private <T> T pick(List<T> choices) {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  private void killAndRestart(String nodeId, Recorder recorder, LoadKeys keys) throws Exception {
+  private void killAndRestart(String nodeId, boolean isReboot, Recorder recorder, LoadKeys keys)
+      throws Exception {
     cluster.node(nodeId).kill();
+    if (isReboot) {
+      Reboot.simulate(cluster.data().resolve(nodeId));
+    }
     awaitSteadyLoad(recorder, keys);
     cluster.node(nodeId).restart();
     cluster.awaitServing();

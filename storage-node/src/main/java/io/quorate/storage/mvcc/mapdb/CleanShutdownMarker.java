@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -35,20 +34,7 @@ record CleanShutdownMarker(Position position, List<Entry> files) {
   private static final int MAX_BYTES = 16 << 20;
   private static final int MAX_FILES = 1 << 17;
 
-  record Entry(String name, long bytes) {
-    /** Resolves the file; rejects names that point outside this directory. */
-    private Path in(Path directory) {
-      try {
-        Path file = directory.resolve(name);
-        if (directory.normalize().equals(file.normalize().getParent())) {
-          return file;
-        }
-      } catch (InvalidPathException e) {
-        // An invalid name is rejected like a path outside the directory.
-      }
-      throw new MalformedException("marker names " + name);
-    }
-  }
+  record Entry(String name, long bytes) {}
 
   CleanShutdownMarker {
     files = List.copyOf(files);
@@ -114,7 +100,7 @@ record CleanShutdownMarker(Position position, List<Entry> files) {
   /** Checks that every file exists and has its size. */
   void verify(Path directory) throws IOException {
     for (Entry entry : files) {
-      Path file = entry.in(directory);
+      Path file = StoreFiles.in(directory, entry.name);
       if (!Files.exists(file)) {
         throw new MalformedException(entry.name + " is missing");
       }

@@ -47,6 +47,7 @@ final class CurrentTree {
   }
 
   final Path file;
+  final TreeVolume volume;
   private final DB db;
   private final CheckedStore store;
   private final BTreeMap<byte[], byte[]> tree;
@@ -61,8 +62,9 @@ final class CurrentTree {
 
   private final ReferenceCount refs = new ReferenceCount(this::unmap);
 
-  CurrentTree(Path file, DB db, BTreeMap<byte[], byte[]> tree) {
+  CurrentTree(Path file, TreeVolume volume, DB db, BTreeMap<byte[], byte[]> tree) {
     this.file = file;
+    this.volume = volume;
     this.db = db;
     this.store = (CheckedStore) db.getStore();
     this.tree = tree;
@@ -306,6 +308,8 @@ final class CurrentTree {
   }
 
   private void unmap() {
+    // MapDB writes the checksum of its header, on this thread. A rollback ignores that checksum.
+    volume.keepOverwritten(null, 0);
     db.close();
   }
 

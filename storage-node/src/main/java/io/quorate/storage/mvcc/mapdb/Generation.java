@@ -23,6 +23,7 @@ final class Generation {
   private final ReferenceCount refs = new ReferenceCount(this::closeFile);
   private volatile HistoryIndex index;
   private int keyBytes;
+  private int recordBytes;
 
   /** Set before the last release when the file must not be deleted. */
   private volatile boolean keepFile;
@@ -50,10 +51,10 @@ final class Generation {
     }
   }
 
-  boolean fits(int recordBytes) {
+  boolean fits(int bytes) {
     return index.records() < ActiveIndex.MAX_RECORDS
         && keyBytes < MAX_KEY_BYTES
-        && recordBytes <= MAX_RECORD_BYTES - log.usedBytes();
+        && bytes <= MAX_RECORD_BYTES - log.usedBytes();
   }
 
   /** Adds a record: see {@link HistoryLog#append}. */
@@ -61,6 +62,7 @@ final class Generation {
     ActiveIndex active = (ActiveIndex) index;
     active.add(log.append(key, supersededBy, version), HistoryRecord.hash(key), supersededBy);
     keyBytes += key.length;
+    recordBytes = log.usedBytes();
   }
 
   /** Sorts the records and writes the index into the file, after the last record was added. */
@@ -75,6 +77,11 @@ final class Generation {
 
   boolean isSealed() {
     return index instanceof SealedIndex;
+  }
+
+  /** For the holder of the history's lock. */
+  HistoryFileList.Entry listing() {
+    return new HistoryFileList.Entry(file().getFileName().toString(), isSealed(), recordBytes);
   }
 
   HistoryIndex index() {

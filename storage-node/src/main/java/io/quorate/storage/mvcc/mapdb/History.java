@@ -6,11 +6,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +53,7 @@ import org.jspecify.annotations.Nullable;
 final class History {
   static final String PREFIX = "history-";
   static final String SUFFIX = ".log";
+  private static final HistoryFileList.Entry NO_FILE = new HistoryFileList.Entry("", false, 0);
 
   private final Path directory;
   private final Sealer sealer;
@@ -66,6 +69,8 @@ final class History {
   private @Nullable Generation active;
 
   private List<Path> closedFiles = List.of();
+  private List<Path> unsynced = List.of();
+  private @Nullable Consumer<List<HistoryFileList.Entry>> listener;
 
   private History(Path directory, Executor sealing, List<Generation> opened, long nextNumber) {
     this.directory = directory;
@@ -83,11 +88,16 @@ final class History {
     return new History(directory, sealing, List.of(), 0);
   }
 
-  /** Opens the files that {@link #close} kept, and reads only their footers. */
-  static History open(Path directory, Executor sealing, List<Path> files) throws IOException {
+  /**
+   * Opens sealed files, and reads only their footers.
+   *
+   * @param others files of the directory whose names must not be used again
+   */
+  static History open(Path directory, Executor sealing, List<Path> files, Set<Path> others)
+      throws IOException {
     List<Generation> opened = new ArrayList<>();
     try {
-      long last = -1;
+      long last = others.stream().mapToLong(History::number).max().orElse(-1);
       for (Path file : files) {
         opened.add(Generation.open(file));
         last = Math.max(last, number(file));
@@ -140,6 +150,24 @@ final class History {
   synchronized void seal() throws IOException {
     endActive();
     sealer.finish();
+    notifyListener();
+  }
+
+  /** Passes the files to a listener now, and after each change before any of them is deleted. */
+  synchronized void listen(Consumer<List<HistoryFileList.Entry>> newListener) {
+    listener = newListener;
+    notifyListener();
+  }
+
+  private void notifyListener() {
+    if (listener != null) {
+      listener.accept(unretained().stream().map(Generation::listing).toList());
+    }
+  }
+
+  /** The file that records are added to; its name is empty if there is none. */
+  synchronized HistoryFileList.Entry activeFile() {
+    return active == null ? NO_FILE : active.listing();
   }
 
   /**
@@ -161,6 +189,7 @@ final class History {
           members.add(added);
         }
         generations = new Generations(members);
+        notifyListener();
       }
     } finally {
       if (added != null) {
@@ -249,6 +278,11 @@ final class History {
     return usage;
   }
 
+  /** Makes {@link #close} also sync the current files, which a killed process has written. */
+  synchronized void syncAllAtClose() {
+    unsynced = unretained().stream().map(Generation::file).toList();
+  }
+
   /** The files that {@link #close} kept. */
   List<Path> files() {
     return closedFiles;
@@ -266,6 +300,9 @@ final class History {
     closedFiles = last.list().stream().map(Generation::file).toList();
     last.list().forEach(Generation::keepFile);
     last.close();
+    for (Path file : unsynced.stream().filter(Set.copyOf(closedFiles)::contains).toList()) {
+      CleanShutdownMarker.syncFile(file);
+    }
     return last.list().stream().allMatch(generation -> generation.awaitClosed(timeoutMs));
   }
 

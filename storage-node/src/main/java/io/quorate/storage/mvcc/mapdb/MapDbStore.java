@@ -6,8 +6,10 @@ import io.quorate.storage.mvcc.Keyspaces;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStore.ChangeBudget;
 import io.quorate.storage.mvcc.MvccStore.ChangePage;
+import io.quorate.storage.mvcc.MvccStore.ChangedKeySink;
 import io.quorate.storage.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
+import io.quorate.storage.mvcc.MvccStore.NextVersion;
 import io.quorate.storage.mvcc.MvccStore.PinnedView;
 import io.quorate.storage.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.mvcc.Position;
@@ -54,6 +56,7 @@ final class MapDbStore implements MvccStore {
   private final ChangeReader changes;
   private final HistoryMaintenance maintenance;
   private final StoreCloser closer;
+  private final Savepoints savepoints;
   private final BackgroundRateLimit pace;
   private final AtomicBoolean isMergePlanned = new AtomicBoolean();
 
@@ -91,10 +94,13 @@ final class MapDbStore implements MvccStore {
     this.reader = new RevisionReader(history, position.revision());
     this.changes = new ChangeReader(history, reader);
     this.maintenance = new HistoryMaintenance(history, merges, directory.toFile()::getUsableSpace);
-    this.closer = new StoreCloser(directory, this.current, history);
+
     this.pace = rebuilds.pace();
     this.compact = storedCompactRevisions(current).withGroup(position.compactRevision());
     this.nextCompact = compact;
+    this.savepoints = new Savepoints(directory, history);
+    this.closer = new StoreCloser(directory, this.current, history, savepoints);
+    savepoints.take(position, current);
   }
 
   private static CompactRevisions storedCompactRevisions(CurrentTree tree) {
@@ -195,6 +201,8 @@ final class MapDbStore implements MvccStore {
   public void publish(Position next) {
     guard.mutate(
         () -> {
+          // First, since no history may be dropped that the previous savepoint needs.
+          takeSavepoint(next);
           nextCompact = nextCompact.withGroup(next.compactRevision());
           if (nextCompact.equals(compact)) {
             position = next;
@@ -207,6 +215,15 @@ final class MapDbStore implements MvccStore {
           }
           dropUnneededHistory();
         });
+  }
+
+  private void takeSavepoint(Position next) {
+    CurrentTree tree = guard.retain(current);
+    try {
+      savepoints.take(next, tree);
+    } finally {
+      tree.release();
+    }
   }
 
   private void dropUnneededHistory() throws IOException {
@@ -367,6 +384,11 @@ final class MapDbStore implements MvccStore {
     } else {
       closer.release();
     }
+  }
+
+  @Override
+  public void distrust() {
+    savepoints.revoke();
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.quorate.storage.mvcc.CompactRevisions;
 import io.quorate.storage.mvcc.Keyspaces;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStores;
+import io.quorate.storage.mvcc.MvccStores.Row;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.StoreDamagedException;
 import io.quorate.storage.mvcc.StoreFailedException;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -78,9 +80,6 @@ public final class MapDbStores implements MvccStores {
   @Override
   public Optional<MvccStore> openTrusted(Path directory) {
     if (!Files.exists(directory.resolve(CleanShutdownMarker.NAME))) {
-      if (Files.exists(directory)) {
-        LOG.warn("{}: was not closed cleanly", directory);
-      }
       return Optional.empty();
     }
     try {
@@ -113,13 +112,55 @@ public final class MapDbStores implements MvccStores {
     if (treeEntry == null) {
       throw new MalformedException("marker without a tree");
     }
-    History history = History.open(directory, sealing, logs);
+    History history = History.open(directory, sealing, logs, Set.of());
     try {
       Path file = directory.resolve(treeEntry.name());
       CurrentTree tree = TreeFiles.reopen(file, treeEntry.bytes(), marker.position());
-      return new MapDbStore(directory, marker.position(), tree, history, rebuilds, merges);
+      return store(directory, marker.position(), tree, history);
     } catch (Throwable e) {
       history.discard();
+      throw e;
+    }
+  }
+
+  @Override
+  public Optional<MvccStore> rollBack(Path directory) {
+    if (!Files.exists(directory.resolve(UndoLog.NAME))) {
+      LOG.warn("{}: was not closed cleanly, and has no savepoint", directory);
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(reopen(directory, UndoLog.rollBack(directory)));
+    } catch (IOException | MalformedException | StoreDamagedException e) {
+      LOG.warn("{}: was not closed cleanly, and can't be rolled back: {}", directory, e.toString());
+      return Optional.empty();
+    } catch (RuntimeException | AssertionError | InternalError e) {
+      LOG.warn("{}: was not closed cleanly, and can't be opened", directory, e);
+      return Optional.empty();
+    }
+  }
+
+  private MvccStore reopen(Path directory, Savepoint savepoint) throws IOException {
+    List<HistoryFileList.Entry> files = HistoryFileList.read(directory, savepoint);
+    Set<String> names = new HashSet<>(Set.of(savepoint.tree()));
+    files.forEach(file -> names.add(file.name()));
+    deleteOthers(directory, names);
+    History history = HistoryRollback.run(directory, sealing, files, savepoint);
+    try {
+      CurrentTree tree = TreeFiles.reopen(directory.resolve(savepoint.tree()), savepoint);
+      return store(directory, savepoint.position(), tree, history);
+    } catch (RuntimeException | Error e) {
+      history.discard();
+      throw e;
+    }
+  }
+
+  /** Releases the tree if its first records are damaged. */
+  private MvccStore store(Path directory, Position position, CurrentTree tree, History history) {
+    try {
+      return new MapDbStore(directory, position, tree, history, rebuilds, merges);
+    } catch (RuntimeException | Error e) {
+      tree.release();
       throw e;
     }
   }
@@ -216,6 +257,7 @@ public final class MapDbStores implements MvccStores {
 
   private static void clear(Path directory) throws IOException {
     Files.createDirectories(directory);
+    Files.deleteIfExists(directory.resolve(UndoLog.NAME));
     CleanShutdownMarker.remove(directory);
     deleteOthers(directory, Set.of());
   }

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * Closes the files of a {@link MapDbStore}. Only a clean close writes the {@link
  * CleanShutdownMarker}, which lets the next start reuse them. For the closing thread.
  */
-record StoreCloser(Path directory, LiveTree current, History history) {
+record StoreCloser(Path directory, LiveTree current, History history, Savepoints savepoints) {
   private static final Logger LOG = LoggerFactory.getLogger(StoreCloser.class);
 
   /** How long a close waits for reads in flight; after that the shutdown is not marked clean. */
@@ -41,11 +41,15 @@ record StoreCloser(Path directory, LiveTree current, History history) {
       }
     } catch (IOException | RuntimeException e) {
       throw new StoreFailedException("can't close " + directory.getFileName() + " cleanly", e);
+    } finally {
+      // The sync of large files takes long, and a process that is stopping is often killed in it.
+      savepoints.close();
     }
   }
 
   /** Releases the files of a failed store, which cannot be reused. */
   void release() {
+    savepoints.close();
     try {
       history.discard();
       current.release();

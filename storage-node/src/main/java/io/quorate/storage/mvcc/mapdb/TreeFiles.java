@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
+import org.mapdb.BTreeMap;
 import org.mapdb.DB;
 import org.mapdb.StoreDirect;
 
@@ -27,20 +29,35 @@ final class TreeFiles {
   private static final int LOCK_STRIPES = 64;
   private static final String TREE = "current";
 
+  private record Opened(Path file, TreeVolume volume, DB db) {
+    CurrentTree with(BTreeMap<byte[], byte[]> tree) {
+      return new CurrentTree(file, volume, db, tree);
+    }
+  }
+
   private TreeFiles() {}
 
   static CurrentTree create(Path file) {
-    DB db = open(file, 0);
-    return new CurrentTree(file, db, maker(db).create());
+    Opened opened = open(file, 0, true);
+    return opened.with(maker(opened.db).create());
   }
 
   /** Opens a file that was closed cleanly at this position. */
   static CurrentTree reopen(Path file, long fileBytes, Position position) {
-    DB db = open(file, fileBytes);
+    return reopen(open(file, fileBytes, true), db -> ClosingRecord.take(db, position));
+  }
+
+  /** Opens a file that was rolled back to a savepoint. */
+  static CurrentTree reopen(Path file, Savepoint savepoint) {
+    // MapDB updates the checksum of its header only when it closes the file.
+    return reopen(open(file, savepoint.treeBytes(), false), db -> savepoint.freeBytes());
+  }
+
+  private static CurrentTree reopen(Opened opened, ToLongFunction<DB> freeBytes) {
+    DB db = opened.db;
     try {
-      FreeSpaceField.set(
-          ((CheckedStore) db.getStore()).unchecked(), ClosingRecord.take(db, position));
-      return new CurrentTree(file, db, maker(db).open());
+      FreeSpaceField.set(((CheckedStore) db.getStore()).unchecked(), freeBytes.applyAsLong(db));
+      return opened.with(maker(db).open());
     } catch (Throwable e) {
       db.close();
       throw e;
@@ -53,7 +70,8 @@ final class TreeFiles {
    * @param older receives every row, so that the caller can keep the older versions
    */
   static CurrentTree load(Path file, Iterator<Row> rows, Consumer<Row> older) {
-    DB db = open(file, 0);
+    Opened opened = open(file, 0, true);
+    DB db = opened.db;
     try {
       LargeValues large = new LargeValues((CheckedStore) db.getStore());
       DB.TreeMapSink<byte[], byte[]> sink = maker(db).createFromSink();
@@ -74,7 +92,7 @@ final class TreeFiles {
           sink.put(row.key(), CurrentTree.encode(large, row.key(), newest));
         }
       }
-      return new CurrentTree(file, db, sink.create());
+      return opened.with(sink.create());
     } catch (Throwable e) {
       db.close();
       deleteQuietly(file, e);
@@ -90,17 +108,18 @@ final class TreeFiles {
     }
   }
 
-  private static DB open(Path file, long fileBytes) {
+  private static Opened open(Path file, long fileBytes, boolean checksHeader) {
     long step = Long.highestOneBit(Math.max(1, fileBytes / 16));
     step = Math.min(LARGEST_STEP_BYTES, Math.max(SMALLEST_STEP_BYTES, step));
     while (step > SMALLEST_STEP_BYTES && fileBytes % step != 0) {
       // A mapping beyond the end of the file would extend it with unallocated blocks.
       step /= 2;
     }
+    TreeVolume.Factory volumes = new TreeVolume.Factory();
     StoreDirect store =
         StoreDirect.Companion.make(
             file.toString(),
-            TreeVolume.FACTORY,
+            volumes,
             /* fileLockWait= */ 0,
             /* isReadOnly= */ false,
             /* isThreadSafe= */ true,
@@ -111,10 +130,11 @@ final class TreeFiles {
             /* fileDeleteAfterOpen= */ false,
             /* checksum= */ false,
             /* checksumHeader= */ true,
-            /* checksumHeaderBypass= */ false);
+            /* checksumHeaderBypass= */ !checksHeader);
     try {
       FreeSpaceField.set(store, 0);
-      return new DB(new CheckedStore(store), fileBytes > 0, true, DB.class.getClassLoader(), 0);
+      DB db = new DB(new CheckedStore(store), fileBytes > 0, true, DB.class.getClassLoader(), 0);
+      return new Opened(file, volumes.opened(), db);
     } catch (Throwable e) {
       store.close();
       throw e;

@@ -12,9 +12,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.DBException;
-import org.mapdb.volume.ByteBufferVol;
+import org.mapdb.DataInput2;
 import org.mapdb.volume.Volume;
 import org.mapdb.volume.VolumeFactory;
 
@@ -23,9 +24,10 @@ import org.mapdb.volume.VolumeFactory;
  * a full disk fails that write and not a later access to memory. MapDB's own mapped volume does the
  * same with a system call for each KiB, which costs more than the bulk insertion that fills it.
  *
- * <p>Thread-safe. The caller guarantees that nobody reads the file when it is closed.
+ * <p>One thread writes, and first passes the bytes that it overwrites to the {@link UndoLog}. Any
+ * number read. The caller guarantees that nobody reads the file when it is closed.
  */
-final class TreeVolume extends ByteBufferVol {
+final class TreeVolume extends Volume {
   /**
    * Linux may cache a larger write as one unit, and then writes all of that unit to the disk
    * whenever a leaf in it has changed.
@@ -34,41 +36,56 @@ final class TreeVolume extends ByteBufferVol {
 
   private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(ZERO_BYTES).asReadOnlyBuffer();
 
-  static final VolumeFactory FACTORY =
-      new VolumeFactory() {
-        @Override
-        public Volume makeVolume(
-            String file,
-            boolean readOnly,
-            long fileLockWait,
-            int sliceShift,
-            long initialBytes,
-            boolean fixedSize) {
-          try {
-            return open(Path.of(file), sliceShift, initialBytes);
-          } catch (IOException e) {
-            throw new DBException.VolumeIOError(e);
-          }
-        }
-
-        @Override
-        public boolean exists(@Nullable String file) {
-          return file != null && Files.exists(Path.of(file));
-        }
-
-        @Override
-        public boolean handlesReadonly() {
-          return false;
-        }
-      };
-
   private final Path file;
   private final FileChannel channel;
+  private final int sliceShift;
+  private final int sliceSize;
+  private volatile ByteBuffer[] slices = new ByteBuffer[0];
+
+  // For the writer.
+  private @Nullable UndoLog undo;
+  private long savedBytes;
+
+  /** Lets MapDB open one volume, and keeps it for the caller. */
+  static final class Factory extends VolumeFactory {
+    private @Nullable TreeVolume opened;
+
+    TreeVolume opened() {
+      return Objects.requireNonNull(opened);
+    }
+
+    @Override
+    public Volume makeVolume(
+        String file,
+        boolean readOnly,
+        long fileLockWait,
+        int sliceShift,
+        long initialBytes,
+        boolean fixedSize) {
+      try {
+        opened = open(Path.of(file), sliceShift, initialBytes);
+        return opened;
+      } catch (IOException e) {
+        throw new DBException.VolumeIOError(e);
+      }
+    }
+
+    @Override
+    public boolean exists(@Nullable String file) {
+      return file != null && Files.exists(Path.of(file));
+    }
+
+    @Override
+    public boolean handlesReadonly() {
+      return false;
+    }
+  }
 
   private TreeVolume(Path file, FileChannel channel, int sliceShift) {
-    super(/* readOnly= */ false, sliceShift, /* cleanerHackEnabled= */ true);
     this.file = file;
     this.channel = channel;
+    this.sliceShift = sliceShift;
+    this.sliceSize = 1 << sliceShift;
   }
 
   private static TreeVolume open(Path file, int sliceShift, long initialBytes) throws IOException {
@@ -83,17 +100,116 @@ final class TreeVolume extends ByteBufferVol {
     }
   }
 
+  /**
+   * From now on, passes the old content of each write to a log.
+   *
+   * @param bytes the part of the file that a rollback keeps
+   */
+  void keepOverwritten(@Nullable UndoLog log, long bytes) {
+    undo = log;
+    savedBytes = bytes;
+  }
+
+  private ByteBuffer slice(long offset) {
+    ByteBuffer[] mapped = slices;
+    long number = offset >>> sliceShift;
+    if (number >= mapped.length) {
+      throw new DBException.VolumeEOF("offset " + offset + " is beyond the end of " + file);
+    }
+    return mapped[(int) number];
+  }
+
+  private int inSlice(long offset) {
+    return (int) offset & (sliceSize - 1);
+  }
+
+  /** MapDB allocates whole pages, and no write crosses the end of a page. */
+  private ByteBuffer sliceToWrite(long offset, int length) {
+    ByteBuffer slice = slice(offset);
+    if (undo != null && offset < savedBytes) {
+      undo.keep(offset, slice, inSlice(offset), length);
+    }
+    return slice;
+  }
+
   @Override
-  public void ensureAvailable(long bytes) {
-    growLock.lock();
+  public void putLong(long offset, long value) {
+    sliceToWrite(offset, Long.BYTES).putLong(inSlice(offset), value);
+  }
+
+  @Override
+  public void putInt(long offset, int value) {
+    sliceToWrite(offset, Integer.BYTES).putInt(inSlice(offset), value);
+  }
+
+  @Override
+  public void putByte(long offset, byte value) {
+    sliceToWrite(offset, 1).put(inSlice(offset), value);
+  }
+
+  @Override
+  public void putData(long offset, byte[] source, int from, int length) {
+    sliceToWrite(offset, length).put(inSlice(offset), source, from, length);
+  }
+
+  @Override
+  public void putData(long offset, ByteBuffer source) {
+    int length = source.remaining();
+    sliceToWrite(offset, length).put(inSlice(offset), source, source.position(), length);
+    source.position(source.limit());
+  }
+
+  @Override
+  public void clear(long start, long end) {
+    for (long at = start; at < end; at += ZERO_BYTES) {
+      int length = (int) Math.min(ZERO_BYTES, end - at);
+      sliceToWrite(at, length).put(inSlice(at), ZEROS, 0, length);
+    }
+  }
+
+  @Override
+  public long getLong(long offset) {
+    return slice(offset).getLong(inSlice(offset));
+  }
+
+  @Override
+  public int getInt(long offset) {
+    return slice(offset).getInt(inSlice(offset));
+  }
+
+  @Override
+  public byte getByte(long offset) {
+    return slice(offset).get(inSlice(offset));
+  }
+
+  @Override
+  public void getData(long offset, byte[] target, int from, int length) {
+    slice(offset).get(inSlice(offset), target, from, length);
+  }
+
+  @Override
+  public DataInput2 getDataInput(long offset, int length) {
+    return new DataInput2.ByteBuffer(slice(offset), inSlice(offset));
+  }
+
+  @Override
+  public boolean isSliced() {
+    return true;
+  }
+
+  @Override
+  public int sliceSize() {
+    return sliceSize;
+  }
+
+  @Override
+  public synchronized void ensureAvailable(long bytes) {
     try {
       while ((long) slices.length * sliceSize < bytes) {
         addSlice();
       }
     } catch (IOException e) {
       throw new DBException.VolumeIOError(e);
-    } finally {
-      growLock.unlock();
     }
   }
 

@@ -28,6 +28,7 @@ public final class LargeResults {
     ResultTable table = new ResultTable("Work", "Time", "Compared with", "Its time", "Ratio");
     compare(table, Quantity.LOAD, "etcd", Quantity.ETCD_LOAD);
     compare(table, Quantity.CRASH, "etcd", Quantity.ETCD_CRASH);
+    compare(table, Quantity.REBOOT, "etcd after a kill", Quantity.ETCD_CRASH);
     compare(table, Quantity.START, "an empty cluster", Quantity.EMPTY_START);
     compare(table, Quantity.RESTORE, "the backup", Quantity.BACKUP);
     return table;

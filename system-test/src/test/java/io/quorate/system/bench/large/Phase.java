@@ -6,6 +6,7 @@ import java.util.Locale;
 public enum Phase {
   LOAD,
   CRASH,
+  REBOOT,
   START,
   BACKUP,
   RESTORE,

@@ -6,8 +6,9 @@ import static io.quorate.system.harness.ResultTable.cell;
 enum Quantity {
   LOAD("Load", "s"),
   ETCD_LOAD("etcd: load", "s"),
-  CRASH("Restart after a crash", "s"),
-  ETCD_CRASH("etcd: restart after a crash", "s"),
+  CRASH("Restart after a kill", "s"),
+  REBOOT("Restart after a reboot", "s"),
+  ETCD_CRASH("etcd: restart after a kill", "s"),
   STOP("Clean stop", "s"),
   START("Start after a clean stop", "s"),
   EMPTY_START("Start of an empty cluster", "s"),

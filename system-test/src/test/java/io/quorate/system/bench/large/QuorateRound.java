@@ -15,6 +15,7 @@ import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.Reboot;
 import io.quorate.system.harness.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -68,10 +69,14 @@ public final class QuorateRound {
     Path file = cluster.data().resolve("records.ndjson");
     load(file);
     if (phases.contains(Phase.CRASH)) {
-      crash();
+      crash(Quantity.CRASH);
     }
     Files.delete(file);
     checks.verify("default");
+    if (phases.contains(Phase.REBOOT)) {
+      crash(Quantity.REBOOT);
+      checks.verify("default");
+    }
     if (phases.contains(Phase.HEAP)) {
       measureHeaps();
     }
@@ -122,11 +127,14 @@ public final class QuorateRound {
     return environment;
   }
 
-  private void crash() throws IOException, InterruptedException {
+  private void crash(Quantity quantity) throws IOException, InterruptedException {
     long begun = System.nanoTime();
     cluster.killAll();
     awaitEnd(cluster.processes());
-    start(Quantity.CRASH, begun);
+    if (quantity == Quantity.REBOOT) {
+      Reboot.simulate(cluster.data());
+    }
+    start(quantity, begun);
   }
 
   /** Stops as {@code quorate dev stop} does, but never resorts to SIGKILL. */

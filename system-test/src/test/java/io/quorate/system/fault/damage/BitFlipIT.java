@@ -138,10 +138,10 @@ final class BitFlipIT {
     return targets;
   }
 
-  /** After a kill, the node needs its log, watermarks, snapshots and identity. */
+  /** After a reboot, the node needs its log, watermarks, snapshots and identity. */
   private static void requireIntactFiles(DevCluster cluster, DamagedNode victim) throws Exception {
     victim.awaitHealthy();
-    victim.kill();
+    victim.reboot();
     victim.startWithoutRepairs();
     victim.awaitWhole();
     victim.awaitHealthy();

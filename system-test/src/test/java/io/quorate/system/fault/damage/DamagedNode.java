@@ -7,6 +7,7 @@ import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Distribution;
+import io.quorate.system.harness.Reboot;
 import io.quorate.system.harness.ServerProcess;
 import io.quorate.system.harness.http.HttpConnection;
 import io.quorate.system.harness.http.Json;
@@ -55,6 +56,12 @@ final class DamagedNode {
   void kill() throws InterruptedException {
     process.kill();
     cluster.awaitServingWithout(nodeId);
+  }
+
+  /** Kills it, so that it must rebuild its stores at its next start. */
+  void reboot() throws IOException, InterruptedException {
+    kill();
+    Reboot.simulate(files().data());
   }
 
   void start() throws IOException {

@@ -49,7 +49,11 @@ final class StoreDamageIT {
     for (int round = 0; round < 2 * ROUNDS; round++) {
       DamagedNode victim = anyNode();
       rows.write(0.2);
-      victim.terminate();
+      if (round % 2 == 0) {
+        victim.terminate();
+      } else {
+        victim.kill();
+      }
       List<String> done = new ArrayList<>();
       for (AdminApi.Group group : cluster.admin().groups()) {
         done.add(damageOne(victim.files().store(group.groupId())));
@@ -68,8 +72,7 @@ final class StoreDamageIT {
         cluster.admin().snapshot(group.groupId(), victim.nodeId());
       }
       rows.write(0.2);
-      // Without a clean close its stores are not to be trusted: the snapshot is what it has.
-      victim.kill();
+      victim.reboot();
       List<String> done = new ArrayList<>();
       for (AdminApi.Group group : cluster.admin().groups()) {
         done.add(damageOne(victim.files().snapshot(group.groupId())));

@@ -3,6 +3,7 @@ package io.quorate.system.fault.inject;
 import io.quorate.system.fault.damage.FileDamage;
 import io.quorate.system.fault.damage.NodeFiles;
 import io.quorate.system.harness.AdminApi;
+import io.quorate.system.harness.Reboot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,12 +29,12 @@ final class DamagedFiles implements Fault {
     this.choice = choice;
   }
 
-  /** Stores are only used again after a clean stop. */
+  /** A clean stop leaves stores that the next start uses without reading them first. */
   static DamagedFiles stores(FaultContext context) {
     return new DamagedFiles(context, true, NodeFiles::store);
   }
 
-  /** Snapshots are only used when the stores are not, as after a kill. */
+  /** Snapshots are only used when the stores are not, as after a reboot. */
   static DamagedFiles snapshots(FaultContext context) {
     return new DamagedFiles(context, false, NodeFiles::snapshot);
   }
@@ -47,6 +48,7 @@ final class DamagedFiles implements Fault {
     } else {
       Snapshots.make(context, List.of(victim));
       context.cluster().kill(victim);
+      Reboot.simulate(context.cluster().dataOf(victim));
     }
     NodeFiles files = new NodeFiles(context.cluster().dataOf(victim));
     List<String> done = new ArrayList<>();

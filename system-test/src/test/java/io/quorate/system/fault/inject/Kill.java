@@ -1,5 +1,6 @@
 package io.quorate.system.fault.inject;
 
+import io.quorate.system.harness.Reboot;
 import io.quorate.system.harness.net.Network;
 import io.quorate.system.harness.net.NetworkedCluster;
 import java.util.List;
@@ -39,7 +40,13 @@ final class Kill implements Fault {
     for (String victim : victims) {
       cluster.kill(victim);
     }
-    return String.join(", ", victims);
+    boolean isReboot = context.random().nextBoolean();
+    for (String victim : victims) {
+      if (isReboot && cluster.nodeIds().contains(victim)) {
+        Reboot.simulate(cluster.dataOf(victim));
+      }
+    }
+    return String.join(", ", victims) + (isReboot ? ", as by a reboot" : "");
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Distribution;
+import io.quorate.system.harness.Reboot;
 import io.quorate.system.harness.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -102,6 +103,10 @@ final class RecoveryCluster implements AutoCloseable {
   void lose(ServerProcess node) throws InterruptedException {
     node.kill();
     nodeIds.remove(node.id());
+  }
+
+  void reboot(ServerProcess killed) throws IOException {
+    Reboot.simulate(processes.data().resolve(killed.id()));
   }
 
   void killAll() throws InterruptedException {

@@ -78,6 +78,9 @@ final class RecoveryFaults {
     ServerProcess node = cluster().leader(anyGroup());
     Pending job = startJob();
     node.kill();
+    if (random.nextBoolean()) {
+      cluster().reboot(node);
+    }
     node.restart();
     job.finish();
   }
