@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.mapdb.BTreeMap;
 import org.mapdb.DB;
 import org.mapdb.StoreDirect;
+import org.mapdb.Utils;
 
 /** Creates, reopens and bulk-loads the file of a {@link CurrentTree}. Methods block. */
 final class TreeFiles {
@@ -28,6 +29,13 @@ final class TreeFiles {
 
   private static final int LOCK_STRIPES = 64;
   private static final String TREE = "current";
+
+  static {
+    // MapDB gives this warning only when its header's checksum is bypassed, as after each rollback.
+    Utils.INSTANCE
+        .getLOG()
+        .setFilter(line -> !String.valueOf(line.getMessage()).startsWith("Header checksum broken"));
+  }
 
   private record Opened(Path file, TreeVolume volume, DB db) {
     CurrentTree with(BTreeMap<byte[], byte[]> tree) {
