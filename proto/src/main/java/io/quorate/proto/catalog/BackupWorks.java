@@ -57,6 +57,11 @@ public final class BackupWorks {
     }
   }
 
+  /** Whether any of the running jobs is a restore. */
+  public static boolean hasRestore(List<JobRecord> jobs) {
+    return jobs.stream().anyMatch(job -> last(job).getRestore());
+  }
+
   /** Whether a job backs up or restores the tenant, alone or with the whole cluster. */
   public static boolean copies(JobRecord job, TenantRecord tenant) {
     TenantRecord copied = last(job).getTenant();

@@ -1,6 +1,7 @@
 package io.quorate.storage.node;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.apply.GroupStateMachine;
@@ -136,7 +137,13 @@ final class ReplicaWiring implements ReplicaFactory {
             peerScrubs,
             throttle.limitedTo(integrity.scrubBytesPerSecond()),
             damage,
-            integrity.scrubIntervalMs());
+            integrity.scrubIntervalMs(),
+            () ->
+                process
+                    .feed
+                    .current()
+                    .filter(view -> BackupWorks.hasRestore(view.getJobsList()))
+                    .isPresent());
     var unused = process.feed.subscribe(tenantRules::learn);
     disk.refresh();
     scheduleIncrements();

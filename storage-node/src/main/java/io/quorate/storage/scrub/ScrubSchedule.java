@@ -8,6 +8,9 @@ final class ScrubSchedule {
   /** A start verifies no files. The delay leaves the cores to the replay of the logs. */
   static final long AFTER_OPENING_MS = 60_000;
 
+  /** The longest that a scheduled scrub waits for restores, whose owners are waiting too. */
+  static final long MAX_POSTPONED_MS = 3_600_000;
+
   private static final long NEVER = Long.MAX_VALUE;
 
   private final long intervalMs;
@@ -34,6 +37,11 @@ final class ScrubSchedule {
 
   boolean isDue(long nowMs) {
     return isRequested || nowMs >= dueMs;
+  }
+
+  /** Whether a scrub may begin. Only a requested or an overdue one begins beside a restore. */
+  boolean mayBegin(long nowMs, boolean isRestoring) {
+    return isDue(isRestoring ? nowMs - MAX_POSTPONED_MS : nowMs);
   }
 
   /** A request that arrives from now on needs a further scrub. */

@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +42,7 @@ public final class Scrubber implements AutoCloseable {
   private final BackgroundThrottle throttle;
   private final DamageCounts damage;
   private final long intervalMs;
+  private final BooleanSupplier isRestoring;
   private final AtomicLong bytesRead = new AtomicLong();
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("scrub", true));
@@ -58,6 +60,7 @@ public final class Scrubber implements AutoCloseable {
 
   /**
    * @param intervalMs the pause between two scrubs of a replica; 0: only on request
+   * @param isRestoring whether the cluster runs a restore, which postpones scheduled scrubs
    */
   public Scrubber(
       Replicas replicas,
@@ -65,13 +68,15 @@ public final class Scrubber implements AutoCloseable {
       PeerScrubs peers,
       BackgroundThrottle throttle,
       DamageCounts damage,
-      long intervalMs) {
+      long intervalMs,
+      BooleanSupplier isRestoring) {
     this.replicas = replicas;
     this.log = log;
     this.peers = peers;
     this.throttle = throttle;
     this.damage = damage;
     this.intervalMs = intervalMs;
+    this.isRestoring = isRestoring;
   }
 
   public void start() {
@@ -119,7 +124,7 @@ public final class Scrubber implements AutoCloseable {
   }
 
   private void round() {
-    Map<Replica, Progress> due = beginDue();
+    Map<Replica, Progress> due = beginDue(isRestoring.getAsBoolean());
     try {
       boolean isLogDamaged = !due.isEmpty() && scrubSegments();
       due.forEach((replica, progress) -> scrub(replica, progress, isLogDamaged));
@@ -132,12 +137,13 @@ public final class Scrubber implements AutoCloseable {
     }
   }
 
-  private synchronized Map<Replica, Progress> beginDue() {
+  private synchronized Map<Replica, Progress> beginDue(boolean besideRestore) {
     byGroup.keySet().removeIf(groupId -> replicas.find(groupId).isEmpty());
     Map<Replica, Progress> due = new LinkedHashMap<>();
     for (Replica replica : replicas.all()) {
       Progress progress = progress(replica.groupId());
-      if (replica.serving().isPresent() && progress.schedule.isDue(monotonicMs())) {
+      if (replica.serving().isPresent()
+          && progress.schedule.mayBegin(monotonicMs(), besideRestore)) {
         progress.schedule.begun(monotonicMs());
         progress.isRunning = true;
         due.put(replica, progress);

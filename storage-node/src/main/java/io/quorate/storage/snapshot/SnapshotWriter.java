@@ -30,6 +30,7 @@ public final class SnapshotWriter implements AutoCloseable {
   private static final LZ4Compressor LZ4 = LZ4Factory.fastestJavaInstance().fastCompressor();
 
   private static final int MAX_FAILURES = 5;
+  private static final int HEAD_BYTES = SnapshotFormat.BLOCK_HEAD_BYTES;
 
   private final NewFile file;
   private final boolean compress;
@@ -38,8 +39,9 @@ public final class SnapshotWriter implements AutoCloseable {
   private final BooleanSupplier cancelled;
   private final StreamingXXHash64 fileHash = XxHash64.streaming();
 
+  /** The open block, after room for its head; empty while it has no row. */
   private final ByteWriter block = new ByteWriter(2 * SnapshotFormat.BLOCK_BYTES);
-  private final ByteWriter out = new ByteWriter(2 * SnapshotFormat.BLOCK_BYTES);
+
   private final ByteWriter row = new ByteWriter(1 << 10);
   private final ByteWriter index = new ByteWriter(1 << 10);
   private byte[] packed = new byte[0];
@@ -182,6 +184,13 @@ public final class SnapshotWriter implements AutoCloseable {
   }
 
   private void addRows(byte[] key, List<Version> rowVersions) throws IOException {
+    if (rowVersions.size() == 1
+        && rowVersions.get(0).value().length < SnapshotFormat.BLOCK_BYTES / 2) {
+      // Most rows are like this one, and need no buffer in which to be measured.
+      SnapshotFormat.writeVersion(beginRow(key, 1), rowVersions.get(0));
+      endBlockIfFull();
+      return;
+    }
     int rowBytes = isIncrement ? SnapshotFormat.INCREMENT_ROW_BYTES : SnapshotFormat.ROW_BYTES;
     Iterator<Version> left = rowVersions.iterator();
     while (left.hasNext()) {
@@ -194,24 +203,31 @@ public final class SnapshotWriter implements AutoCloseable {
       if (isIncrement && row.size() >= SnapshotFormat.BLOCK_BYTES) {
         endBlock();
       }
-      addRow(key, count);
+      beginRow(key, count).raw(row.array(), 0, row.size());
+      endBlockIfFull();
     }
   }
 
-  private void addRow(byte[] key, int count) throws IOException {
+  /** Returns the block, to which the caller adds the versions. */
+  private ByteWriter beginRow(byte[] key, int count) {
     int shared = 0;
     if (blockRows == 0) {
       blockFirstKey = key;
+      block.u8(SnapshotFormat.PLAIN).i32(0).i32(0).i32(0);
     } else if (lastKey != null) {
       shared = Arrays.mismatch(lastKey, key);
     }
     block.varint(shared).varint(key.length - shared).raw(key, shared, key.length - shared);
-    block.varint(count).raw(row.array(), 0, row.size());
+
     lastKey = key;
     blockRows++;
     rows++;
     versions += count;
-    if (block.size() >= SnapshotFormat.BLOCK_BYTES) {
+    return block.varint(count);
+  }
+
+  private void endBlockIfFull() throws IOException {
+    if (block.size() - HEAD_BYTES >= SnapshotFormat.BLOCK_BYTES) {
       endBlock();
     }
   }
@@ -222,35 +238,38 @@ public final class SnapshotWriter implements AutoCloseable {
     }
     index.varint(offset).bytes(blockFirstKey);
     blocks++;
-    rawBytes += block.size();
-    byte[] body = block.array();
-    int length = block.size();
-    int packing = SnapshotFormat.PLAIN;
+    int length = block.size() - HEAD_BYTES;
+    rawBytes += length;
     if (compress && plainBlocks > 0) {
       plainBlocks--;
     } else if (compress) {
-      int most = LZ4.maxCompressedLength(block.size());
-      if (packed.length < most) {
-        packed = new byte[most];
-      }
-      int size = LZ4.compress(block.array(), 0, block.size(), packed, 0);
-      if (size < block.size() - block.size() / 8) {
-        packing = SnapshotFormat.LZ4;
-        body = packed;
-        length = size;
-        failures = 0;
-      } else {
-        failures = Math.min(failures + 1, MAX_FAILURES);
-        plainBlocks = 1 << failures;
-      }
+      tryCompressing(length);
     }
-    out.clear();
-    out.u8(packing).i32(length).i32(block.size()).i32(blockRows).raw(body, 0, length);
-    out.i64(XxHash64.hash(out.array(), 0, out.size()));
-    throttle.passBlock(out.size(), cancelled);
-    append(out.array(), out.size());
+    block.i32At(1, block.size() - HEAD_BYTES);
+    block.i32At(1 + Integer.BYTES, length);
+    block.i32At(1 + 2 * Integer.BYTES, blockRows);
+    block.i64(XxHash64.hash(block.array(), 0, block.size()));
+    throttle.passBlock(block.size(), cancelled);
+    append(block.array(), block.size());
     block.clear();
     blockRows = 0;
+  }
+
+  /** Replaces the block's rows by their compressed form, if that saves enough. */
+  private void tryCompressing(int length) {
+    int most = LZ4.maxCompressedLength(length);
+    if (packed.length < most) {
+      packed = new byte[most];
+    }
+    int size = LZ4.compress(block.array(), HEAD_BYTES, length, packed, 0);
+    if (size < length - length / 8) {
+      block.clear();
+      block.u8(SnapshotFormat.LZ4).i32(0).i32(0).i32(0).raw(packed, 0, size);
+      failures = 0;
+    } else {
+      failures = Math.min(failures + 1, MAX_FAILURES);
+      plainBlocks = 1 << failures;
+    }
   }
 
   /** Writes the index and the trailer, and commits the file. */

@@ -23,6 +23,18 @@ class ScrubScheduleTest {
   }
 
   @Test
+  void aRestorePostponesAScrubUntilItIsOverdueOrRequested() {
+    schedule.opened(0, false);
+    long overdueMs = AFTER_OPENING_MS + ScrubSchedule.MAX_POSTPONED_MS;
+    assertThat(schedule.mayBegin(AFTER_OPENING_MS, false)).isTrue();
+    assertThat(schedule.mayBegin(overdueMs - 1, true)).isFalse();
+    assertThat(schedule.mayBegin(overdueMs, true)).isTrue();
+
+    schedule.request();
+    assertThat(schedule.mayBegin(0, true)).isTrue();
+  }
+
+  @Test
   void aNewReplicaWaitsForTheInterval() {
     schedule.opened(0, true);
     assertThat(schedule.isDue(INTERVAL_MS - 1)).isFalse();

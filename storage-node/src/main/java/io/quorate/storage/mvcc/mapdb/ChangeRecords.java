@@ -44,18 +44,34 @@ final class ChangeRecords {
     return peek() != null;
   }
 
-  /** The records of the next revision that has any, in key order; empty at the end. */
+  /**
+   * The records of the next revision, one for each key, in key order. The list is empty at the end,
+   * and if the ranges lie between the keys of a run.
+   */
   List<HistoryRecord> next() {
     List<HistoryRecord> records = new ArrayList<>();
     HistoryRecord first = peek();
     HistoryRecord record = first;
     while (first != null && record != null && record.supersededBy() == first.supersededBy()) {
-      records.add(record);
+      if (record.isRun()) {
+        addCreations(record, records);
+      } else {
+        records.add(record);
+      }
       var unused = cursor.next();
       record = cursor.peek();
     }
     records.sort(HistoryRecord.KEY_ORDER);
     return records;
+  }
+
+  private void addCreations(HistoryRecord run, List<HistoryRecord> records) {
+    for (byte[] key : CreationRun.keys(run)) {
+      HistoryRecord creation = run.creationOf(key);
+      if (HistoryIndex.contains(ranges, creation)) {
+        records.add(creation);
+      }
+    }
   }
 
   private @Nullable HistoryRecord peek() {

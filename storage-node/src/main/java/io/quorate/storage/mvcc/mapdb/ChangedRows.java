@@ -2,6 +2,7 @@ package io.quorate.storage.mvcc.mapdb;
 
 import io.quorate.storage.mvcc.MvccStore.ChangedKeySink;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
+import io.quorate.storage.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.mvcc.Version;
 import io.quorate.storage.mvcc.mapdb.CurrentTree.Values;
 import java.util.Arrays;
@@ -10,12 +11,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the keys that changed in a range of revisions, in key order. Each change left a record in
- * the history, so the work is in proportion to the changes and not to the store. Not thread-safe;
- * the caller holds a reference to the tree.
+ * the history, so the work is in proportion to the changes and not to the store. The keys of a
+ * {@link CreationRun} are read by a scan between its bounds. Not thread-safe; the caller holds a
+ * reference to the tree.
  */
 final class ChangedRows {
   private static final int MAX_READ_AHEAD_ROWS = 256;
   private static final int LOOKUPS_AFTER_MISS = 64;
+  private static final ScanBudget RUN_CHUNK = new ScanBudget(256, 256 << 10, false, false);
 
   private final CurrentTree tree;
   private final RevisionReader reader;
@@ -29,6 +32,12 @@ final class ChangedRows {
   /** Lookups of single keys that remain before reading ahead is tried again. */
   private int lookups;
 
+  // The scan of the runs that have begun: its chunk, the chunk's next row, and the range left.
+  private List<KeyVersion> created = List.of();
+  private int nextCreated;
+  private byte[] runStart = new byte[0];
+  private byte[] runEnd = new byte[0];
+
   ChangedRows(CurrentTree tree, RevisionReader reader, long after, long upTo) {
     this.tree = tree;
     this.reader = reader;
@@ -41,14 +50,20 @@ final class ChangedRows {
     RecordFilter superseded = new RecordFilter(keyspace -> after, after, upTo, upTo, false);
     try (Generations generations = history.retain()) {
       HistoryCursor cursor = generations.cursor(new byte[0], RevisionReader.NO_END, changes);
-      for (HistoryRecord first = cursor.peek(); first != null; first = cursor.peek()) {
+      while (true) {
+        HistoryRecord first = cursor.peek();
+        KeyVersion row = passCreatedBefore(first, sink);
+        if (first == null) {
+          return;
+        }
         byte[] key = first.key();
         VersionList versions =
             VersionList.read(
                 key,
-                atEnd(key),
+                row != null ? row.version() : atEnd(key),
                 cursor,
-                () -> generations.cursor(key, RevisionReader.successor(key), superseded));
+                () -> generations.cursor(key, RevisionReader.successor(key), superseded),
+                this::beginRun);
         HistoryRecord oldest = versions.oldest();
         if (oldest != null && oldest.modRevision() <= after) {
           sink.accept(key, oldest.version(false), versions.subList(0, versions.size() - 1));
@@ -57,6 +72,55 @@ final class ChangedRows {
         }
       }
     }
+  }
+
+  /** Extends the scan over the keys that follow a run's first key, which was just read. */
+  private void beginRun(HistoryRecord run) {
+    if (nextCreated == created.size()) {
+      runStart = RevisionReader.successor(run.key());
+    }
+    byte[] end = RevisionReader.successor(CreationRun.lastKey(run));
+    if (Arrays.compareUnsigned(end, runEnd) > 0) {
+      runEnd = end;
+    }
+  }
+
+  /**
+   * Passes the scan's keys below a record's key to the sink. They have no record of their own, so
+   * they were created in a run and have not changed since.
+   *
+   * @param record null to pass all keys
+   * @return the scan's row of the record's key, if it has one
+   */
+  private @Nullable KeyVersion passCreatedBefore(
+      @Nullable HistoryRecord record, ChangedKeySink sink) {
+    while (nextCreated < created.size() || scanCreated()) {
+      KeyVersion row = created.get(nextCreated);
+      int order = record == null ? 1 : record.compareKey(row.key());
+      if (order < 0) {
+        return null;
+      }
+      nextCreated++;
+      if (order == 0) {
+        return row;
+      }
+      sink.accept(row.key(), null, List.of(row.version()));
+    }
+    return null;
+  }
+
+  /** Reads the scan's next chunk; false if no key is left. */
+  private boolean scanCreated() {
+    if (Arrays.compareUnsigned(runStart, runEnd) >= 0) {
+      return false;
+    }
+    created = reader.scan(tree, runStart, runEnd, upTo, RUN_CHUNK);
+    nextCreated = 0;
+    runStart =
+        created.isEmpty()
+            ? runEnd
+            : RevisionReader.successor(created.get(created.size() - 1).key());
+    return !created.isEmpty();
   }
 
   /** The version of a key at the end of the range. Keys must ascend from call to call. */
@@ -68,7 +132,7 @@ final class ChangedRows {
   }
 
   /**
-   * Imports and restores change adjacent keys, which a scan reads much faster than lookups. The
+   * Imports and restores overwrite adjacent keys, which a scan reads much faster than lookups. The
    * scans grow while all their rows are wanted, and are rare while the changes are scattered.
    */
   private @Nullable Version readAhead(byte[] key) {

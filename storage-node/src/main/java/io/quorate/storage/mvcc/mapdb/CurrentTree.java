@@ -1,7 +1,6 @@
 package io.quorate.storage.mvcc.mapdb;
 
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
-import io.quorate.storage.mvcc.MvccStore.NextVersion;
 import io.quorate.storage.mvcc.MvccStores.Row;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.StoreDamagedException;
@@ -14,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -94,7 +92,7 @@ final class CurrentTree {
   }
 
   private Version resolveForWriter(byte[] key, byte[] record) {
-    @Nullable Version version = resolve(key, record, Values.ALL);
+    @Nullable Version version = resolve(key, record);
     if (version == null) {
       throw lostValue();
     }
@@ -108,7 +106,7 @@ final class CurrentTree {
       if (record == null) {
         return null;
       }
-      @Nullable Version version = resolve(key, record, Values.ALL);
+      @Nullable Version version = resolve(key, record);
       if (version != null) {
         return version;
       }
@@ -133,14 +131,12 @@ final class CurrentTree {
   }
 
   /** Null when the version's large value was freed, because the key changed concurrently. */
-  private @Nullable Version resolve(byte[] key, byte[] record, Values values) {
-    Version version = VersionCodec.decode(record, values == Values.NONE);
-    if (values == Values.NONE || !VersionCodec.isExternal(record)) {
-      return version;
-    }
-    if (values == Values.SMALL) {
-      return version.withValue(LATER);
-    }
+  private @Nullable Version resolve(byte[] key, byte[] record) {
+    Version version = VersionCodec.decode(record, false);
+    return VersionCodec.isExternal(record) ? withLargeValue(key, version) : version;
+  }
+
+  private @Nullable Version withLargeValue(byte[] key, Version version) {
     byte @Nullable [] value = large.get(version.value(), key, version.modRevision());
     return value == null ? null : version.withValue(value);
   }
@@ -162,16 +158,22 @@ final class CurrentTree {
     }
   }
 
+  /** Provides the versions of a sorted write; see {@link SortedInserter.Records}. */
+  interface SortedWrites {
+    @Nullable Version next(byte[] key, @Nullable Version previous, boolean isAdjacent);
+  }
+
   /** Writes keys in ascending order; see {@link SortedInserter}. */
-  void putSorted(List<byte[]> keys, NextVersion versions) {
+  void putSorted(List<byte[]> keys, SortedWrites versions) {
     found = null;
     List<byte[]> replacedValues = new ArrayList<>();
     SortedInserter.insert(
         store,
         tree.getRootRecidRecid(),
         keys,
-        (key, old) -> {
-          Version next = versions.of(key, old == null ? null : resolveForWriter(key, old));
+        (key, old, isAdjacent) -> {
+          Version next =
+              versions.next(key, old == null ? null : resolveForWriter(key, old), isAdjacent);
           if (next == null) {
             return null;
           } else if (next.isDeleted()) {
@@ -213,19 +215,21 @@ final class CurrentTree {
    */
   Chunk ascending(byte[] start, byte[] end, int rows, long bytes, Values values) {
     List<KeyVersion> found = new ArrayList<>(Math.min(rows, 128));
-    Iterator<Map.Entry<byte[], byte[]>> entries =
-        tree.entryIterator(start, true, end.length == 0 ? null : end, false);
+    long leaf = new Lookup(store, start, false).from(root()).leaf();
+    LeafScan entries = new LeafScan(store, leaf, start, end, values == Values.NONE);
     long taken = 0;
     byte @Nullable [] last = null;
-    while (entries.hasNext()) {
+    while (entries.next()) {
       if (found.size() >= rows || taken >= bytes) {
         return new Chunk(found, last);
       }
-      Map.Entry<byte[], byte[]> entry = entries.next();
-      last = entry.getKey();
-      @Nullable Version version = resolve(last, entry.getValue(), values);
-      if (version == null) {
-        version = get(last);
+      last = entries.key();
+      @Nullable Version version = entries.version();
+      if (entries.isExternal() && values == Values.SMALL) {
+        version = version.withValue(LATER);
+      } else if (entries.isExternal() && values == Values.ALL) {
+        version = withLargeValue(last, version);
+        version = version != null ? version : get(last);
       }
       if (version != null) {
         found.add(new KeyVersion(last, version));

@@ -59,8 +59,16 @@ final class Generation {
 
   /** Adds a record: see {@link HistoryLog#append}. */
   void add(byte[] key, long supersededBy, @Nullable Version version) throws IOException {
-    ActiveIndex active = (ActiveIndex) index;
-    active.add(log.append(key, supersededBy, version), HistoryRecord.hash(key), supersededBy);
+    added(log.append(key, supersededBy, version), key, supersededBy);
+  }
+
+  /** Adds the record of a {@link CreationRun}. */
+  void addRun(byte[] firstKey, long revision, byte[] otherKeys) throws IOException {
+    added(log.appendCreation(firstKey, revision, otherKeys), firstKey, revision);
+  }
+
+  private void added(int offset, byte[] key, long supersededBy) {
+    ((ActiveIndex) index).add(offset, HistoryRecord.hash(key), supersededBy);
     keyBytes += key.length;
     recordBytes = log.usedBytes();
   }

@@ -43,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  * 5                 none              5, from the tree alone
  * </pre>
  *
+ * <p>Adjacent keys that one sorted block creates share a record: see {@link CreationRun}.
+ *
  * <p>{@link HistoryMaintenance} frees the space of a single compacted tenant.
  *
  * <p>Changes take this object's lock. The apply thread adds and closes, and any thread drops. Any
@@ -127,15 +129,24 @@ final class History {
    */
   synchronized void add(byte[] key, @Nullable Version version, long supersededBy)
       throws IOException {
-    int size = HistoryLog.recordBytes(key, version);
+    activeFor(HistoryLog.recordBytes(key, version)).add(key, supersededBy, version);
+  }
+
+  /** Adds the record of a {@link CreationRun}. */
+  synchronized void addRun(byte[] firstKey, byte[] otherKeys, long revision) throws IOException {
+    activeFor(HistoryLog.recordBytes(firstKey, null) + otherKeys.length)
+        .addRun(firstKey, revision, otherKeys);
+  }
+
+  private Generation activeFor(int recordBytes) throws IOException {
     Generation target = active;
-    if (target == null || !target.fits(size)) {
+    if (target == null || !target.fits(recordBytes)) {
       endActive();
-      target = Generation.create(nextFile(), size);
+      target = Generation.create(nextFile(), recordBytes);
       replace(List.of(), target);
       active = target;
     }
-    target.add(key, supersededBy, version);
+    return target;
   }
 
   private void endActive() throws IOException {

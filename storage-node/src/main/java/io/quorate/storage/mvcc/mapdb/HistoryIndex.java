@@ -1,6 +1,7 @@
 package io.quorate.storage.mvcc.mapdb;
 
 import io.quorate.storage.mvcc.MvccStore.KeyRange;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -29,7 +30,8 @@ sealed interface HistoryIndex permits ActiveIndex, SealedIndex {
 
   /**
    * Passes the records of some ranges that were superseded after a revision as streams, each in
-   * revision order.
+   * revision order. The record of a run is passed if its first and last key enclose any part of the
+   * ranges.
    *
    * @param ranges ascending and disjoint
    */
@@ -45,7 +47,7 @@ sealed interface HistoryIndex permits ActiveIndex, SealedIndex {
    */
   void verify(IntConsumer progress);
 
-  /** Whether a record's key is in one of some ascending and disjoint ranges. */
+  /** Whether a record's key, or the span of its run, meets some ascending and disjoint ranges. */
   static boolean contains(List<KeyRange> ranges, HistoryRecord record) {
     int low = 0;
     int high = ranges.size();
@@ -57,6 +59,11 @@ sealed interface HistoryIndex permits ActiveIndex, SealedIndex {
         high = middle;
       }
     }
-    return low > 0 && record.isBefore(ranges.get(low - 1).end());
+    if (low > 0 && record.isBefore(ranges.get(low - 1).end())) {
+      return true;
+    }
+    return record.isRun()
+        && low < ranges.size()
+        && Arrays.compareUnsigned(CreationRun.lastKey(record), ranges.get(low).start()) >= 0;
   }
 }

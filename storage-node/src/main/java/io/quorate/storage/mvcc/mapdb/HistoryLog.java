@@ -128,7 +128,20 @@ final class HistoryLog {
    * @param version null for a key that was created at {@code supersededBy}
    */
   int append(byte[] key, long supersededBy, @Nullable Version version) throws IOException {
-    byte[] value = version == null ? NOTHING : version.value();
+    return append(key, supersededBy, version, version == null ? NOTHING : version.value());
+  }
+
+  /**
+   * Returns the offset of a creation's record.
+   *
+   * @param otherKeys the value of a {@link CreationRun}; empty for a single key
+   */
+  int appendCreation(byte[] key, long revision, byte[] otherKeys) throws IOException {
+    return append(key, revision, null, otherKeys);
+  }
+
+  private int append(byte[] key, long supersededBy, @Nullable Version version, byte[] value)
+      throws IOException {
     int offset = used;
     head.clear();
     head.i32(0).i64(supersededBy).i64(version == null ? supersededBy : version.modRevision());

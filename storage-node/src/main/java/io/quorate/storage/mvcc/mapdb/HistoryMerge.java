@@ -33,10 +33,9 @@ final class HistoryMerge {
       IndexWriter index = new IndexWriter(maxRecords);
       for (HistoryRecord record = records.next(); record != null; record = records.next()) {
         int offset =
-            log.append(
-                record.key(),
-                record.supersededBy(),
-                record.isCreation() ? null : record.version(false));
+            record.isCreation()
+                ? log.appendCreation(record.key(), record.supersededBy(), record.value())
+                : log.append(record.key(), record.supersededBy(), record.version(false));
         index.add(record, offset);
         progress.accept(record.bytes());
       }

@@ -72,6 +72,20 @@ final class HistoryRecord {
     return modRevision() == supersededBy;
   }
 
+  /** Whether this creation stands for further keys too: see {@link CreationRun}. */
+  boolean isRun() {
+    return isCreation() && intAt(HistoryLog.VALUE_LENGTH_AT) > 0;
+  }
+
+  /** The creation of one key of this run, as if it had a record of its own. */
+  HistoryRecord creationOf(byte[] key) {
+    byte[] single = Arrays.copyOf(head, HistoryLog.HEADER_BYTES + key.length);
+    HistoryLog.INT.set(single, HistoryLog.KEY_LENGTH_AT, key.length);
+    HistoryLog.INT.set(single, HistoryLog.VALUE_LENGTH_AT, 0);
+    System.arraycopy(key, 0, single, HistoryLog.HEADER_BYTES, key.length);
+    return new HistoryRecord(log, offset, single);
+  }
+
   boolean isValidAt(long revision) {
     return modRevision() <= revision && revision < supersededBy;
   }

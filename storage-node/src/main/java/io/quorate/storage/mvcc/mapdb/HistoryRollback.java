@@ -84,7 +84,11 @@ final class HistoryRollback {
   }
 
   private void copy(HistoryRecord record) throws IOException {
-    history.add(
-        record.key(), record.isCreation() ? null : record.version(false), record.supersededBy());
+    if (record.isRun()) {
+      history.addRun(record.key(), record.value(), record.supersededBy());
+    } else {
+      history.add(
+          record.key(), record.isCreation() ? null : record.version(false), record.supersededBy());
+    }
   }
 }

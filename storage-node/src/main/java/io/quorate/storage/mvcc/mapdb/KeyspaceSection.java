@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
  * @param from the first of their positions, in the key order and in the revision order alike
  * @param to the end of their positions, exclusive
  * @param minModRevision the lowest mod revision of a record that is not a creation
+ * @param hasRuns whether any record is that of a {@link CreationRun}
  */
 record KeyspaceSection(
     long keyspace,
@@ -17,10 +18,11 @@ record KeyspaceSection(
     long minSupersededBy,
     long maxSupersededBy,
     long minModRevision,
-    long bytes) {
+    long bytes,
+    boolean hasRuns) {
 
   static KeyspaceSection empty(long keyspace, int from) {
-    return new KeyspaceSection(keyspace, from, from, Long.MAX_VALUE, 0, Long.MAX_VALUE, 0);
+    return new KeyspaceSection(keyspace, from, from, Long.MAX_VALUE, 0, Long.MAX_VALUE, 0, false);
   }
 
   KeyspaceSection with(HistoryRecord record) {
@@ -31,7 +33,8 @@ record KeyspaceSection(
         Math.min(minSupersededBy, record.supersededBy()),
         Math.max(maxSupersededBy, record.supersededBy()),
         record.isCreation() ? minModRevision : Math.min(minModRevision, record.modRevision()),
-        bytes + record.bytes());
+        bytes + record.bytes(),
+        hasRuns || record.isRun());
   }
 
   HistoryUsage.Span span() {
@@ -40,7 +43,10 @@ record KeyspaceSection(
 
   void write(ByteBuffer out) {
     out.putLong(keyspace).putInt(from).putInt(to).putLong(minSupersededBy);
-    out.putLong(maxSupersededBy).putLong(minModRevision).putLong(bytes);
+    out.putLong(maxSupersededBy)
+        .putLong(minModRevision)
+        .putLong(bytes)
+        .put((byte) (hasRuns ? 1 : 0));
   }
 
   static KeyspaceSection read(ByteBuffer in) {
@@ -51,6 +57,7 @@ record KeyspaceSection(
         in.getLong(),
         in.getLong(),
         in.getLong(),
-        in.getLong());
+        in.getLong(),
+        in.get() != 0);
   }
 }

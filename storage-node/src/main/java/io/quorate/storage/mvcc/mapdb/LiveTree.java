@@ -1,6 +1,5 @@
 package io.quorate.storage.mvcc.mapdb;
 
-import io.quorate.storage.mvcc.MvccStore.NextVersion;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.Version;
 import java.io.IOException;
@@ -85,7 +84,7 @@ final class LiveTree {
   }
 
   /** As {@link CurrentTree#putSorted}. */
-  void putSorted(List<byte[]> keys, NextVersion versions) {
+  void putSorted(List<byte[]> keys, CurrentTree.SortedWrites versions) {
     writing.lock();
     try {
       tree.putSorted(keys, versions);

@@ -173,28 +173,45 @@ final class MapDbStore implements MvccStore {
 
   @Override
   public void putSorted(List<byte[]> keys, NextVersion versions) {
-    NextVersion archiving =
-        (key, previous) -> {
-          Version next = versions.of(key, previous);
-          if (next != null) {
-            try {
-              archive(key, previous, next.modRevision());
-            } catch (IOException e) {
-              throw new UncheckedIOException(e);
-            }
-          }
-          return next;
-        };
-    guard.mutate(() -> current.putSorted(keys, archiving));
+    guard.mutate(
+        () -> {
+          CreationRun created = new CreationRun(history);
+          current.putSorted(keys, archiving(versions, created));
+          created.end();
+        });
+  }
+
+  private CurrentTree.SortedWrites archiving(NextVersion versions, CreationRun created) {
+    return (key, previous, isAdjacent) -> {
+      try {
+        if (!isAdjacent || previous != null) {
+          created.end();
+        }
+        Version next = versions.of(key, previous);
+        if (next != null && previous == null) {
+          requireNew(null, next.modRevision());
+          created.add(key, next.modRevision());
+        } else if (next != null) {
+          archive(key, previous, next.modRevision());
+        }
+        return next;
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    };
   }
 
   /** Adds the version that a revision supersedes to the history. */
   private void archive(byte[] key, @Nullable Version previous, long revision) throws IOException {
+    requireNew(previous, revision);
+    history.add(key, previous, revision);
+  }
+
+  private void requireNew(@Nullable Version previous, long revision) {
     if (revision <= position.revision()
         || (previous != null && revision <= previous.modRevision())) {
       throw new IllegalArgumentException("revision " + revision + " is not a new one");
     }
-    history.add(key, previous, revision);
   }
 
   @Override

@@ -49,7 +49,8 @@ record PinnedRows(
                     key,
                     newest,
                     cursor,
-                    () -> generations.cursor(key, RevisionReader.successor(key), older));
+                    () -> generations.cursor(key, RevisionReader.successor(key), older),
+                    run -> {});
         if (!sink.accept(key, versions)) {
           return;
         }

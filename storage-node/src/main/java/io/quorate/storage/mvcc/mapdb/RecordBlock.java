@@ -1,6 +1,9 @@
 package io.quorate.storage.mvcc.mapdb;
 
+import io.quorate.proto.bytes.ByteReader;
+import io.quorate.proto.bytes.ByteWriter;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +44,25 @@ final class RecordBlock extends BlockSerializer.Block {
     byte[] one = new byte[in.getInt(base + 4 * index) - from];
     in.get(base + 4 * count + from, one);
     return one;
+  }
+
+  /** Reads a record in place; the buffer must be on the heap. */
+  static ByteReader reader(ByteBuffer in, int base, int count, int index) {
+    int from = start(in, base, index);
+    int length = in.getInt(base + 4 * index) - from;
+    return new ByteReader(in.array(), in.arrayOffset() + base + 4 * count + from, length);
+  }
+
+  /** Writes the block of some records without building it. */
+  static void write(List<byte[]> records, ByteWriter out) {
+    int end = 0;
+    for (int i = 0; i < records.size(); i++) {
+      end += records.get(i).length;
+      out.i32(end);
+    }
+    for (int i = 0; i < records.size(); i++) {
+      out.raw(records.get(i));
+    }
   }
 
   @Override

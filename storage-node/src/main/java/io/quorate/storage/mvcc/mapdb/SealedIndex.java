@@ -198,7 +198,11 @@ final class SealedIndex implements HistoryIndex {
       } else if (section.maxSupersededBy() > after) {
         int from = firstAfter(blocks, section, after);
         boolean isSearchCheaper = section.to() - from > 4 * READS_PER_RANGE * ranges.size();
-        RecordStream few = isSearchCheaper ? fewChanges(blocks, section, ranges, after) : null;
+        // The key order has only the first key of a run.
+        RecordStream few =
+            isSearchCheaper && !section.hasRuns()
+                ? fewChanges(blocks, section, ranges, after)
+                : null;
         streams.accept(few != null ? few : changes(from, section.to(), ranges));
       }
     }

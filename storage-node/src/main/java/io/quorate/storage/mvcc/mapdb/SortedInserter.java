@@ -4,11 +4,15 @@ import static io.quorate.storage.mvcc.mapdb.TreeNode.LAST_KEY_TWICE;
 import static io.quorate.storage.mvcc.mapdb.TreeNode.LEFT;
 import static io.quorate.storage.mvcc.mapdb.TreeNode.RIGHT;
 
+import io.quorate.proto.bytes.ByteWriter;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.mapdb.DataInput2;
+import org.mapdb.DataOutput2;
 import org.mapdb.Serializer;
 import org.mapdb.Store;
 
@@ -38,8 +42,9 @@ final class SortedInserter {
      * Returns the key's new record, or null to leave the key as it is.
      *
      * @param present the key's current record; null when the key is absent
+     * @param isAdjacent true only if the tree has no key between the previous call's key and this
      */
-    byte @Nullable [] next(byte[] key, byte @Nullable [] present);
+    byte @Nullable [] next(byte[] key, byte @Nullable [] present, boolean isAdjacent);
   }
 
   /** A directory's entry for a node; {@code high} is null for the rightmost node of a level. */
@@ -47,12 +52,35 @@ final class SortedInserter {
 
   /** Builds the node that takes the entries {@code from..to-1} of a split. */
   private interface Piece {
-    TreeNode of(int from, int to, int edges, long link);
+    NewNode of(int from, int to, int edges, long link);
+  }
+
+  /** A node, and apart from it the records of a leaf, which need no block of their own. */
+  private record NewNode(TreeNode withoutRecords, List<byte[]> records) {}
+
+  /** Passes MapDB each node in the same array, with room for its checksum. */
+  private static final class NodeBuffer implements Serializer<NewNode> {
+    private final ByteWriter bytes = new ByteWriter(4 << 10);
+
+    @Override
+    public void serialize(DataOutput2 out, NewNode node) throws IOException {
+      TreeNode.SERIALIZER.serialize(out, node.withoutRecords());
+      bytes.clear();
+      RecordBlock.write(node.records(), bytes.raw(out.buf, 0, out.pos));
+      out.pos = bytes.size();
+      out.buf = bytes.i32(0).array();
+    }
+
+    @Override
+    public NewNode deserialize(DataInput2 input, int available) {
+      throw new UnsupportedOperationException("nodes are read as TreeNode");
+    }
   }
 
   private final Store store;
   private final List<byte[]> keys;
   private final Records source;
+  private final NodeBuffer buffer = new NodeBuffer();
 
   private SortedInserter(Store store, List<byte[]> keys, Records source) {
     this.store = store;
@@ -150,12 +178,14 @@ final class SortedInserter {
     for (int index = from; index < to; index++) {
       byte[] key = keys.get(index);
       int order = 1;
+      int copiedBefore = copied;
       while (copied < count && (order = Arrays.compareUnsigned(present[copied], key)) < 0) {
         merged.add(present[copied]);
         records.add(leaf.records().get(copied++));
       }
+      boolean isAdjacent = index > from && copied == copiedBefore;
       byte @Nullable [] old = order == 0 ? leaf.records().get(copied++) : null;
-      byte @Nullable [] next = source.next(key, old);
+      byte @Nullable [] next = source.next(key, old, isAdjacent);
       isChanged |= next != null;
       byte @Nullable [] record = next == null ? old : next;
       if (record != null) {
@@ -189,8 +219,10 @@ final class SortedInserter {
           boolean endsWithBound = to == count && isHighAbsent;
           addIfPresent(endsWithBound ? high : null, own);
           int twice = endsWithBound || (edges & RIGHT) != 0 ? 0 : LAST_KEY_TWICE;
-          RecordBlock block = RecordBlock.of(records.subList(from, to).toArray());
-          return TreeNode.leaf(edges | twice, link, KeyBlock.of(own.toArray(byte[][]::new)), block);
+          KeyBlock block = KeyBlock.of(own.toArray(byte[][]::new));
+          return new NewNode(
+              TreeNode.leaf(edges | twice, link, block, RecordBlock.EMPTY),
+              records.subList(from, to));
         };
     int pieces = count <= capacity ? 1 : nodesFor(count, LEAF_RECORDS);
     return write(recid, leaf.flags(), leaf.link(), count, pieces, piece);
@@ -210,7 +242,8 @@ final class SortedInserter {
             addIfPresent(children.get(child).high(), own);
             recids[child - from] = children.get(child).recid();
           }
-          return TreeNode.directory(edges, link, KeyBlock.of(own.toArray(byte[][]::new)), recids);
+          KeyBlock block = KeyBlock.of(own.toArray(byte[][]::new));
+          return new NewNode(TreeNode.directory(edges, link, block, recids), List.of());
         };
     int count = children.size();
     return write(recid, flags, neighbour, count, nodesFor(count, DIRECTORY_CHILDREN), piece);
@@ -228,14 +261,14 @@ final class SortedInserter {
       int edges = flags & ((i == 0 ? LEFT : 0) | (i == pieces - 1 ? RIGHT : 0));
       int from = (int) ((long) entries * i / pieces);
       int to = (int) ((long) entries * (i + 1) / pieces);
-      TreeNode node = piece.of(from, to, edges, link);
+      NewNode node = piece.of(from, to, edges, link);
       if (i == 0 && recid != 0) {
-        store.update(recid, node, TreeNode.SERIALIZER);
+        store.update(recid, node, buffer);
         link = recid;
       } else {
-        link = store.put(node, TreeNode.SERIALIZER);
+        link = store.put(node, buffer);
       }
-      written[i] = new Child(node.high(), link);
+      written[i] = new Child(node.withoutRecords().high(), link);
     }
     return Arrays.asList(written);
   }

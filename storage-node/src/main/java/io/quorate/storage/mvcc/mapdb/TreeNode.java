@@ -37,6 +37,11 @@ record TreeNode(int flags, long link, KeyBlock keys, long[] children, RecordBloc
     return new TreeNode(flags | DIRECTORY, link, keys, children, RecordBlock.EMPTY);
   }
 
+  /** The number of records in a leaf that has so many keys, its bounds included. */
+  static int recordCount(int flags, int keys) {
+    return keys - 2 + Integer.bitCount(flags & (LEFT | RIGHT | LAST_KEY_TWICE));
+  }
+
   boolean isDirectory() {
     return (flags & DIRECTORY) != 0;
   }
@@ -99,7 +104,7 @@ record TreeNode(int flags, long link, KeyBlock keys, long[] children, RecordBloc
       KeyBlock block = (KeyBlock) keys.valueArrayDeserialize(input, count);
       int edges = Integer.bitCount(flags & (LEFT | RIGHT));
       if ((flags & DIRECTORY) == 0) {
-        int present = count - 2 + edges + (flags & LAST_KEY_TWICE);
+        int present = recordCount(flags, count);
         return leaf(
             flags, link, block, (RecordBlock) records.valueArrayDeserialize(input, present));
       }

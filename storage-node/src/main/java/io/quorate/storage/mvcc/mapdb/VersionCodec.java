@@ -52,7 +52,11 @@ final class VersionCodec {
   }
 
   static boolean isExternal(byte[] bytes) {
-    return (bytes[0] & EXTERNAL) != 0;
+    return isExternal(bytes[0]);
+  }
+
+  static boolean isExternal(int flags) {
+    return (flags & EXTERNAL) != 0;
   }
 
   /** The version; the value of an external one is the ids of its records. */
@@ -62,7 +66,11 @@ final class VersionCodec {
 
   /** With {@code withoutValue}, leaves the reader at the value's first byte. */
   static Version decode(ByteReader in, boolean withoutValue) {
-    int flags = in.u8();
+    return decode(in.u8(), in, withoutValue);
+  }
+
+  /** Decodes what follows the flags. */
+  static Version decode(int flags, ByteReader in, boolean withoutValue) {
     long modRevision = in.varint();
     long createRevision = modRevision - in.varint();
     long version = in.varint();

@@ -5,6 +5,7 @@ import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,16 +46,23 @@ final class VersionList extends AbstractList<Version> {
    *
    * @param newest the key's live version, if it has one
    * @param again opens another stream of the same records, without creations
+   * @param runs receives the records of the runs that begin with this key
    */
   static VersionList read(
-      byte[] key, @Nullable Version newest, HistoryCursor cursor, Supplier<HistoryCursor> again) {
+      byte[] key,
+      @Nullable Version newest,
+      HistoryCursor cursor,
+      Supplier<HistoryCursor> again,
+      Consumer<HistoryRecord> runs) {
     List<HistoryRecord> kept = new ArrayList<>();
     int size = newest == null ? 0 : 1;
     long successor = newest == null ? 0 : newest.modRevision();
     HistoryRecord oldest = null;
     HistoryRecord record = cursor.peek();
     while (record != null && record.compareKey(key) == 0) {
-      if (!record.isCreation()) {
+      if (record.isRun()) {
+        runs.accept(record);
+      } else if (!record.isCreation()) {
         size += record.supersededBy() == successor ? 1 : 2;
         successor = record.modRevision();
         oldest = record;

@@ -1,5 +1,6 @@
 package io.quorate.storage.mvcc.mapdb;
 
+import static io.quorate.storage.mvcc.mapdb.TenantHistory.changed;
 import static io.quorate.storage.mvcc.mapdb.TenantHistory.changes;
 import static io.quorate.storage.mvcc.mapdb.TenantHistory.compact;
 import static io.quorate.storage.mvcc.mapdb.TenantHistory.key;
@@ -77,15 +78,6 @@ final class HistoryTest {
       }
     }
     assertThat(rows(real)).isEqualTo(rows(model));
-  }
-
-  private static List<String> changed(MvccStore store, long after, long upTo) {
-    List<String> rows = new ArrayList<>();
-    store.forEachChanged(
-        after,
-        upTo,
-        (key, before, versions) -> rows.add(Mutator.show(before) + Mutator.row(key, versions)));
-    return rows;
   }
 
   private long files() throws IOException {

@@ -78,6 +78,7 @@ final class ModelTest {
       case 33 -> adjacentKeys(step);
       case 34, 35 -> sortedBlock(step);
       case 30, 31, 32 -> changes();
+      case 36 -> changedKeys();
       case 19 -> {
         if (random.nextInt(20) == 0) {
           reopen();
@@ -240,6 +241,16 @@ final class ModelTest {
     assertThat(changes(real, ranges, after, budget))
         .as("after %d, %s", after, budget)
         .isEqualTo(changes(model, ranges, after, budget));
+  }
+
+  private void changedKeys() {
+    long one = revision();
+    long other = revision();
+    long after = Math.min(one, other);
+    long upTo = Math.max(one, other);
+    assertThat(TenantHistory.changed(real, after, upTo))
+        .as("after %d, up to %d", after, upTo)
+        .isEqualTo(TenantHistory.changed(model, after, upTo));
   }
 
   /** All pages, one after the other: where they end is an engine's own affair. */

@@ -76,7 +76,7 @@ final class SortedInserterTest {
         observed,
         tree.getRootRecidRecid(),
         keys.stream().map(key -> bytes(key)).toList(),
-        (key, present) -> {
+        (key, present, isAdjacent) -> {
           offered.add(text(key));
           assertThat(present == null ? null : text(present)).isEqualTo(model.get(text(key)));
           return bytes(value);
@@ -159,7 +159,7 @@ final class SortedInserterTest {
         db.getStore(),
         tree.getRootRecidRecid(),
         range(50, 150).stream().map(key -> bytes(key)).toList(),
-        (key, present) -> text(key).equals(key(120)) ? bytes("new") : null);
+        (key, present, isAdjacent) -> text(key).equals(key(120)) ? bytes("new") : null);
     model.put(key(120), "new");
     assertThat(scanned()).isEqualTo(model);
   }

@@ -58,4 +58,13 @@ final class TenantHistory {
       return Mutator.rows(view);
     }
   }
+
+  static List<String> changed(MvccStore store, long after, long upTo) {
+    List<String> rows = new ArrayList<>();
+    store.forEachChanged(
+        after,
+        upTo,
+        (key, before, versions) -> rows.add(Mutator.show(before) + Mutator.row(key, versions)));
+    return rows;
+  }
 }
