@@ -46,6 +46,7 @@ final class Applier {
   private long compactRevision;
   private long stampMs;
   private int readBudgetBytes;
+  private long insertBlockBytes;
 
   /**
    * Resumes from the store's position.
@@ -67,6 +68,11 @@ final class Applier {
     this.revision = position.revision();
     this.compactRevision = position.compactRevision();
     this.stampMs = position.stampMs();
+  }
+
+  /** The size of the blocks that this applier has applied and that could only create keys. */
+  long insertBlockBytes() {
+    return insertBlockBytes;
   }
 
   /** The current position, unpublished writes included. */
@@ -332,6 +338,9 @@ final class Applier {
 
   private Outcome ingest(Operation.Ingest operation) {
     Outcome.Ingested outcome = new IngestRun(writer, operation, revision + 1, stampMs).write();
+    if (operation.mode() == Operation.Ingest.Mode.IF_ABSENT) {
+      insertBlockBytes += operation.block().encodedBytes();
+    }
     revision = outcome.revision();
     return outcome;
   }

@@ -206,12 +206,13 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     List<Answer> answers = new ArrayList<>();
     try {
       long entryBytes = 0;
+      long blockBytesBefore = applier.insertBlockBytes();
       while (run.next()) {
         applyEntry(run, answers);
         entryBytes += run.entry().length;
       }
       publish();
-      saver.applied(entryBytes);
+      saver.applied(entryBytes, applier.insertBlockBytes() - blockBytesBefore);
     } catch (Throwable e) {
       fail(e);
       answers.forEach(answer -> answer.proposal().lost("the replica failed while applying"));

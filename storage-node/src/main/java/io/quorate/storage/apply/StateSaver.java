@@ -15,7 +15,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -69,8 +68,10 @@ public final class StateSaver {
   private volatile boolean needsFull;
 
   // The size of the entries that were applied since the start, and of those that are saved.
-  private final AtomicLong appliedBytes = new AtomicLong();
-  private volatile long savedBytes;
+  private volatile LogBytes appliedBytes = new LogBytes(0, 0);
+  private volatile LogBytes savedBytes = new LogBytes(0, 0);
+
+  private record LogBytes(long all, long insertBlocks) {}
 
   StateSaver(String groupId, StoreOwner owner, SnapshotFiles files, Executor background) {
     this.groupId = groupId;
@@ -80,14 +81,26 @@ public final class StateSaver {
     this.background = background;
   }
 
-  /** Counts published entries. */
-  void applied(long entryBytes) {
-    appliedBytes.addAndGet(entryBytes);
+  /**
+   * Counts published entries.
+   *
+   * @param insertBlockBytes the part of them that is blocks which could only create keys
+   */
+  synchronized void applied(long entryBytes, long insertBlockBytes) {
+    LogBytes sum = appliedBytes;
+    appliedBytes = new LogBytes(sum.all() + entryBytes, sum.insertBlocks() + insertBlockBytes);
   }
 
   /** The size of the entries that were applied since the start and are in no increment yet. */
   public long unsavedBytes() {
-    return appliedBytes.get() - savedBytes;
+    return appliedBytes.all() - savedBytes.all();
+  }
+
+  /** As {@link #unsavedBytes}, without the blocks that could only create keys. */
+  public long unsavedBytesWithoutInsertBlocks() {
+    LogBytes saved = savedBytes;
+    LogBytes applied = appliedBytes;
+    return applied.all() - saved.all() - (applied.insertBlocks() - saved.insertBlocks());
   }
 
   /** The position of the newest increment or snapshot. */
@@ -107,7 +120,7 @@ public final class StateSaver {
 
   /** Records that the store was replaced by a snapshot, so that all of it is saved. */
   void snapshotLoaded() {
-    savedBytes = appliedBytes.get();
+    savedBytes = appliedBytes;
     needsFull = false;
   }
 
@@ -145,7 +158,7 @@ public final class StateSaver {
     PendingSnapshot snapshot;
     try {
       handle.store().keepChangesAfter(increments.position().revision());
-      snapshot = new PendingSnapshot(handle, handle.store().pin(), appliedBytes.get());
+      snapshot = new PendingSnapshot(handle, handle.store().pin(), appliedBytes);
     } catch (Throwable e) {
       pendingSnapshots.decrementAndGet();
       handle.release();
@@ -159,7 +172,7 @@ public final class StateSaver {
     }
   }
 
-  private record PendingSnapshot(StoreHandle handle, PinnedView view, long appliedBytes) {}
+  private record PendingSnapshot(StoreHandle handle, PinnedView view, LogBytes appliedBytes) {}
 
   private void release(PendingSnapshot snapshot) {
     try {
@@ -286,7 +299,7 @@ public final class StateSaver {
     // The order matters: what the store has dropped is compacted in this position, and a snapshot
     // that is not pending yet will pin this position or a later one.
     keepChanges(store);
-    long bytes = appliedBytes.get();
+    LogBytes bytes = appliedBytes;
     Position position = store.position();
     if (pendingSnapshots.get() > 0) {
       return;

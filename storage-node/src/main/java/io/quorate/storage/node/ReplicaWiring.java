@@ -138,12 +138,7 @@ final class ReplicaWiring implements ReplicaFactory {
             throttle.limitedTo(integrity.scrubBytesPerSecond()),
             damage,
             integrity.scrubIntervalMs(),
-            () ->
-                process
-                    .feed
-                    .current()
-                    .filter(view -> BackupWorks.hasRestore(view.getJobsList()))
-                    .isPresent());
+            this::isRestoring);
     var unused = process.feed.subscribe(tenantRules::learn);
     disk.refresh();
     scheduleIncrements();
@@ -238,13 +233,22 @@ final class ReplicaWiring implements ReplicaFactory {
         new IncrementSchedule(
             process.config.raft().snapshotLogBytes(),
             () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-    Runnable tick = () -> schedule.tick(replicas.serving().toList(), disk.getAsBoolean());
+    Runnable tick =
+        () -> schedule.tick(replicas.serving().toList(), disk.getAsBoolean(), isRestoring());
     var unused =
         incrementThread.scheduleWithFixedDelay(
             new RepeatedTask("writing increments", tick),
             INCREMENT_CHECK_MS,
             INCREMENT_CHECK_MS,
             TimeUnit.MILLISECONDS);
+  }
+
+  private boolean isRestoring() {
+    return process
+        .feed
+        .current()
+        .filter(view -> BackupWorks.hasRestore(view.getJobsList()))
+        .isPresent();
   }
 
   private GroupClock clock() {

@@ -66,14 +66,20 @@ public final class IncrementSchedule {
     this.monotonicMs = monotonicMs;
   }
 
-  /** Writes the increments that are due, the largest first; blocks. */
-  public void tick(List<Group> groups, boolean isDiskFull) {
+  /**
+   * Writes the increments that are due, the largest first; blocks.
+   *
+   * @param isRestoring while true, blocks of new keys don't count. They are replayed about as fast
+   *     as an increment of them is loaded, so saving them can wait until the restore has ended
+   */
+  public void tick(List<Group> groups, boolean isDiskFull, boolean isRestoring) {
     activities.keySet().retainAll(groups.stream().map(Group::machine).collect(Collectors.toSet()));
     long nowMs = monotonicMs.getAsLong();
     long unsavedBytes = 0;
     for (Group group : groups) {
       Activity activity = activities.computeIfAbsent(group.machine(), any -> new Activity(nowMs));
-      long bytes = group.machine().saver().unsavedBytes();
+      StateSaver saver = group.machine().saver();
+      long bytes = isRestoring ? saver.unsavedBytesWithoutInsertBlocks() : saver.unsavedBytes();
       activity.changedMs = bytes == activity.unsavedBytes ? activity.changedMs : nowMs;
       activity.unsavedBytes = bytes;
       unsavedBytes += bytes;

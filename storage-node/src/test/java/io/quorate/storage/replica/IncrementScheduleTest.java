@@ -2,6 +2,8 @@ package io.quorate.storage.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.SortedBlock;
 import io.quorate.storage.apply.SavedReplica;
 import io.quorate.storage.apply.StateSaver;
 import io.quorate.storage.command.Command;
@@ -17,6 +19,7 @@ import io.quorate.storage.raft.RaftReplica;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -27,6 +30,7 @@ final class IncrementScheduleTest {
 
   private long nowMs;
   private boolean isDiskFull;
+  private boolean isRestoring;
   private final IncrementSchedule schedule = new IncrementSchedule(LIMIT, () -> nowMs);
   private final Member large = new Member();
   private final Member small = new Member();
@@ -68,6 +72,13 @@ final class IncrementScheduleTest {
       replica.put("key", new byte[bytes]);
     }
 
+    void ingest(Operation.Ingest.Mode mode, String key, int bytes) {
+      byte[] keyBytes = key.getBytes(StandardCharsets.UTF_8);
+      SortedBlock block = new SortedBlock.Builder(0).add(keyBytes, new byte[bytes], 0).build();
+      replica.apply(new Command.AssignShards(1, 0, 0, 1, true));
+      replica.apply(new Command.Data(new Operation.Ingest(1, 0, 1, mode, 0, block)));
+    }
+
     boolean isSaved() {
       return saver.savedPosition().equals(replica.machine.position());
     }
@@ -81,7 +92,7 @@ final class IncrementScheduleTest {
 
   private void tickAfter(long ms) {
     nowMs += ms;
-    schedule.tick(List.of(small.group, large.group), isDiskFull);
+    schedule.tick(List.of(small.group, large.group), isDiskFull, isRestoring);
   }
 
   @Test
@@ -96,6 +107,32 @@ final class IncrementScheduleTest {
 
     assertThat(large.isSaved()).isTrue();
     assertThat(small.isSaved()).isFalse();
+  }
+
+  @Test
+  void theNewKeysOfARestoreAreSavedWhenItEnds() {
+    isRestoring = true;
+    large.ingest(Operation.Ingest.Mode.IF_ABSENT, "new", 2 * LIMIT);
+    tickAfter(1);
+    tickAfter(IncrementSchedule.IDLE_MS);
+    assertThat(large.isSaved()).isFalse();
+
+    isRestoring = false;
+    tickAfter(1);
+    assertThat(large.isSaved()).isTrue();
+  }
+
+  @Test
+  void otherWritesAreSavedDuringARestoreToo() {
+    isRestoring = true;
+    large.ingest(Operation.Ingest.Mode.IF_ABSENT, "new", 4 * LIMIT);
+    large.write(2 * LIMIT);
+    tickAfter(1);
+    assertThat(large.isSaved()).isTrue();
+
+    large.ingest(Operation.Ingest.Mode.OVERWRITE, "new", 2 * LIMIT);
+    tickAfter(1);
+    assertThat(large.isSaved()).isTrue();
   }
 
   @Test
