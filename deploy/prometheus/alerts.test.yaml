@@ -207,6 +207,18 @@ tests:
               runbook: docs/OPERATIONS.md#requests-are-slow
   - interval: 1m
     input_series:
+      - {series: 'quorate_memory_rejections_total{instance="n1",use="writes"}', values: '0+5x40'}
+      - {series: 'quorate_memory_rejections_total{instance="n1",use="replication"}', values: '0+5x40'}
+    alert_rule_test:
+      - eval_time: 15m
+        alertname: QuorateMemoryBudgetFull
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: n1, use: writes}
+            exp_annotations:
+              summary: 'n1 rejects requests: its memory budget has no room for writes'
+              runbook: docs/CAPACITY.md#memory-of-a-node
+  - interval: 1m
+    input_series:
       - {series: 'quorate_tls_certificate_expiry_seconds{instance="n1"}', values: '86400x20'}
     alert_rule_test:
       - eval_time: 15m

@@ -101,6 +101,13 @@ groups:
         annotations:
           summary: 'Gateways reject requests: the queue {{ $labels.queue }} is full'
           runbook: docs/OPERATIONS.md#requests-are-slow
+      - alert: QuorateMemoryBudgetFull
+        expr: 'rate(quorate_memory_rejections_total{use=~"writes|responses|watches|leases"}[5m]) > 0'
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} rejects requests: its memory budget has no room for {{ $labels.use }}'
+          runbook: docs/CAPACITY.md#memory-of-a-node
       - alert: QuorateCertificateExpires
         expr: 'quorate_tls_certificate_expiry_seconds - time() < 14 * 86400'
         for: 0m
