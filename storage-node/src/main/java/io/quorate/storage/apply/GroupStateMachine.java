@@ -382,7 +382,8 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
       failure = error;
     }
     published.handle().store().distrust();
-    LOG.error("group {}: this replica stops serving", groupId, error);
+    Throwable reason = error.getCause() == null ? error : error.getCause();
+    LOG.error("group {}: this replica stops serving: {}", groupId, reason.getMessage(), error);
     listener.failed(error);
   }
 
