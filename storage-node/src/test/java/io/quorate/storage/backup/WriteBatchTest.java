@@ -135,7 +135,10 @@ class WriteBatchTest {
             });
     restore.start();
     Await.until(
-        () -> group.queuedOperations() > 0 && restore.getState() == Thread.State.WAITING, 30);
+        () ->
+            group.queuedOperations() >= InFlightBatches.MAX_BATCHES
+                && restore.getState() == Thread.State.WAITING,
+        30);
     assertThat(group.queuedOperations()).isEqualTo(InFlightBatches.MAX_BATCHES);
     hold.release();
     restore.join();

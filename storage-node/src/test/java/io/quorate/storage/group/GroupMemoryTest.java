@@ -72,7 +72,9 @@ class GroupMemoryTest {
             ChangeFilter.ALL,
             1_000,
             60_000);
-    assertThat(fixture.read(false, poll).count()).isZero();
+    GroupFixture.Answers<?> waiting = fixture.read(false, poll);
+    fixture.replica.awaitApplied(); // The apply thread confirms the read, and registers the poll.
+    assertThat(waiting.count()).isZero();
     assertThat(fixture.memory.usedBytes(MemoryUse.WATCHES)).isPositive();
     MemoryAccount others = occupy(1);
     assertThat(fixture.read(false, poll).failure().code()).isEqualTo(ErrorCode.OVERLOADED);

@@ -61,11 +61,7 @@ final class IncrementalSnapshotInstallTest {
   @Test
   void aLaggingFollowerInstallsASnapshotOfSeveralPartsAndRecoversFromIt() throws IOException {
     try (GroupCluster cluster =
-        new GroupCluster(
-            directory,
-            this::files,
-            TestOptions.withElectionTimeoutMs(1_000),
-            GroupLimits.DEFAULT)) {
+        new GroupCluster(directory, this::files, TestOptions.STABLE_LEADER, GroupLimits.DEFAULT)) {
       GroupCluster.Node leader = cluster.leader();
       String follower = leader.id.equals("gc1") ? "gc2" : "gc1";
       cluster.stop(follower);
@@ -83,7 +79,7 @@ final class IncrementalSnapshotInstallTest {
 
       GroupStateMachine installed = machine(cluster, follower);
       GroupCluster.await("the snapshot", () -> installed.saver().savedPosition().equals(position));
-      assertThat(installed.position()).isEqualTo(position);
+      GroupCluster.await("its state", () -> installed.position().equals(position));
       assertThat(savedFiles(follower)).hasSize(5).isEqualTo(savedFiles(leader.id));
 
       commit(group, new Command.Data(GroupFixture.put(0, "later", "value")));

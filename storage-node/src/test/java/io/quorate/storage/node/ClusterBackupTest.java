@@ -117,7 +117,6 @@ class ClusterBackupTest extends BackupCalls {
     }
   }
 
-  /** Made by a version whose keys had no tenant. */
   /** The first attempt is that of a leader below the format level of blocks. */
   @Test
   void aRestoreIntoOtherShardsStartsOverAfterAnInterruption() {
@@ -142,20 +141,29 @@ class ClusterBackupTest extends BackupCalls {
     newer.getClusterBuilder().setFormatLevel(FormatLevel.LARGE_DATA.number());
 
     for (ShardRangeRecord route : routes(tenant("wide"))) {
-      Group group = leader(route.getGroupId());
-      LongAdder read = new LongAdder();
-      BackupReader first =
-          new BackupReader(store, group, work, free, () -> read.sum() > 600, read, 0);
-      assertThatThrownBy(() -> first.restore(older.build()))
-          .isInstanceOf(CancellationException.class);
-      long before = group.machine().position().revision();
-      new BackupReader(store, group, work, free, () -> false, new LongAdder(), 0)
-          .restore(newer.build());
-      assertThat(group.machine().position().revision() - before).isLessThan(400);
+      // Leaderships move soon after the start.
+      long revisions =
+          TestCluster.eventually(
+              60_000,
+              "restore at one leader",
+              () -> {
+                Group group = leader(route.getGroupId());
+                LongAdder read = new LongAdder();
+                BackupReader first =
+                    new BackupReader(store, group, work, free, () -> read.sum() > 600, read, 0);
+                assertThatThrownBy(() -> first.restore(older.build()))
+                    .isInstanceOf(CancellationException.class);
+                long before = group.machine().position().revision();
+                new BackupReader(store, group, work, free, () -> false, new LongAdder(), 0)
+                    .restore(newer.build());
+                return group.machine().position().revision() - before;
+              });
+      assertThat(revisions).isLessThan(400);
     }
     assertThat(contents("wide")).isEqualTo(keys);
   }
 
+  /** Made by a version whose keys had no tenant. */
   @Test
   void aBackupOfFormat1IsRestored() throws Exception {
     String backupId = "default-20261220-c95cdc-1";

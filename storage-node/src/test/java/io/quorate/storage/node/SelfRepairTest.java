@@ -11,12 +11,15 @@ import io.quorate.internal.v1.ScrubRequest;
 import io.quorate.internal.v1.ScrubStatus;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.Await;
 import io.quorate.storage.group.Group;
+import io.quorate.storage.raft.RaftReplica;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,19 +46,24 @@ class SelfRepairTest {
   }
 
   @Test
-  void aReadOfADamagedValueIsServedByAnotherReplica() throws IOException {
+  void aReadOfADamagedValueIsServedByAnotherReplica() {
     write("value for a read");
     String leader = cluster.leaderOf("g1");
     Group before = cluster.group(leader, "g1").orElseThrow();
     flip(leader, ".mapdb", "value for a read");
 
-    assertThat(get(cluster, catalog, "key")).isEqualTo("value for a read");
+    Await.until(
+        () -> {
+          lead(leader); // The cluster balances its leaders at any time.
+          assertThat(get(cluster, catalog, "key")).isEqualTo("value for a read");
+          return before.machine().failure() != null;
+        });
     awaitAgreement();
     assertThat(cluster.group(leader, "g1").orElseThrow()).isNotSameAs(before);
   }
 
   @Test
-  void aScrubFindsDamageThatNoReadHasMet() throws IOException {
+  void aScrubFindsDamageThatNoReadHasMet() {
     write("value for a scrub");
     long joinedEpoch = group().getJoinedOrDefault("n2", 0);
     flip("n2", ".mapdb", "value for a scrub");
@@ -67,7 +75,7 @@ class SelfRepairTest {
   }
 
   @Test
-  void aDamagedLogEntryIsReplacedByASnapshot() throws IOException {
+  void aDamagedLogEntryIsReplacedByASnapshot() {
     write("value in the log");
     Group before = cluster.group("n2", "g1").orElseThrow();
     flip("n2", ".wal", "value in the log");
@@ -78,11 +86,13 @@ class SelfRepairTest {
   }
 
   @Test
-  void anIdleFollowerReplacesItsDamagedSnapshot() throws IOException {
+  void anIdleFollowerReplacesItsDamagedSnapshot() {
     write("value in a snapshot");
     String follower = cluster.leaderOf("g1").equals("n1") ? "n2" : "n1";
     Group before = cluster.group(follower, "g1").orElseThrow();
-    before.replica().snapshot().toCompletableFuture().join();
+    var unused =
+        TestCluster.eventually(
+            PATIENCE_MS, "snapshot", () -> before.replica().snapshot().toCompletableFuture().get());
     flip(follower, ".qsnap", "g1");
 
     assertThat(scrub(follower).getFoundDamage()).isTrue();
@@ -91,7 +101,7 @@ class SelfRepairTest {
   }
 
   @Test
-  void aReplicaThatStartsWithADamagedLogIsCopiedAgain() throws IOException {
+  void aReplicaThatStartsWithADamagedLogIsCopiedAgain() {
     write("value before a stop");
     long joinedEpoch = group().getJoinedOrDefault("n3", 0);
     cluster.stop("n3");
@@ -121,6 +131,20 @@ class SelfRepairTest {
   private static void write(String value) {
     put(cluster, catalog, "key", value);
     awaitAgreement();
+  }
+
+  private static void lead(String nodeId) {
+    var unused =
+        TestCluster.eventually(
+            PATIENCE_MS,
+            "transfer",
+            () -> {
+              String leader = cluster.leaderOf("g1");
+              RaftReplica replica = cluster.group(leader, "g1").orElseThrow().replica();
+              return leader.equals(nodeId)
+                  ? leader
+                  : replica.transferLeadership(nodeId).toCompletableFuture().get();
+            });
   }
 
   private static GroupRecord group() {
@@ -154,9 +178,23 @@ class SelfRepairTest {
         });
   }
 
-  /** Flips a bit in every copy of a text in a node's files of one kind. */
-  private static void flip(String nodeId, String suffix, String text) throws IOException {
-    int flips = 0;
+  /**
+   * Flips a bit in every copy of a text in a node's files of one kind. It retries, because a leader
+   * can apply an entry before its own log has it, and a node deletes files at any time.
+   */
+  private static void flip(String nodeId, String suffix, String text) {
+    AtomicInteger flips = new AtomicInteger();
+    TestCluster.eventually(
+        PATIENCE_MS,
+        "copy of the text",
+        () -> {
+          flipCopies(nodeId, suffix, text, flips);
+          return assertThat(flips).hasPositiveValue();
+        });
+  }
+
+  private static void flipCopies(String nodeId, String suffix, String text, AtomicInteger flips)
+      throws IOException {
     try (Stream<Path> files = Files.walk(cluster.directoryOf(nodeId))) {
       for (Path file :
           files
@@ -169,10 +207,9 @@ class SelfRepairTest {
             bytes.seek(at);
             bytes.write(text.charAt(0) ^ 1);
           }
-          flips++;
+          flips.incrementAndGet();
         }
       }
     }
-    assertThat(flips).isPositive();
   }
 }

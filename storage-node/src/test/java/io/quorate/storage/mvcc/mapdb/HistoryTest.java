@@ -142,6 +142,7 @@ final class HistoryTest {
         assertThat(changes(store, quiet, 0, 10_000).stream().skip(1).toList())
             .isEqualTo(before.subList(1, before.size()));
       } while (!merge.isDone());
+      merge.join();
 
       assertThat(store.sizeBytes()).isLessThan(size - bytes);
       assertThat(store.historyUsage()).doesNotContainKey(Keyspaces.ofTenant(BUSY));

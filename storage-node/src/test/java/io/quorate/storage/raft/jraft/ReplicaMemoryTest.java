@@ -25,7 +25,7 @@ class ReplicaMemoryTest {
 
   @BeforeEach
   void start(@TempDir Path directory) {
-    cluster = new TestCluster(directory, 3, List.of(GROUP), TestOptions.DEFAULT, false);
+    cluster = new TestCluster(directory, 3, List.of(GROUP), TestOptions.STABLE_LEADER, false);
     cluster.write(GROUP, "first");
   }
 

@@ -4,6 +4,9 @@ package io.quorate.storage.raft.jraft;
 public final class TestOptions {
   public static final ReplicaOptions DEFAULT = withElectionTimeoutMs(800);
 
+  /** For tests that fail if the leader changes: it outlasts the pauses of a busy machine. */
+  public static final ReplicaOptions STABLE_LEADER = withElectionTimeoutMs(2_500);
+
   private TestOptions() {}
 
   public static ReplicaOptions withElectionTimeoutMs(int ms) {
