@@ -4,9 +4,7 @@ import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStore.KeySink;
 import io.quorate.storage.mvcc.MvccStore.PinnedView;
 import io.quorate.storage.mvcc.Position;
-import io.quorate.storage.mvcc.StoreDamagedException;
 import io.quorate.storage.mvcc.StoreFailedException;
-import io.quorate.storage.mvcc.Version;
 
 /**
  * The rows that a store passes to a snapshot, checked against the state's checksum. A snapshot with
@@ -30,18 +28,18 @@ final class SavedRows {
    * @throws IncompleteChangesException after the last row, if some changes were missing
    */
   static void changes(MvccStore store, Position from, Position to, KeySink sink) {
-    Sum sum = new Sum();
+    RowSum sum = new RowSum();
     store.forEachChanged(
         from.revision(),
         to.revision(),
         (key, before, versions) -> {
           if (before != null) {
-            sum.checksum -= sum.hash.ofKey(key, before);
+            sum.subtract(key, before);
           }
           sum.add(key, versions.get(0));
           var unused = sink.accept(key, versions);
         });
-    if (from.checksum() + sum.checksum != to.checksum()) {
+    if (from.checksum() + sum.checksum() != to.checksum()) {
       throw new IncompleteChangesException(from, to);
     }
   }
@@ -56,18 +54,7 @@ final class SavedRows {
 
       @Override
       public void forEach(KeySink sink) {
-        Sum sum = new Sum();
-        view.forEach(
-            (key, versions) -> {
-              sum.add(key, versions.get(0));
-              sum.isComplete = sink.accept(key, versions);
-              return sum.isComplete;
-            });
-        if (sum.isComplete && sum.checksum != position().checksum()) {
-          throw new StoreFailedException(
-              "the store is damaged",
-              new StoreDamagedException("its keys don't match the checksum of its position"));
-        }
+        RowSum.verify(view, sink);
       }
 
       @Override
@@ -75,17 +62,5 @@ final class SavedRows {
         view.close();
       }
     };
-  }
-
-  private static final class Sum {
-    final StateChecksum hash = new StateChecksum();
-    long checksum;
-    boolean isComplete = true;
-
-    void add(byte[] key, Version newest) {
-      if (!newest.isDeleted()) {
-        checksum += hash.ofKey(key, newest);
-      }
-    }
   }
 }

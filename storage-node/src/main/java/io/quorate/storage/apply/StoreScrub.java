@@ -2,10 +2,7 @@ package io.quorate.storage.apply;
 
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStore.PinnedView;
-import io.quorate.storage.mvcc.StoreDamagedException;
 import io.quorate.storage.mvcc.StoreFailedException;
-import io.quorate.storage.mvcc.Version;
-import java.util.List;
 import java.util.function.IntConsumer;
 
 /**
@@ -14,13 +11,7 @@ import java.util.function.IntConsumer;
  * content, which a disk leaves when it loses a write.
  */
 final class StoreScrub {
-  private final StateChecksum hash = new StateChecksum();
-  private final IntConsumer pace;
-  private long checksum;
-
-  private StoreScrub(IntConsumer pace) {
-    this.pace = pace;
-  }
+  private StoreScrub() {}
 
   /**
    * @param pace is called with the bytes that were read, and may throw to end the scrub
@@ -28,23 +19,13 @@ final class StoreScrub {
    */
   static void run(MvccStore store, IntConsumer pace) {
     store.verifyFiles(pace);
-    StoreScrub scrub = new StoreScrub(pace);
     try (PinnedView view = store.pin()) {
-      view.forEach(scrub::add);
-      if (scrub.checksum != view.position().checksum()) {
-        throw new StoreFailedException(
-            "the store is damaged",
-            new StoreDamagedException("its keys do not add up to the checksum of its position"));
-      }
+      RowSum.verify(
+          view,
+          (key, versions) -> {
+            pace.accept(key.length + versions.get(0).value().length);
+            return true;
+          });
     }
-  }
-
-  private boolean add(byte[] key, List<Version> versions) {
-    Version newest = versions.get(0);
-    if (!newest.isDeleted()) {
-      checksum += hash.ofKey(key, newest);
-    }
-    pace.accept(key.length + newest.value().length);
-    return true;
   }
 }

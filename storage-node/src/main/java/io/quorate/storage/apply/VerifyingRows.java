@@ -17,9 +17,9 @@ final class VerifyingRows implements Iterator<Row> {
   private final Position position;
   private final Iterator<Row> rows;
   private final UsageCounts usage = new UsageCounts();
-  private final StateChecksum hash = new StateChecksum();
+  private final RowSum sum = new RowSum();
   private long keys;
-  private long checksum;
+
   private byte[] lastKey = new byte[0];
 
   VerifyingRows(Position position, Iterator<Row> rows) {
@@ -37,13 +37,13 @@ final class VerifyingRows implements Iterator<Row> {
     if (rows.hasNext()) {
       return true;
     }
-    if (keys != position.keys() || checksum != position.checksum()) {
+    if (keys != position.keys() || sum.checksum() != position.checksum()) {
       throw new SnapshotDamagedException(
           String.format(
               Locale.ROOT,
               "the snapshot has %d keys with checksum %016x, its position says %d and %016x",
               keys,
-              checksum,
+              sum.checksum(),
               position.keys(),
               position.checksum()));
     }
@@ -62,7 +62,7 @@ final class VerifyingRows implements Iterator<Row> {
         keys++;
         usage.changed(row.key(), null, newest);
       }
-      checksum += hash.ofKey(row.key(), newest);
+      sum.add(row.key(), newest);
     }
     return row;
   }
