@@ -130,18 +130,32 @@ public final class GroupSnapshots implements SnapshotFiles {
 
   @Override
   public Contents open(Path directory) {
-    verify(read(() -> SnapshotParts.open(directory)), BackgroundThrottle.unlimited());
-    return new OpenParts(read(() -> SnapshotParts.open(directory)), cancelled);
+    SnapshotParts parts = read(() -> SnapshotParts.open(directory));
+    Contents contents = new OpenParts(parts, cancelled);
+    try {
+      verify(parts, BackgroundThrottle.unlimited());
+      return contents;
+    } catch (RuntimeException e) {
+      contents.close();
+      throw e;
+    }
   }
 
   @Override
   public void scrub(Path directory) {
-    verify(read(() -> SnapshotParts.open(directory)), throttle);
+    verifyAndClose(read(() -> SnapshotParts.open(directory)));
   }
 
-  /** Verifies and closes the parts. */
-  private void verify(SnapshotParts parts, BackgroundThrottle pace) {
+  private void verifyAndClose(SnapshotParts parts) {
     try (parts) {
+      verify(parts, throttle);
+    } catch (IOException e) {
+      throw unreadable(e);
+    }
+  }
+
+  private void verify(SnapshotParts parts, BackgroundThrottle pace) {
+    try {
       parts.verifyChecksums(bytes -> pace.pass(bytes, cancelled));
     } catch (IOException e) {
       throw unreadable(e);
@@ -237,7 +251,7 @@ public final class GroupSnapshots implements SnapshotFiles {
     @Override
     public Runnable scrub() {
       SnapshotParts parts = read(chain::open);
-      return () -> verify(parts, throttle);
+      return () -> verifyAndClose(parts);
     }
   }
 
