@@ -510,6 +510,23 @@ class ClusterCommandsTest {
   }
 
   @Test
+  void startingAScrubFailsIfAWantedNodeDoesNotRespond() {
+    String scrubs =
+        """
+        {"items":[{"group_id":"g1","node_id":"n1","state":"queued"}],"unanswered":["n3"]}
+        """;
+    gateway.staff("GET /admin/v1/groups/g1/scrubs", scrubs);
+    gateway.staff("POST /admin/v1/groups/g1/scrubs", scrubs);
+
+    Cli.Result started = cli.run("cluster", "scrub", "g1", "--start");
+
+    assertThat(started.code()).isEqualTo(ExitCode.UNAVAILABLE);
+    assertThat(started.out()).contains("queued");
+    assertThat(cli.run("cluster", "scrub", "g1", "--start", "--node", "n1").code()).isZero();
+    assertThat(cli.run("cluster", "scrub", "g1").code()).isZero();
+  }
+
+  @Test
   void aCompactionAsksFirst() {
     gateway.staff(
         "POST /admin/v1/groups/g1/compact",

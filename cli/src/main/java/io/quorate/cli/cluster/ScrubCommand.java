@@ -23,7 +23,9 @@ import picocli.CommandLine.Parameters;
     header = "Show the last scrub of each replica, or start one.",
     description = {
       "A scrub reads all files of a replica in the background, and checks them. Each node scrubs",
-      "its replicas after its start and then once a day, and repairs the damage that it finds."
+      "its replicas after its start and then once a day, and repairs the damage that it finds.",
+      "With --start, the exit code is 5 if a node did not respond, because its scrub may not have",
+      "started."
     },
     footer = {"  quorate cluster scrub", "  quorate cluster scrub g1 --start --node n2"})
 final class ScrubCommand extends ResultCommand {
@@ -46,16 +48,20 @@ final class ScrubCommand extends ResultCommand {
   public Integer call() {
     Admin admin = admin();
     List<ScrubInfo> scrubs = new ArrayList<>();
+    boolean isUnanswered = false;
     for (String groupId : groups(admin)) {
       ScrubList list =
           start ? admin.call(new StartScrub(groupId, node)) : admin.call(new ListScrubs(groupId));
       list.items().stream().filter(scrub -> isWanted(scrub.nodeId())).forEach(scrubs::add);
-      list.unanswered().stream()
-          .filter(this::isWanted)
-          .forEach(silent -> shell.say(silent + " did not respond for group " + groupId));
+      for (String silent : list.unanswered()) {
+        if (isWanted(silent)) {
+          shell.say(silent + " did not respond for group " + groupId);
+          isUnanswered = true;
+        }
+      }
     }
     print(table(), scrubs);
-    return ExitCode.OK;
+    return start && isUnanswered ? ExitCode.UNAVAILABLE : ExitCode.OK;
   }
 
   private List<String> groups(Admin admin) {
