@@ -39,6 +39,7 @@ final class Sealer {
               full.seal();
               done.complete(true);
             } catch (Throwable e) {
+              // Otherwise finish() would wait for ever after an Error; it throws this instead.
               done.completeExceptionally(e);
             }
           }

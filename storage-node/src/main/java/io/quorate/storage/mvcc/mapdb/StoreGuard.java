@@ -59,6 +59,7 @@ final class StoreGuard {
     try {
       mutation.run();
     } catch (Throwable e) {
+      // Any error, even a lack of memory, may have left the tree half changed.
       throw poison(e);
     }
   }
