@@ -128,7 +128,7 @@ final class FinalChecks {
                 () -> key + " was deleted " + count + " times, asked " + asked.get(key)));
   }
 
-  /** Every replica holds what the log says, now and back to the compact revision. */
+  /** Every replica holds what the log says, now and back to each tenant's compact revision. */
   private void replicas() {
     for (SimulatedNode node : cluster.nodes()) {
       for (String groupId : Cluster.GROUPS) {
@@ -164,10 +164,15 @@ final class FinalChecks {
 
   private void compare(String name, ReferenceState state, StateView view) {
     long present = view.position().revision();
-    long oldest = view.position().compactRevision();
-    for (long revision : new long[] {oldest, (oldest + present) / 2, present}) {
-      for (Map.Entry<Place, Catalog.Route> route : cluster.catalog().routes()) {
-        Place place = route.getKey();
+    for (Map.Entry<Place, Catalog.Route> route : cluster.catalog().routes()) {
+      Place place = route.getKey();
+      long oldest = view.compactRevision(place.tenantId());
+      long logged = state.compactRevision(place.tenantId());
+      world.require(
+          oldest == logged,
+          Invariant.REPLICAS_AGREE,
+          () -> name + " keeps " + place + " from revision " + oldest + " instead of " + logged);
+      for (long revision : new long[] {oldest, (oldest + present) / 2, present}) {
         List<Row> wanted = state.at(place, "", "", revision);
         List<Row> held = held(view, place, revision);
         world.require(

@@ -6,6 +6,7 @@ import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.RequestId;
 import io.quorate.storage.command.Command;
+import io.quorate.storage.mvcc.Keyspaces;
 import io.quorate.storage.mvcc.Position;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -50,6 +51,7 @@ final class ReferenceState {
   private final Map<RequestId, Outcome> answers = new HashMap<>();
   private final Map<Place, Map<String, End>> ends = new HashMap<>();
   private final Map<LeaseName, Lease> leases = new HashMap<>();
+  private final Map<Long, Long> compactByKeyspace = new HashMap<>();
   private @Nullable String early;
   private long firstMadeNanos;
   private long lastMadeNanos;
@@ -72,6 +74,20 @@ final class ReferenceState {
 
   long revision() {
     return revision;
+  }
+
+  /** The oldest revision at which a tenant's keys are readable. */
+  long compactRevision(int tenantId) {
+    return compactRevisionOf(Keyspaces.ofTenant(tenantId));
+  }
+
+  private long compactRevisionOf(long keyspace) {
+    return Math.max(compactRevision, compactByKeyspace.getOrDefault(keyspace, 0L));
+  }
+
+  /** Whether a tenant was ever compacted by itself. */
+  boolean hasCompactedATenant() {
+    return compactByKeyspace.keySet().stream().anyMatch(id -> Keyspaces.tenantOf(id) != 0);
   }
 
   /** A value that was written a second time. */
@@ -147,12 +163,22 @@ final class ReferenceState {
       assign(assign);
     } else if (command instanceof Command.Compact compact) {
       compactRevision = Math.max(compactRevision, Math.min(compact.revision(), revision));
+    } else if (command instanceof Command.CompactKeyspace compact) {
+      compact(compact.keyspace(), Math.min(compact.revision(), revision));
     } else if (command instanceof Command.CatalogUpdate update) {
       revision += update.mutations().isEmpty() ? 0 : 1;
     } else if (command instanceof Command.Expire expire) {
       expire(Math.min(expire.upToMs(), stampMs), expire.limit());
     }
     return null;
+  }
+
+  /** A compaction of one keyspace takes a revision if it has an effect. */
+  private void compact(long keyspace, long upTo) {
+    if (upTo > compactRevisionOf(keyspace)) {
+      compactByKeyspace.put(keyspace, upTo);
+      revision++;
+    }
   }
 
   private void expire(long upToMs, int limit) {

@@ -3,6 +3,8 @@ package io.quorate.system.simulation;
 import static io.quorate.system.simulation.World.MS;
 
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.ClusterRecord;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.storage.apply.GroupStateMachine;
 import io.quorate.storage.group.Expirer;
 import io.quorate.storage.group.Group;
@@ -23,6 +25,14 @@ record SimulatedReplica(String nodeId, Group group, SimulatedRaft raft, Path sta
 
   private static final Housekeeping.Settings HOUSEKEEPING =
       new Housekeeping.Settings(60, 1_200, 60, Long.MAX_VALUE, 150);
+
+  private static final Housekeeping.Settings WITH_BYTE_LIMIT =
+      new Housekeeping.Settings(60, 1_200, 60, 200, 150);
+
+  private static final CatalogView UPGRADED =
+      CatalogView.newBuilder()
+          .setCluster(ClusterRecord.newBuilder().setFormatLevel(FormatLevel.LARGE_DATA.number()))
+          .build();
 
   static SimulatedReplica open(
       ReplicaSite site,
@@ -58,11 +68,14 @@ record SimulatedReplica(String nodeId, Group group, SimulatedRaft raft, Path sta
     Group group =
         new Group(raft, machine, LIMITS, MemoryBudget.ofHeap(), reads, clock, node::isDiskFull);
     new Expirer(group, (delayMs, task) -> after(site, delayMs, task)).start();
+    // Odd seeds compact single tenants, and even ones only whole groups, as during an upgrade.
+    // Runs with a mistake do the latter, so that rare mistakes show at their known seeds.
+    boolean isByTenant = site.mistake() == Mistake.NONE && world.seed() % 2 != 0;
     Housekeeping housekeeping =
         new Housekeeping(
             group,
-            HOUSEKEEPING,
-            Housekeeping.Host.of(CatalogView.getDefaultInstance()),
+            isByTenant ? WITH_BYTE_LIMIT : HOUSEKEEPING,
+            Housekeeping.Host.of(isByTenant ? UPGRADED : CatalogView.getDefaultInstance()),
             tenantId -> 0,
             () -> world.nowNanos() / MS);
     tick(site, housekeeping, group);

@@ -41,7 +41,12 @@ final class Simulation {
   private final FaultInjector faults;
 
   /** What a run was like. */
-  record Report(long traceHash, int steps, List<Operation> history, long virtualNanos) {}
+  record Report(
+      long traceHash,
+      int steps,
+      List<Operation> history,
+      long virtualNanos,
+      boolean hasCompactedATenant) {}
 
   private Simulation(long seed, Mistake mistake, Path home, @Nullable Consumer<String> listener) {
     this.seed = seed;
@@ -98,7 +103,10 @@ final class Simulation {
     if (breach != null) {
       throw new InvariantViolation(seed, breach, trace);
     }
-    return new Report(trace.hash(), trace.steps(), history.all(), world.nowNanos());
+    boolean hasCompactedATenant =
+        Cluster.GROUPS.stream().anyMatch(id -> cluster.reference(id).state().hasCompactedATenant());
+    return new Report(
+        trace.hash(), trace.steps(), history.all(), world.nowNanos(), hasCompactedATenant);
   }
 
   private interface Condition {

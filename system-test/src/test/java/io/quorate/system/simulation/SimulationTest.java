@@ -38,9 +38,11 @@ final class SimulationTest {
     long steps = 0;
     long operations = 0;
     long unknown = 0;
+    long compacting = 0;
     for (long seed = from; seed < from + count; seed++) {
       Simulation.Report report = Simulation.run(seed, Mistake.NONE, home, null);
       steps += report.steps();
+      compacting += report.hasCompactedATenant() ? 1 : 0;
       operations += report.history().size();
       unknown +=
           report.history().stream().filter(o -> o.result() instanceof Result.Unknown).count();
@@ -51,6 +53,8 @@ final class SimulationTest {
     // A run in which nobody got an answer proves nothing.
     assertThat(operations).isGreaterThan(100 * count);
     assertThat(unknown).isLessThan(operations / 2);
+    
+    assertThat(compacting).as("runs that compact a tenant").isGreaterThanOrEqualTo(count / 10);
   }
 
   /** The last of these seeds runs on MapDB. */

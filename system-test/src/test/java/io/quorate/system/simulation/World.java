@@ -29,6 +29,7 @@ final class World {
     }
   }
 
+  private final long seed;
   private final SplittableRandom random;
   private final Trace trace;
   private final PriorityQueue<Event> events = new PriorityQueue<>();
@@ -37,8 +38,13 @@ final class World {
   private @Nullable Breach breach;
 
   World(long seed, Trace trace) {
+    this.seed = seed;
     this.random = new SplittableRandom(seed);
     this.trace = trace;
+  }
+
+  long seed() {
+    return seed;
   }
 
   long nowNanos() {
