@@ -12,6 +12,7 @@ import './access.js';
 /**
  * @typedef {import('./tenants.js').Tenant} Tenant
  * @typedef {{requests_per_second: number, bytes_per_second: number, connections: number, watches: number}} Traffic
+ * @typedef {{bytes: number, since: string | null}} RetainedHistory
  */
 
 const REFRESH_MS = 2_000;
@@ -24,7 +25,7 @@ class TenantPage extends Page {
     this.name = '';
     /** @type {Tenant | null} */
     this.tenant = null;
-    /** @type {import('./tenants.js').Activity | null} */
+    /** @type {(import('./tenants.js').Activity & {history?: RetainedHistory | null}) | null} */
     this.usage = null;
     /** @type {Traffic | null} */
     this.traffic = null;
@@ -127,7 +128,9 @@ class TenantPage extends Page {
       ['Watches', known(traffic?.watches)],
       ['Shards', count(tenant.shards)],
       ['Groups', tenant.groups.map((group, index) => html`${index > 0 ? ', ' : nothing}<a href="/ui/groups/${group}">${group}</a>`)],
-      ['History', tenant.history_window ?? "the cluster's"],
+      ['History window', tenant.history_window ?? "the cluster's"],
+      ['History kept', html`${known(usage?.history?.bytes, bytes)}${usage?.history?.since
+        ? html`<small class="sub">back to ${dateTime(usage.history.since)}</small>` : nothing}`],
       [tenant.removed_at ? 'Gone at' : 'Created', dateTime(tenant.removed_at ?? tenant.created_at)],
     ];
     return html`<dl class="figures facts">${pairs.map(([term, value]) => html`<div><dt>${term}</dt><dd>${value}</dd></div>`)}</dl>`;

@@ -554,6 +554,18 @@ class ClusterCommandsTest {
   }
 
   @Test
+  void usageShowsTheSizeAndReachOfTheHistory() {
+    gateway.staff(
+        "GET /admin/v1/tenants/acme/usage",
+        """
+        {"name":"acme","keys":3,"bytes":90,"complete":true,"quota_state":"ok",
+         "history":{"bytes":2048,"since":"2025-01-02T03:04:05Z"}}
+        """);
+    assertThat(cli.run("tenant", "usage", "acme").out())
+        .endsWith("quota: none\nhistory: 2.0 KiB, back to 2025-01-02T03:04:05Z\n");
+  }
+
+  @Test
   void aWarningThresholdWithoutAQuotaIsReported() {
     String tenant = "{\"name\":\"acme\",\"tenant_id\":3,\"shards\":16,\"quota\":null}";
     gateway.staff("GET /admin/v1/tenants/acme", tenant);

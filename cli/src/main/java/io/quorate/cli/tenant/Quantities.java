@@ -1,6 +1,7 @@
 package io.quorate.cli.tenant;
 
 import io.quorate.cli.output.Units;
+import io.quorate.client.admin.RetainedHistory;
 import io.quorate.client.admin.StorageQuota;
 import io.quorate.client.admin.TenantUsage;
 import org.jspecify.annotations.Nullable;
@@ -29,5 +30,15 @@ final class Quantities {
             text(usage.quota()),
             usage.quotaState().equals("ok") ? "" : " (" + usage.quotaState() + ")",
             usage.complete() ? "" : "; some groups have not reported yet");
+  }
+
+  /** The usage, and a second line about the history if that is known. */
+  static String withHistory(TenantUsage usage) {
+    RetainedHistory history = usage.history();
+    if (history == null) {
+      return text(usage);
+    }
+    String reach = history.since() == null ? "" : ", back to " + history.since();
+    return text(usage) + "\nhistory: " + Units.bytes(history.bytes()) + reach;
   }
 }

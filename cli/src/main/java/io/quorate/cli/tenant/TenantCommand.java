@@ -131,10 +131,10 @@ public final class TenantCommand extends CommandGroup {
 
   @Command(
       name = "usage",
-      header = "Show what a tenant stores.",
+      header = "Show what a tenant stores, and how far back its history reaches.",
       footer = "  quorate tenant usage acme")
   void usage(@Mixin ResultOptions options, @Mixin TenantArgument tenant) {
-    options.print(options.admin().tenantUsage(tenant.name), Quantities::text);
+    options.print(options.admin().tenantUsage(tenant.name), Quantities::withHistory);
   }
 
   private static String state(TenantInfo tenant) {

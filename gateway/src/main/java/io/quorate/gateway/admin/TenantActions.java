@@ -3,6 +3,7 @@ package io.quorate.gateway.admin;
 import static java.util.stream.Collectors.toMap;
 
 import io.quorate.client.admin.NewTenant;
+import io.quorate.client.admin.RetainedHistory;
 import io.quorate.client.admin.StorageQuota;
 import io.quorate.client.admin.TenantActivity;
 import io.quorate.client.admin.TenantInfo;
@@ -58,7 +59,10 @@ import org.jspecify.annotations.Nullable;
  * @param passwordHash hashes a password for storage
  */
 record TenantActions(
-    CatalogSource catalogs, CatalogClient client, Function<String, Future<String>> passwordHash) {
+    CatalogSource catalogs,
+    CatalogClient client,
+    HistoryProbe history,
+    Function<String, Future<String>> passwordHash) {
   private static final int DEFAULT_WARN_PERCENT = 80;
   private static final String DEFAULT_GRACE = "7d";
 
@@ -112,7 +116,14 @@ record TenantActions(
 
   private Future<TenantUsage> usage(String name) {
     return tenant(name)
-        .compose(tenant -> client.usage(tenant.getTenantId()).map(totals -> usage(tenant, totals)));
+        .compose(
+            tenant -> {
+              var measured = history.measure(catalogs.current(), tenant.getTenantId());
+              return client
+                  .usage(tenant.getTenantId())
+                  .compose(
+                      totals -> measured.map(kept -> usage(tenant, totals, kept.orElse(null))));
+            });
   }
 
   private Future<TenantTraffic> traffic(String name) {
@@ -297,7 +308,8 @@ record TenantActions(
     return quota.getWarnPercent() == 0 ? DEFAULT_WARN_PERCENT : quota.getWarnPercent();
   }
 
-  private static TenantUsage usage(TenantRecord tenant, UsageTotals totals) {
+  private static TenantUsage usage(
+      TenantRecord tenant, UsageTotals totals, @Nullable RetainedHistory history) {
     var usage = totals.getTenantsCount() == 0 ? NO_USAGE : totals.getTenants(0);
     return new TenantUsage(
         tenant.getName(),
@@ -305,7 +317,8 @@ record TenantActions(
         usage.getBytes(),
         totals.getSettled(),
         quota(tenant),
-        quotaState(tenant, usage));
+        quotaState(tenant, usage),
+        history);
   }
 
   private static String quotaState(TenantRecord tenant, io.quorate.internal.v1.TenantUsage usage) {

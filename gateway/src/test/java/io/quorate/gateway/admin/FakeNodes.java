@@ -20,6 +20,9 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.ListCatalogRequest;
 import io.quorate.internal.v1.ListCatalogResponse;
 import io.quorate.internal.v1.ListSnapshotsResponse;
+import io.quorate.internal.v1.MeasureHistoryRequest;
+import io.quorate.internal.v1.MeasureHistoryResponse;
+import io.quorate.internal.v1.MeasureHistoryResponse.GroupHistory;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.PlanReply;
 import io.quorate.internal.v1.PlanRequest;
@@ -229,6 +232,18 @@ final class FakeNodes implements NodeClient {
                       TestCluster.TENANT.toBuilder()
                           .setHistoryWindowMs(update.getHistoryWindowMs()))
                   .build());
+    }
+    if (method.equals(Methods.NODE_MEASURE_HISTORY)) {
+      MeasureHistoryResponse.Builder response = MeasureHistoryResponse.newBuilder();
+      for (String group : ((MeasureHistoryRequest) request).getGroupIdsList()) {
+        if (cluster.nodes.get(nodeId).getReplicasList().stream()
+            .anyMatch(one -> one.getGroupId().equals(group) && one.getRole().equals("leader"))) {
+          long startMs = 1_000L * (1 + cluster.groups.indexOf(group));
+          response.putGroups(
+              group, GroupHistory.newBuilder().setBytes(700).setStartMs(startMs).build());
+        }
+      }
+      return Future.succeededFuture(response.build());
     }
     if (method.equals(Methods.NODE_SCRUB)) {
       String state = ((ScrubRequest) request).getStart() ? "queued" : "idle";

@@ -19,7 +19,7 @@ public interface TenantRequests {
   @AdminRoute(
       value = "GET /admin/v1/tenants/{tenant}/usage",
       summary = "Show a tenant's storage usage",
-      description = "As of about a second ago. Older versions of keys are not counted.")
+      description = "As of about a second ago. Older versions of keys are counted separately.")
   record GetTenantUsage(@Schema(example = "acme") String tenant)
       implements AdminRequest<TenantUsage> {}
 

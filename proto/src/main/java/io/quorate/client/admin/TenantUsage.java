@@ -12,4 +12,17 @@ public record TenantUsage(
     @Schema(
             value = "`warning` once usage reaches `warn_percent` of either limit",
             values = {"ok", "warning", "exceeded"})
-        String quotaState) {}
+        String quotaState,
+    @Schema("null: the leader of one of its groups did not report it")
+        @Nullable RetainedHistory history) {
+  /** The usage of a tenant whose history is not known. */
+  public TenantUsage(
+      String name,
+      long keys,
+      long bytes,
+      boolean complete,
+      @Nullable StorageQuota quota,
+      String quotaState) {
+    this(name, keys, bytes, complete, quota, quotaState, null);
+  }
+}

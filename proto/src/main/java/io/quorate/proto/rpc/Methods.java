@@ -20,6 +20,8 @@ import io.quorate.internal.v1.ListCatalogResponse;
 import io.quorate.internal.v1.ListSnapshotsRequest;
 import io.quorate.internal.v1.ListSnapshotsResponse;
 import io.quorate.internal.v1.LookupUserRequest;
+import io.quorate.internal.v1.MeasureHistoryRequest;
+import io.quorate.internal.v1.MeasureHistoryResponse;
 import io.quorate.internal.v1.MetricsReply;
 import io.quorate.internal.v1.MetricsRequest;
 import io.quorate.internal.v1.NodeStatus;
@@ -218,6 +220,9 @@ public final class Methods {
       protobuf(NODE, "Compact", CompactRequest.parser(), CompactResponse.parser());
   public static final Method<ScrubRequest, ScrubStatus> NODE_SCRUB =
       protobuf(NODE, "Scrub", ScrubRequest.parser(), ScrubStatus.parser());
+  public static final Method<MeasureHistoryRequest, MeasureHistoryResponse> NODE_MEASURE_HISTORY =
+      protobuf(
+          NODE, "MeasureHistory", MeasureHistoryRequest.parser(), MeasureHistoryResponse.parser());
   public static final Method<BackupRequest, BackupList> NODE_LIST_BACKUPS =
       protobuf(NODE, "ListBackups", BackupRequest.parser(), BackupList.parser());
   public static final Method<BackupRequest, BackupList> NODE_VERIFY_BACKUP =

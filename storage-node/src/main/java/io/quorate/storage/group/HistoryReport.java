@@ -3,14 +3,16 @@ package io.quorate.storage.group;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.TimeMark;
 import io.quorate.storage.mvcc.Keyspaces;
+import io.quorate.storage.mvcc.RevisionException;
 import io.quorate.storage.mvcc.Version;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The size and reach of one replica's history, for metrics.
+ * The size and reach of one replica's history.
  *
  * @param bytes of all versions that are not compacted
  * @param tenants those with the most bytes, and always tenant 0, the group's own records
@@ -43,6 +45,17 @@ public record HistoryReport(long bytes, long limitBytes, List<TenantHistory> ten
             .map(entry -> tenant(view, entry.getKey(), entry.getValue()))
             .toList();
     return new HistoryReport(shares.totalBytes(), limitBytes, tenants);
+  }
+
+  /** Measures one tenant's history now; empty if a compaction overtakes the measurement. Blocks. */
+  public static Optional<TenantHistory> measure(Group group, int tenantId) {
+    try (StateView view = group.machine().view()) {
+      HistoryShares shares = new HistoryShares(view.historyUsage(), view.compactRevisions());
+      long bytes = shares.bytes().getOrDefault(Keyspaces.ofTenant(tenantId), 0L);
+      return Optional.of(tenant(view, tenantId, bytes));
+    } catch (RevisionException e) {
+      return Optional.empty();
+    }
   }
 
   private static TenantHistory tenant(StateView view, int tenantId, long bytes) {

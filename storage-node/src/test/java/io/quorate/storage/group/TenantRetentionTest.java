@@ -110,6 +110,10 @@ final class TenantRetentionTest {
         .contains(
             new HistoryReport.TenantHistory(BUSY, 9_000, last - 3, fixture.clockMs.get() - 3_000),
             new HistoryReport.TenantHistory(QUIET, 300, 0, 0));
+    assertThat(report.tenants())
+        .contains(
+            HistoryReport.measure(fixture.group, BUSY).orElseThrow(),
+            HistoryReport.measure(fixture.group, QUIET).orElseThrow());
   }
 
   @Test

@@ -6,6 +6,9 @@ import io.quorate.internal.v1.CompactResponse;
 import io.quorate.internal.v1.CreateSnapshotRequest;
 import io.quorate.internal.v1.ListSnapshotsRequest;
 import io.quorate.internal.v1.ListSnapshotsResponse;
+import io.quorate.internal.v1.MeasureHistoryRequest;
+import io.quorate.internal.v1.MeasureHistoryResponse;
+import io.quorate.internal.v1.MeasureHistoryResponse.GroupHistory;
 import io.quorate.internal.v1.SnapshotInfo;
 import io.quorate.internal.v1.SnapshotPiece;
 import io.quorate.internal.v1.SnapshotRequest;
@@ -14,6 +17,7 @@ import io.quorate.internal.v1.TransferLeaderResponse;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.group.Group;
+import io.quorate.storage.group.HistoryReport;
 import io.quorate.storage.replica.Replicas;
 import io.quorate.storage.replica.SnapshotArchives;
 import io.quorate.storage.rpc.InboundCall;
@@ -41,10 +45,23 @@ public final class ReplicaService implements Service {
     InboundCall.serveBlocking(server, Methods.NODE_VERIFY_SNAPSHOT, this::verifySnapshot);
     InboundCall.serveBlocking(server, Methods.NODE_READ_SNAPSHOT, this::readSnapshot);
     InboundCall.serveBlocking(server, Methods.NODE_DELETE_SNAPSHOTS, this::deleteSnapshots);
+    InboundCall.serveBlocking(server, Methods.NODE_MEASURE_HISTORY, this::measureHistory);
     ErrorCode onDeadline = ErrorCode.DEADLINE_EXCEEDED;
     InboundCall.serveAsync(server, Methods.NODE_TRANSFER_LEADER, onDeadline, this::transferLeader);
     InboundCall.serveAsync(server, Methods.NODE_CREATE_SNAPSHOT, onDeadline, this::createSnapshot);
     InboundCall.serveAsync(server, Methods.NODE_COMPACT, ErrorCode.OUTCOME_UNKNOWN, this::compact);
+  }
+
+  private MeasureHistoryResponse measureHistory(MeasureHistoryRequest request) {
+    MeasureHistoryResponse.Builder response = MeasureHistoryResponse.newBuilder();
+    for (String groupId : request.getGroupIdsList()) {
+      replicas
+          .led(groupId)
+          .flatMap(group -> HistoryReport.measure(group, request.getTenantId()))
+          .map(kept -> GroupHistory.newBuilder().setBytes(kept.bytes()).setStartMs(kept.startMs()))
+          .ifPresent(kept -> response.putGroups(groupId, kept.build()));
+    }
+    return response.build();
   }
 
   private CompletionStage<TransferLeaderResponse> transferLeader(TransferLeaderRequest request) {

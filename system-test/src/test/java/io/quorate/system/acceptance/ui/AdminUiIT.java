@@ -2,6 +2,7 @@ package io.quorate.system.acceptance.ui;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
@@ -130,6 +131,26 @@ final class AdminUiIT {
     screen.heading("Snapshots 1").waitFor();
     screen.shoot("7-snapshot");
     assertThat(screen.axe()).isEmpty();
+  }
+
+  @Test
+  void aTenantsPageShowsTheSizeAndReachOfItsHistory() {
+    screen = wide();
+    stub("/admin/v1/tenants/acme", """
+        {"name":"acme","state":"active","shards":16,"groups":["g1"],"created_at":"2024-01-01T12:00:00Z"}
+        """);
+    stub("/admin/v1/tenants/acme/traffic", "{}");
+    stub("/admin/v1/tenants/acme/usage", """
+        {"keys":3,"bytes":90,"complete":true,"history":{"bytes":2048,"since":"2025-01-15T12:00:00Z"}}
+        """);
+    screen.open("/ui/tenants/acme").signIn("system", "viewer", FakeStorage.PASSWORD);
+    screen.waitForText("History kept2.0 KiBback to 2025-01-1");
+    screen.shoot("tenant-history");
+    assertThat(screen.axe()).isEmpty();
+  }
+
+  private void stub(String path, String body) {
+    screen.page.route("**" + path, route -> route.fulfill(new Route.FulfillOptions().setBody(body)));
   }
 
   @Test
