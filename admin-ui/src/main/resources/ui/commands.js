@@ -83,6 +83,14 @@ export function snapshotCommands(group, node) {
   };
 }
 
+/** @param {string} group */
+export function scrubCommands(group) {
+  return {
+    cli: `quorate cluster scrub ${group} --start`,
+    curl: curl('POST', `/admin/v1/groups/${group}/scrubs`, {}),
+  };
+}
+
 /**
  * A change of one node in a group.
  * @param {'add' | 'learner' | 'replace' | 'remove' | 'promote' | 'demote' | 'repair'} kind

@@ -8,6 +8,7 @@ import { memberTable } from './lanes.js';
 import { badge, crumbs, face, findingList } from './parts.js';
 import { progressBar } from './progress.js';
 import './members.js';
+import './scrubs.js';
 import './snapshots.js';
 import './transfer.js';
 
@@ -95,6 +96,9 @@ class GroupPage extends LitElement {
       </section>
       <section aria-labelledby="snapshots">
         <q-snapshots .group=${group} .session=${this.session}></q-snapshots>
+      </section>
+      <section aria-labelledby="scrubs">
+        <q-scrubs .groupId=${group.group_id} .session=${this.session}></q-scrubs>
       </section>
       ${this.transferring ? html`<q-transfer .group=${group} @closed=${this.closed}
         @done=${(/** @type {CustomEvent<string>} */ event) => this.transferred(event.detail)}></q-transfer>` : nothing}`;

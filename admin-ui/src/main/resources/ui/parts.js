@@ -29,6 +29,10 @@ const STATES = {
   signing: { tone: 'ok', icon: 'check', words: 'Signs' },
   published: { tone: 'warn', icon: 'clock', words: 'Published' },
   verifying: { tone: 'off', icon: 'clock', words: 'Verifies' },
+  idle: { tone: 'off', icon: 'pause', words: 'Idle' },
+  queued: { tone: 'off', icon: 'clock', words: 'Queued' },
+  intact: { tone: 'ok', icon: 'check', words: 'Intact' },
+  found_damage: { tone: 'warn', icon: 'warn', words: 'Found damage' },
 };
 
 /** A state that can be read without seeing colours. @param {string} state */

@@ -2,9 +2,9 @@ package io.quorate.system.acceptance.ui;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.microsoft.playwright.Route;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
+import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.WaitForSelectorState;
 import java.util.List;
@@ -99,6 +99,8 @@ final class AdminUiIT {
     screen.heading("Replicas 3").waitFor();
     assertThat(screen.button("Transfer leadership…").count()).isZero();
     assertThat(screen.button("Create snapshot").count()).isZero();
+    screen.heading("Scrubs").waitFor();
+    assertThat(screen.button("Scrub g1").count()).isZero();
   }
 
   @Test
@@ -134,13 +136,57 @@ final class AdminUiIT {
   }
 
   @Test
+  void aScrubIsStartedAndItsResultsAppear() {
+    screen = wide().open("/ui/groups/g2").signIn("system", cluster.username(), cluster.password());
+    screen.waitForText("None since the node started");
+
+    screen.button("Scrub g2").click();
+
+    screen.waitForText("A scrub was requested on n");
+    screen.waitForText("Found damage");
+    screen.waitForText("Intact");
+    assertThat(
+            screen
+                .page
+                .locator("q-scrubs tr", new Page.LocatorOptions().setHasText("n2"))
+                .innerText())
+        .contains("Idle", "Found damage", "3 s", "12.8 MiB");
+    screen.shoot("7-scrubs");
+    assertThat(screen.axe()).isEmpty();
+    screen.page.setViewportSize(Screen.NARROW, 800);
+    screen.shoot("7-scrubs-narrow");
+    assertThat(screen.overflows()).isFalse();
+  }
+
+  @Test
+  void aNodeThatMayNotHaveStartedItsScrubIsNamed() {
+    screen = wide();
+    stub(
+        "/g1/scrubs",
+        """
+        {"items":[{"node_id":"n1","state":"running"}],"unanswered":["n3"]}
+        """);
+    screen.open("/ui/groups/g1").signIn("system", cluster.username(), cluster.password());
+    screen.waitForText("n3 did not respond");
+    assertThat(screen.page.locator("q-scrubs tbody").innerText()).contains("n1", "Running");
+
+    screen.button("Scrub g1").click();
+
+    screen.waitForText("The scrub may not have started on n3.");
+  }
+
+  @Test
   void aTenantsPageShowsTheSizeAndReachOfItsHistory() {
     screen = wide();
-    stub("/admin/v1/tenants/acme", """
+    stub(
+        "/admin/v1/tenants/acme",
+        """
         {"name":"acme","state":"active","shards":16,"groups":["g1"],"created_at":"2024-01-01T12:00:00Z"}
         """);
     stub("/admin/v1/tenants/acme/traffic", "{}");
-    stub("/admin/v1/tenants/acme/usage", """
+    stub(
+        "/admin/v1/tenants/acme/usage",
+        """
         {"keys":3,"bytes":90,"complete":true,"history":{"bytes":2048,"since":"2025-01-15T12:00:00Z"}}
         """);
     screen.open("/ui/tenants/acme").signIn("system", "viewer", FakeStorage.PASSWORD);
@@ -150,7 +196,8 @@ final class AdminUiIT {
   }
 
   private void stub(String path, String body) {
-    screen.page.route("**" + path, route -> route.fulfill(new Route.FulfillOptions().setBody(body)));
+    screen.page.route(
+        "**" + path, route -> route.fulfill(new Route.FulfillOptions().setBody(body)));
   }
 
   @Test

@@ -79,6 +79,7 @@ final class FakeNode {
     serve(grpc, Methods.NODE_TRANSFER_LEADER, (TransferLeaderRequest q) -> transfer(q));
     serve(grpc, Methods.NODE_CREATE_SNAPSHOT, (CreateSnapshotRequest q) -> snapshot(q));
     serve(grpc, Methods.NODE_LIST_SNAPSHOTS, (ListSnapshotsRequest q) -> snapshots(q));
+    serve(grpc, Methods.NODE_SCRUB, q -> Optional.of(storage.scrub(q, nodeId)));
     serve(
         grpc,
         Methods.NODE_LIST_BACKUPS,

@@ -12,6 +12,8 @@ import io.quorate.internal.v1.MemberStatus;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ReplicaStatus;
+import io.quorate.internal.v1.ScrubRequest;
+import io.quorate.internal.v1.ScrubStatus;
 import io.quorate.internal.v1.SigningKeyRecord;
 import io.quorate.internal.v1.SnapshotInfo;
 import io.quorate.internal.v1.TenantRecord;
@@ -47,6 +49,7 @@ final class FakeStorage {
   private final Map<String, String> leaders = new LinkedHashMap<>();
   private final Map<String, Long> terms = new LinkedHashMap<>();
   private final List<SnapshotInfo> snapshots = new ArrayList<>();
+  private final Map<String, ScrubStatus> scrubs = new LinkedHashMap<>();
   private final FakeIdentity identity = new FakeIdentity(Clock.systemUTC());
   private final CatalogView.Builder catalog = CatalogView.newBuilder();
 
@@ -149,6 +152,18 @@ final class FakeStorage {
         .filter(made -> made.getGroupId().equals(group) && made.getNodeId().equals(node))
         .forEach(list::addSnapshots);
     return list.build();
+  }
+
+  /** A scrub runs until the next request for its status. The one on n2 finds damage. */
+  synchronized ScrubStatus scrub(ScrubRequest request, String node) {
+    String replica = request.getGroupId() + "/" + node;
+    ScrubStatus.Builder status = ScrubStatus.newBuilder().setState("idle");
+    if (!request.getStart()) {
+      return scrubs.getOrDefault(replica, status.build());
+    }
+    status.setEndedAtMs(System.currentTimeMillis()).setDurationMs(3_000).setBytes(13_400_000);
+    scrubs.put(replica, status.setFoundDamage(node.equals("n2")).build());
+    return ScrubStatus.newBuilder().setState("running").build();
   }
 
   synchronized NodeStatus status(String nodeId) {
