@@ -2,6 +2,7 @@ package io.quorate.storage.stream;
 
 import io.quorate.proto.frame.CallFrames;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.WriteStream;
 import java.util.ArrayList;
@@ -43,6 +44,9 @@ public final class FrameWriter {
 
   /** On the event loop only. */
   private @Nullable Runnable whenEmpty;
+
+  /** On the event loop only. */
+  private Future<Void> lastWrite = Future.succeededFuture();
 
   public FrameWriter(
       Context context,
@@ -104,6 +108,11 @@ public final class FrameWriter {
     }
   }
 
+  /** Succeeds when the connection has taken all that was written so far. On the event loop. */
+  public Future<Void> lastWrite() {
+    return lastWrite;
+  }
+
   public void close() {
     closed = true;
     urgent.clear();
@@ -121,7 +130,7 @@ public final class FrameWriter {
           if (stream.writeQueueFull()) {
             return; // Stays scheduled: the drain handler resumes.
           }
-          stream.write(CallFrames.batch(gather()));
+          lastWrite = stream.write(CallFrames.batch(gather()));
         }
         scheduled.set(false);
       } while (!isEmpty() && scheduled.compareAndSet(false, true));

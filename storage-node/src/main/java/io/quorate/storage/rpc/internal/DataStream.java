@@ -203,7 +203,9 @@ final class DataStream {
         () -> {
           if (closed.compareAndSet(false, true)) {
             closeWriter();
-            request.response().end();
+            // Vert.x 5.0 throws a NullPointerException if a stream closes while its trailers are
+            // queued, as they are behind a write to a gateway that has disconnected.
+            writer.lastWrite().onSuccess(written -> request.response().end());
           }
         });
   }

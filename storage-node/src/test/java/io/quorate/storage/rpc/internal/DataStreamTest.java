@@ -3,13 +3,19 @@ package io.quorate.storage.rpc.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.frame.CallFrames;
 import io.quorate.proto.frame.DataFrame;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.memory.MemoryBudget;
 import io.quorate.storage.memory.MemoryUse;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServer;
@@ -17,6 +23,7 @@ import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.server.GrpcServer;
+import io.vertx.grpc.server.GrpcServerRequest;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -25,14 +32,17 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Transcripts of a gateway's stream: what it sends, and each frame that comes back. */
 class DataStreamTest {
   private final Vertx vertx = Vertx.vertx();
+  private final Context loop = vertx.getOrCreateContext();
   private final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
   private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
   private final MemoryBudget memory = new MemoryBudget(MemoryBudget.MIN_BYTES);
   private HttpServer server;
+  private volatile GrpcServerRequest<Buffer, Buffer> accepted;
   private GrpcClientRequest<Buffer, Buffer> stream;
 
   private record Asked(String what, Consumer<ByteWriter> answer) {
@@ -53,7 +63,11 @@ class DataStreamTest {
                 asked.add(new Asked("watch " + new String(frame.rest(), UTF_8), answer)));
     GrpcServer grpc = GrpcServer.server(vertx);
     grpc.callHandler(
-        Methods.DATA_EXCHANGE.server(), call -> DataStream.accept(call, frames, memory));
+        Methods.DATA_EXCHANGE.server(),
+        call -> {
+          accepted = call;
+          DataStream.accept(call, frames, memory);
+        });
     server = vertx.createHttpServer().requestHandler(grpc);
     int port = get(server.listen(0, "127.0.0.1")).actualPort();
     stream =
@@ -165,6 +179,35 @@ class DataStreamTest {
     assertThat(hear()).isEqualTo("LAST 1 ");
     write.answer("A");
     assertThat(List.of(hear(), hear())).containsExactly("REPLY 1 A", "end");
+  }
+
+  /** Vert.x logs a NullPointerException for trailers that are still queued when a stream closes. */
+  @Test
+  void aGatewayThatEndsAndDisconnectsWithoutReadingCausesNoError() throws Exception {
+    Logger netty = (Logger) LoggerFactory.getLogger(DefaultHttp2Connection.class);
+    ListAppender<ILoggingEvent> errors = new ListAppender<>();
+    errors.start();
+    netty.addAppender(errors);
+    try {
+      send(frame(DataFrame.WRITE, 1, "a"));
+      Asked write = next("write a");
+      stream.end();
+      assertThat(hear()).isEqualTo("LAST 1 ");
+      Promise<Void> disconnected = Promise.promise();
+      accepted.connection().closeHandler(disconnected::complete);
+
+      // Both sides share this event loop, so the gateway reads nothing before it disconnects.
+      loop.runOnContext(
+          ignored -> {
+            write.answer("x".repeat(1 << 20));
+            loop.runOnContext(later -> stream.connection().close());
+          });
+
+      get(disconnected.future());
+    } finally {
+      netty.detachAppender(errors);
+    }
+    assertThat(errors.list).isEmpty();
   }
 
   @Test
