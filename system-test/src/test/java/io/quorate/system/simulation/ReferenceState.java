@@ -297,7 +297,8 @@ final class ReferenceState {
       revision = Math.max(revision, revisionBeforeEntry + 1);
       markedMs = wallMs;
       markedTerm = term;
-    } else if (revision > revisionBeforeEntry && (term != markedTerm || wallMs - markedMs >= 250)) {
+    } else if (revision > revisionBeforeEntry
+        && (term != markedTerm || wallMs / 250 > markedMs / 250)) {
       markedMs = Math.max(markedMs, wallMs);
       markedTerm = term;
     }

@@ -53,8 +53,14 @@ final class SimulationTest {
     // A run in which nobody got an answer proves nothing.
     assertThat(operations).isGreaterThan(100 * count);
     assertThat(unknown).isLessThan(operations / 2);
-    
+
     assertThat(compacting).as("runs that compact a tenant").isGreaterThanOrEqualTo(count / 10);
+  }
+
+  /** A clock goes back by about the largest skew that time marks tolerate. */
+  @Test
+  void theModelMarksTheSameSlotsAsReplicas() {
+    assertThat(Simulation.run(795, Mistake.NONE, home, null).history()).isNotEmpty();
   }
 
   /** The last of these seeds runs on MapDB. */
