@@ -561,7 +561,8 @@ class ClusterCommandsTest {
         {"name":"acme","keys":3,"bytes":90,"complete":true,"quota_state":"ok",
          "history":{"bytes":2048,"since":"2025-01-02T03:04:05Z"}}
         """);
-    assertThat(cli.run("tenant", "usage", "acme").out())
+    assertThat(cli.run("tenant", "usage", "acme").out()).hasLineCount(1);
+    assertThat(cli.run("tenant", "usage", "acme", "--history").out())
         .endsWith("quota: none\nhistory: 2.0 KiB, back to 2025-01-02T03:04:05Z\n");
   }
 

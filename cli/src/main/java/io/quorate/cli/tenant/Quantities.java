@@ -32,11 +32,11 @@ final class Quantities {
             usage.complete() ? "" : "; some groups have not reported yet");
   }
 
-  /** The usage, and a second line about the history if that is known. */
+  /** The usage, and a second line about the history. */
   static String withHistory(TenantUsage usage) {
     RetainedHistory history = usage.history();
     if (history == null) {
-      return text(usage);
+      return text(usage) + "\nhistory: unknown, because the leader of a group did not report it";
     }
     String reach = history.since() == null ? "" : ", back to " + history.since();
     return text(usage) + "\nhistory: " + Units.bytes(history.bytes()) + reach;

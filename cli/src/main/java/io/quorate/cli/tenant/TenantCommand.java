@@ -131,10 +131,18 @@ public final class TenantCommand extends CommandGroup {
 
   @Command(
       name = "usage",
-      header = "Show what a tenant stores, and how far back its history reaches.",
-      footer = "  quorate tenant usage acme")
-  void usage(@Mixin ResultOptions options, @Mixin TenantArgument tenant) {
-    options.print(options.admin().tenantUsage(tenant.name), Quantities::withHistory);
+      header = "Show what a tenant stores.",
+      footer = {"  quorate tenant usage acme", "  quorate tenant usage acme --history"})
+  void usage(
+      @Mixin ResultOptions options,
+      @Mixin TenantArgument tenant,
+      @Option(
+              names = "--history",
+              description = "Also show the size of its history, and how far back it reaches.")
+          boolean history) {
+    options.print(
+        options.admin().tenantUsage(tenant.name),
+        history ? Quantities::withHistory : Quantities::text);
   }
 
   private static String state(TenantInfo tenant) {
