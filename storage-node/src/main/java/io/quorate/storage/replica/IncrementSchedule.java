@@ -29,6 +29,9 @@ public final class IncrementSchedule {
   /** The pause after a failure, and between increments that only serve a compaction. */
   static final long RETRY_MS = 60_000;
 
+  /** The longest that blocks of new keys wait for the end of a restore, which may be stuck. */
+  static final long MAX_POSTPONED_MS = 600_000;
+
   private final long maxUnsavedBytes;
   private final LongSupplier monotonicMs;
   private final Map<GroupStateMachine, Activity> activities = new HashMap<>();
@@ -37,12 +40,14 @@ public final class IncrementSchedule {
   private static final class Activity {
     long unsavedBytes;
     long changedMs;
+    long withoutBlocksMs;
     long attemptedMs;
     long snapshotRequestedMs;
     boolean hasFailed;
 
     Activity(long nowMs) {
       changedMs = nowMs;
+      withoutBlocksMs = nowMs;
       attemptedMs = nowMs - RETRY_MS;
       snapshotRequestedMs = nowMs - RETRY_MS;
     }
@@ -78,8 +83,11 @@ public final class IncrementSchedule {
     long unsavedBytes = 0;
     for (Group group : groups) {
       Activity activity = activities.computeIfAbsent(group.machine(), any -> new Activity(nowMs));
-      StateSaver saver = group.machine().saver();
-      long bytes = isRestoring ? saver.unsavedBytesWithoutInsertBlocks() : saver.unsavedBytes();
+      long all = group.machine().saver().unsavedBytes();
+      long withoutBlocks = group.machine().saver().unsavedBytesWithoutInsertBlocks();
+      activity.withoutBlocksMs = withoutBlocks >= all ? nowMs : activity.withoutBlocksMs;
+      boolean blocksWait = isRestoring && nowMs - activity.withoutBlocksMs < MAX_POSTPONED_MS;
+      long bytes = blocksWait ? withoutBlocks : all;
       activity.changedMs = bytes == activity.unsavedBytes ? activity.changedMs : nowMs;
       activity.unsavedBytes = bytes;
       unsavedBytes += bytes;

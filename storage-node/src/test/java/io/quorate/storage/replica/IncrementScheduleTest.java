@@ -123,6 +123,18 @@ final class IncrementScheduleTest {
   }
 
   @Test
+  void newKeysDoNotWaitForEverForAStuckRestore() {
+    isRestoring = true;
+    large.ingest(Operation.Ingest.Mode.IF_ABSENT, "new", 2 * LIMIT);
+    tickAfter(1);
+    tickAfter(IncrementSchedule.MAX_POSTPONED_MS - 1);
+    assertThat(large.isSaved()).isFalse();
+
+    tickAfter(1);
+    assertThat(large.isSaved()).isTrue();
+  }
+
+  @Test
   void otherWritesAreSavedDuringARestoreToo() {
     isRestoring = true;
     large.ingest(Operation.Ingest.Mode.IF_ABSENT, "new", 4 * LIMIT);
