@@ -12,6 +12,9 @@ public final class CpuMeter {
   /** A third of a core, for all processes together. Heartbeats take less. */
   private static final long IDLE_MICROS = IDLE_WINDOW_MS * 1_000 / 3;
 
+  /** A snapshot that waits for a slow disk takes little CPU time, but writes more than this. */
+  private static final long IDLE_WRITTEN_BYTES = 1 << 20;
+
   private final Map<String, Long> pids;
   private final Map<String, Long> startMicros = new LinkedHashMap<>();
 
@@ -29,10 +32,26 @@ public final class CpuMeter {
             "the servers are idle",
             () -> {
               CpuMeter meter = new CpuMeter(pids);
+              long bytes = writtenBytes(pids);
               Thread.sleep(IDLE_WINDOW_MS);
-              return meter.usedMicros();
+              return new Activity(meter.usedMicros(), writtenBytes(pids) - bytes);
             },
-            used -> used.values().stream().mapToLong(Long::longValue).sum() <= IDLE_MICROS);
+            Activity::isIdle);
+  }
+
+  private record Activity(Map<String, Long> micros, long writtenBytes) {
+    boolean isIdle() {
+      return micros.values().stream().mapToLong(Long::longValue).sum() <= IDLE_MICROS
+          && writtenBytes <= IDLE_WRITTEN_BYTES;
+    }
+  }
+
+  private static long writtenBytes(Map<String, Long> pids) throws IOException {
+    long bytes = 0;
+    for (long pid : pids.values()) {
+      bytes += ProcessUsage.writtenBytes(pid);
+    }
+    return bytes;
   }
 
   /** The CPU time that processes have used since they started. */

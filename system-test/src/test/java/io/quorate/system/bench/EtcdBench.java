@@ -1,6 +1,7 @@
 package io.quorate.system.bench;
 
 import io.quorate.cli.bench.workload.Workload;
+import io.quorate.storage.replica.IncrementSchedule;
 import io.quorate.system.harness.OlderBuild;
 import io.quorate.system.harness.ResultTable;
 import io.quorate.system.workload.LoadSpec;
@@ -12,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -25,10 +27,14 @@ import picocli.CommandLine.Parameters;
  */
 @CommandLine.Command(
     name = "etcd",
-    description = "Compare Quorate with the first etcd on the PATH (25 minutes).")
+    description = "Compare Quorate with the first etcd on the PATH (30 minutes).")
 final class EtcdBench extends Benchmark {
   /** Large values stall at snapshots and write-backs, which a short measurement can miss. */
   private static final int LARGE_VALUE_FACTOR = 3;
+
+  /** Quorate writes an increment once its writes have paused for nearly this long. */
+  private static final Duration INCREMENT_DELAY =
+      Duration.ofMillis(IncrementSchedule.IDLE_MS).plusSeconds(1);
 
   @Option(names = "--rounds", paramLabel = "N", description = "Rounds (${DEFAULT-VALUE}).")
   int rounds = 3;
@@ -60,6 +66,9 @@ final class EtcdBench extends Benchmark {
   /** The kinds of request that the servers have compiled their code for. */
   private final Set<List<Object>> warmKinds = new HashSet<>();
 
+  /** By this time, Quorate has begun the increments for all its writes so far. */
+  private long incrementsDueNanos = System.nanoTime();
+
   @Override
   void measure() throws IOException, InterruptedException {
     String version = EtcdSide.version();
@@ -84,8 +93,9 @@ final class EtcdBench extends Benchmark {
         for (Side side : sides.values()) {
           // etcd has no JIT compiler.
           Measured.warmUp(side, load.spec, side.equals(etcd) ? Measured.SLICE : warmUp);
+          loadEnded(side.equals(quorate), load.spec);
         }
-        Map<Side, List<Figures>> figures = rounds(sides, load.spec);
+        Map<Side, List<Figures>> figures = rounds(sides, quorate, load.spec);
         comparison.add(
             load,
             Figures.median(figures.get(quorate)),
@@ -111,7 +121,13 @@ final class EtcdBench extends Benchmark {
     return Duration.ofSeconds(warmKinds.size() == 1 ? warmUpSeconds : warmUpSeconds / 3);
   }
 
-  private Map<Side, List<Figures>> rounds(Map<String, Side> sides, LoadSpec load)
+  private void loadEnded(boolean isOfQuorate, LoadSpec load) {
+    if (isOfQuorate && load.workload().mix().puts() > 0) {
+      incrementsDueNanos = System.nanoTime() + INCREMENT_DELAY.toNanos();
+    }
+  }
+
+  private Map<Side, List<Figures>> rounds(Map<String, Side> sides, Side quorate, LoadSpec load)
       throws IOException, InterruptedException {
     Map<String, Long> allPids = new LinkedHashMap<>();
     sides.forEach(
@@ -123,9 +139,11 @@ final class EtcdBench extends Benchmark {
     for (int round = 1; round <= rounds; round++) {
       for (Map.Entry<String, Side> turn : order) {
         // No system pays for what the previous one has left to do.
+        TimeUnit.NANOSECONDS.sleep(incrementsDueNanos - System.nanoTime());
         CpuMeter.awaitIdle(allPids);
         WriteBack.await();
         Measured result = Measured.once(turn.getValue(), load, measured);
+        loadEnded(turn.getValue().equals(quorate), load);
         if (result.load().operations() == 0) {
           throw new IOException("no operation succeeded: " + result.load().errors());
         }

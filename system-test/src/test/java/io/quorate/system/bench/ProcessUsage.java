@@ -52,13 +52,22 @@ public final class ProcessUsage {
   }
 
   static long residentBytes(long pid) throws IOException {
-    List<String> lines = Files.readAllLines(Path.of("/proc", Long.toString(pid), "status"));
+    return field(pid, "status", "VmRSS:") * 1024;
+  }
+
+  /** The bytes that a process has written to files so far. */
+  static long writtenBytes(long pid) throws IOException {
+    return field(pid, "io", "write_bytes:");
+  }
+
+  private static long field(long pid, String file, String name) throws IOException {
+    List<String> lines = Files.readAllLines(Path.of("/proc", Long.toString(pid), file));
     for (String line : lines) {
-      if (line.startsWith("VmRSS:")) {
-        return Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024;
+      if (line.startsWith(name)) {
+        return Long.parseLong(line.replaceAll("[^0-9]", ""));
       }
     }
-    throw new IOException("no VmRSS of " + pid);
+    throw new IOException("no " + name + " for process " + pid);
   }
 
   /** Whether a JIT compiler thread of a JVM runs, or waits for a core. */
