@@ -53,6 +53,9 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   private volatile Applier applier;
   private volatile Published published;
 
+  /** The commands and changed keys of the run that is being applied. For the apply thread. */
+  private long operations;
+
   private record Leadership(long term, long stampMs) {}
 
   /** The state visible to readers. Acquiring the handle keeps its store open. */
@@ -206,13 +209,14 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     List<Answer> answers = new ArrayList<>();
     try {
       long entryBytes = 0;
+      operations = 0;
       long blockBytesBefore = applier.insertBlockBytes();
       while (run.next()) {
         applyEntry(run, answers);
         entryBytes += run.entry().length;
       }
       publish();
-      saver.applied(entryBytes, applier.insertBlockBytes() - blockBytesBefore);
+      saver.applied(entryBytes, applier.insertBlockBytes() - blockBytesBefore, operations);
     } catch (Throwable e) {
       fail(e);
       answers.forEach(answer -> answer.proposal().lost("the replica failed while applying"));
@@ -234,11 +238,13 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     }
     if (proposal == null) {
       LogEntry entry = EntryCodec.read(run.entry());
+      operations += entry.commands().size();
       applier.apply(entry, run.index(), run.term());
     } else if (proposal instanceof AppliedProposal own) {
       // Registered before it is applied, so that a failure while applying reaches it.
       List<CommandResult> results = new ArrayList<>(own.entry().commands().size());
       answers.add(new Answer(own, results));
+      operations += own.entry().commands().size();
       results.addAll(applier.apply(own.entry(), run.index(), run.term()));
     } else {
       throw new IllegalStateException("a proposal of " + proposal.getClass());
@@ -255,6 +261,7 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
   }
 
   private void changed(byte[] storeKey) {
+    operations++;
     listener.changed(storeKey);
   }
 

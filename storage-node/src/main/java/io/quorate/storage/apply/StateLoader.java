@@ -66,7 +66,7 @@ final class StateLoader {
     }
     handle.confirmByLog();
     if (position.revision() > increments.position().revision()) {
-      saver.applied(ASSUMED_BACKLOG_BYTES, 0);
+      saver.addUnsaved(ASSUMED_BACKLOG_BYTES, 0);
     }
   }
 

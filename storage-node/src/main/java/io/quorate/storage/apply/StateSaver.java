@@ -43,6 +43,11 @@ import org.slf4j.LoggerFactory;
 public final class StateSaver {
   private static final Logger LOG = LoggerFactory.getLogger(StateSaver.class);
 
+  /** An operation's bytes up to this many count in full towards {@link #unsavedBytes}. */
+  private static final int OPERATION_BYTES = 1 << 10;
+
+  private static final int LARGE_VALUE_DIVISOR = 16;
+
   private final String groupId;
   private final StoreOwner owner;
   private final SnapshotFiles files;
@@ -85,13 +90,23 @@ public final class StateSaver {
    * Counts published entries.
    *
    * @param insertBlockBytes the part of them that is blocks which could only create keys
+   * @param operations the number of their commands, and of the keys that these have changed
    */
-  synchronized void applied(long entryBytes, long insertBlockBytes) {
-    LogBytes sum = appliedBytes;
-    appliedBytes = new LogBytes(sum.all() + entryBytes, sum.insertBlocks() + insertBlockBytes);
+  void applied(long entryBytes, long insertBlockBytes, long operations) {
+    long others = entryBytes - insertBlockBytes;
+    long counted = Math.min(others, operations * OPERATION_BYTES + others / LARGE_VALUE_DIVISOR);
+    addUnsaved(insertBlockBytes + counted, insertBlockBytes);
   }
 
-  /** The size of the entries that were applied since the start and are in no increment yet. */
+  synchronized void addUnsaved(long bytes, long insertBlockBytes) {
+    LogBytes sum = appliedBytes;
+    appliedBytes = new LogBytes(sum.all() + bytes, sum.insertBlocks() + insertBlockBytes);
+  }
+
+  /**
+   * The size of the entries that were applied since the start and are in no increment yet. It
+   * stands for the time of their replay, so large values count at about a sixteenth of their size.
+   */
   public long unsavedBytes() {
     return appliedBytes.all() - savedBytes.all();
   }

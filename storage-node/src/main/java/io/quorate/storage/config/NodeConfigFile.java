@@ -67,7 +67,9 @@ public final class NodeConfigFile {
               .means(
                   "A replica makes a snapshot when its log has grown by this much, and by as much as its"
                       + " last snapshot, up to 8 times this. A node also saves an increment whenever"
-                      + " its groups together have applied this much since their last ones"),
+                      + " its groups together have applied this much since their last ones, with"
+                      + " large values counted at about a sixteenth of their size; the new keys"
+                      + " of a restore count once it has ended"),
           Setting.number("raft.snapshot_entries", 0, 0, 1L << 40)
               .means("New log entries that trigger a snapshot; 0: no limit"),
           Setting.number("raft.snapshot_interval_ms", 0, 0, 365L * 24 * 3_600 * 1_000)

@@ -1,69 +1,96 @@
 package io.quorate.storage.file;
 
-import static java.nio.file.StandardOpenOption.WRITE;
-
+import com.sun.management.OperatingSystemMXBean;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.util.concurrent.Executor;
+import io.quorate.proto.time.RepeatedTask;
+import java.lang.management.ManagementFactory;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a growing file to disk in small steps, in the background. Left to itself, the kernel
- * writes hundreds of megabytes at once, and every sync of the log waits for them. It promises no
+ * Writes growing files to disk in small steps, in the background. Left to itself, the kernel writes
+ * hundreds of megabytes at once, and every sync of the log waits for them. It promises no
  * durability.
  *
- * <p>All files share one thread, and each file has at most one sync queued. For one thread.
+ * <p>The steps stay as far behind the writers as the kernel allows by default, so the page cache
+ * absorbs a burst of writes and the log has the disk to itself meanwhile. Thread-safe.
  */
 public final class WriteBehind {
-  private static final Logger LOG = LoggerFactory.getLogger(WriteBehind.class);
+  public static final int STEP_BYTES = DurableFiles.BYTES_PER_SYNC;
 
-  private static final Executor THREAD =
-      Executors.newSingleThreadExecutor(new DefaultThreadFactory("write-behind", true));
+  /** Linux writes a file that has been dirty for 30 seconds. */
+  static final long DELAY_MS = 20_000;
 
-  private final Runnable sync;
-  private final Executor executor;
-  private final AtomicBoolean isQueued = new AtomicBoolean();
-  private long unsyncedBytes;
+  /** Linux begins to write when a tenth of the available memory is dirty. */
+  private static final int MEMORY_DIVISOR = 32;
 
-  public WriteBehind(Path file) {
-    this(() -> sync(file), THREAD);
+  private static final long CHECK_MS = 100;
+
+  private final long maxWaitingSteps;
+  private final LongSupplier monotonicMs;
+
+  // Guarded by this.
+  private final Deque<Step> steps = new ArrayDeque<>();
+
+  private record Step(long dueMs, Runnable sync) {}
+
+  WriteBehind(long maxWaitingSteps, LongSupplier monotonicMs) {
+    this.maxWaitingSteps = maxWaitingSteps;
+    this.monotonicMs = monotonicMs;
   }
 
-  WriteBehind(Runnable sync, Executor executor) {
-    this.sync = sync;
-    this.executor = executor;
+  /** The instance that all files share. Its thread starts at the first call. */
+  public static WriteBehind shared() {
+    return Shared.INSTANCE;
   }
 
-  /** Counts bytes that were written to the file. Never blocks. */
-  public void wrote(int bytes) {
-    unsyncedBytes += bytes;
-    if (unsyncedBytes >= DurableFiles.BYTES_PER_SYNC) {
-      unsyncedBytes = 0;
-      if (isQueued.compareAndSet(false, true)) {
-        executor.execute(
-            () -> {
-              isQueued.set(false);
-              sync.run();
-            });
-      }
+  private static final class Shared {
+    static final WriteBehind INSTANCE = start();
+
+    private static WriteBehind start() {
+      long memoryBytes =
+          ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+      WriteBehind writer =
+          new WriteBehind(
+              Math.max(1, memoryBytes / MEMORY_DIVISOR / STEP_BYTES),
+              () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+      var unused =
+          Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("write-behind", true))
+              .scheduleWithFixedDelay(
+                  new RepeatedTask("writing files to disk", writer::syncDueSteps),
+                  CHECK_MS,
+                  CHECK_MS,
+                  TimeUnit.MILLISECONDS);
+      return writer;
     }
   }
 
-  /** Uses a descriptor of its own, so the writer can close or delete the file at any time. */
-  private static void sync(Path file) {
-    try (FileChannel channel = FileChannel.open(file, WRITE)) {
-      channel.force(false);
-    } catch (NoSuchFileException deleted) {
-      LOG.debug("{} was deleted before it was written to disk", file);
-    } catch (IOException e) {
-      // What the disk has lost fails its checksum when it is read.
-      LOG.warn("writing a file to disk failed file={}", file, e);
+  /**
+   * Queues the sync of about {@link #STEP_BYTES} that were just written, and never blocks. If the
+   * disk can't keep up, the oldest steps are left to the kernel.
+   */
+  public synchronized void add(Runnable sync) {
+    steps.add(new Step(monotonicMs.getAsLong() + DELAY_MS, sync));
+    if (steps.size() > 2 * maxWaitingSteps) {
+      steps.remove();
     }
+  }
+
+  void syncDueSteps() {
+    for (Step step = takeDue(); step != null; step = takeDue()) {
+      step.sync().run();
+    }
+  }
+
+  private synchronized @Nullable Step takeDue() {
+    Step oldest = steps.peek();
+    boolean isDue =
+        oldest != null
+            && (steps.size() > maxWaitingSteps || monotonicMs.getAsLong() >= oldest.dueMs());
+    return isDue ? steps.remove() : null;
   }
 }

@@ -38,7 +38,7 @@ public final class GroupMetrics implements AutoCloseable {
     gauge("quorate_group_size_bytes", "Bytes of state", g -> g.machine().upkeep().sizeBytes());
     gauge(
         "quorate_group_unsaved_bytes",
-        "Bytes of applied log entries that are in no snapshot or increment yet",
+        "Bytes of applied log entries that are in no snapshot or increment yet. Large values count at about a sixteenth of their size",
         g -> g.machine().saver().unsavedBytes());
     gauge(
         "quorate_group_queued_operations",

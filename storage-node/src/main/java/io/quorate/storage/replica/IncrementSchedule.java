@@ -21,7 +21,7 @@ public final class IncrementSchedule {
   private static final Logger LOG = LoggerFactory.getLogger(IncrementSchedule.class);
 
   /** A group whose writes have ended for this long saves them, unless they are very few. */
-  static final long IDLE_MS = 10_000;
+  public static final long IDLE_MS = 10_000;
 
   /** These few writes are this fraction of the node's limit. */
   private static final int FEW_WRITES_DIVISOR = 64;

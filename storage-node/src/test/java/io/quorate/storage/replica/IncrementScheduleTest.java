@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 final class IncrementScheduleTest {
   private static final int LIMIT = 64_000;
+  private static final int SMALL_VALUE_BYTES = 2_000;
 
   private long nowMs;
   private boolean isDiskFull;
@@ -69,7 +70,9 @@ final class IncrementScheduleTest {
     }
 
     void write(int bytes) {
-      replica.put("key", new byte[bytes]);
+      for (int left = bytes; left > 0; left -= SMALL_VALUE_BYTES) {
+        replica.put("key", new byte[Math.min(left, SMALL_VALUE_BYTES)]);
+      }
     }
 
     void ingest(Operation.Ingest.Mode mode, String key, int bytes) {
@@ -142,7 +145,18 @@ final class IncrementScheduleTest {
     tickAfter(1);
     assertThat(large.isSaved()).isTrue();
 
-    large.ingest(Operation.Ingest.Mode.OVERWRITE, "new", 2 * LIMIT);
+    large.ingest(Operation.Ingest.Mode.OVERWRITE, "new", 16 * LIMIT);
+    tickAfter(1);
+    assertThat(large.isSaved()).isTrue();
+  }
+
+  @Test
+  void largeValuesCountAtASixteenthOfTheirSize() {
+    large.replica.put("key", new byte[15 * LIMIT]);
+    tickAfter(1);
+    assertThat(large.isSaved()).isFalse();
+
+    large.replica.put("key", new byte[LIMIT]);
     tickAfter(1);
     assertThat(large.isSaved()).isTrue();
   }

@@ -62,7 +62,7 @@ final class HistoryLog {
 
   final Path file;
   private final MappedByteBuffer map;
-  private final WriteBehind writeBehind;
+
   private final ByteWriter head = new ByteWriter(128);
 
   /** Null once the file is sealed. */
@@ -76,11 +76,18 @@ final class HistoryLog {
   /** Reset after a large value: the next large one would only overwrite the zeros. */
   private int claimStep = FIRST_STEP_BYTES;
 
+  // The end of what was passed to the write-behind, and the bytes of large values after it.
+  private int queued;
+  private int largeBytes;
+
+  /** Guarded by this. */
+  private boolean isUnmapped;
+
   private HistoryLog(Path file, @Nullable FileChannel channel, MappedByteBuffer map, int used) {
     this.file = file;
     this.channel = channel;
     this.map = map;
-    this.writeBehind = new WriteBehind(file);
+
     this.used = used;
   }
 
@@ -165,10 +172,27 @@ final class HistoryLog {
     }
     // Small values add up slowly, and their files are often dropped before they reach the disk.
     if (value.length > LargeValues.THRESHOLD_BYTES) {
-      writeBehind.wrote(value.length);
+      writeBehind(value.length, end);
     }
     used = end;
     return offset;
+  }
+
+  private void writeBehind(int valueBytes, int end) {
+    largeBytes += valueBytes;
+    if (largeBytes >= WriteBehind.STEP_BYTES) {
+      int from = queued;
+      WriteBehind.shared().add(() -> sync(from, end));
+      queued = end;
+      largeBytes = 0;
+    }
+  }
+
+  /** Writes a range to disk, unless the file is closed; for any thread. */
+  synchronized void sync(int from, int end) {
+    if (!isUnmapped) {
+      map.force(from, end - from);
+    }
   }
 
   /** Writes the index at an offset after the records; nothing more is appended. */
@@ -259,7 +283,10 @@ final class HistoryLog {
   /** Unmaps the file. There must be no readers left. */
   void close(boolean sync) throws IOException {
     boolean wasWritten = !map.isReadOnly();
-    MappedFile.unmap(map);
+    synchronized (this) {
+      isUnmapped = true;
+      MappedFile.unmap(map);
+    }
     if (channel != null) {
       channel.close();
     }
