@@ -26,6 +26,9 @@ import java.util.Map;
 public final class EtcdSide implements Side {
   private static final int FILL_CONNECTIONS = 64;
 
+  /** With more in flight, etcd's requests time out on a slow disk. */
+  private static final int FILL_BYTES = 4 << 20;
+
   private final Path directory;
   private final EtcdPeer peer;
   private final URI leader;
@@ -82,8 +85,8 @@ public final class EtcdSide implements Side {
 
   @Override
   public void fill(Workload workload) throws IOException, InterruptedException {
-    LoadResult stored =
-        LoadGenerator.run(LoadPlans.filling(workload, FILL_CONNECTIONS), http(workload));
+    int connections = Math.min(FILL_CONNECTIONS, FILL_BYTES / Math.max(1, workload.valueBytes()));
+    LoadResult stored = LoadGenerator.run(LoadPlans.filling(workload, connections), http(workload));
     if (stored.operations() != workload.keys()) {
       throw new IOException("etcd refused keys: " + stored.errors());
     }
