@@ -80,13 +80,14 @@ final class HistoryLog {
   private int queued;
   private int largeBytes;
 
-  /** Guarded by this. */
-  private boolean isUnmapped;
+  /** A sync holds a reference, so that a close on the apply thread need not wait for the disk. */
+  private final ReferenceCount mapping;
 
   private HistoryLog(Path file, @Nullable FileChannel channel, MappedByteBuffer map, int used) {
     this.file = file;
     this.channel = channel;
     this.map = map;
+    this.mapping = new ReferenceCount(() -> MappedFile.unmap(map));
 
     this.used = used;
   }
@@ -189,9 +190,13 @@ final class HistoryLog {
   }
 
   /** Writes a range to disk, unless the file is closed; for any thread. */
-  synchronized void sync(int from, int end) {
-    if (!isUnmapped) {
-      map.force(from, end - from);
+  void sync(int from, int end) {
+    if (mapping.tryRetain()) {
+      try {
+        map.force(from, end - from);
+      } finally {
+        mapping.release();
+      }
     }
   }
 
@@ -283,10 +288,7 @@ final class HistoryLog {
   /** Unmaps the file. There must be no readers left. */
   void close(boolean sync) throws IOException {
     boolean wasWritten = !map.isReadOnly();
-    synchronized (this) {
-      isUnmapped = true;
-      MappedFile.unmap(map);
-    }
+    mapping.release();
     if (channel != null) {
       channel.close();
     }
