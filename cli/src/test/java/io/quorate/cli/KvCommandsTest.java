@@ -107,7 +107,7 @@ class KvCommandsTest {
   @Test
   void aClusterThatCannotBeReachedIsExitCode5() {
     gateway.close();
-    Cli.Result result = cli.run("kv", "put", "k", "v", "--timeout", "1");
+    Cli.Result result = cli.run("kv", "put", "k", "v", "--timeout", "3");
     assertThat(result.code()).isEqualTo(5);
     assertThat(result.err()).contains("can't connect").contains("Is the cluster running");
   }

@@ -4,6 +4,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -19,12 +20,21 @@ import org.jspecify.annotations.Nullable;
  * the future, or a timeout on it, cancels the request in flight.
  */
 final class Attempts<T> extends AsyncChain<T> {
+  private static final long MAX_RESERVE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
   private final AttemptSender<T> way;
   private final UnaryOperator<T> afterUnknown;
   private final HttpCall.Effect effect;
   private final @Nullable TokenSupplier credentials;
   private final RetryPolicy retries;
   private final long deadlineNanos;
+
+  /**
+   * The time that must be left for a retry. One that the deadline cuts off would turn an error that
+   * applied nothing into an unknown outcome.
+   */
+  private final long reserveNanos;
+
   private int attempt = 1;
   private boolean renewed;
   private boolean isUnknown;
@@ -48,6 +58,7 @@ final class Attempts<T> extends AsyncChain<T> {
     this.credentials = credentials;
     this.retries = retries;
     this.deadlineNanos = System.nanoTime() + timeout.toNanos();
+    this.reserveNanos = Math.min(MAX_RESERVE_NANOS, timeout.toNanos() / 10);
   }
 
   CompletableFuture<T> start() {
@@ -98,7 +109,7 @@ final class Attempts<T> extends AsyncChain<T> {
       return;
     }
     Duration delay = Duration.ofMillis(retries.delayMs(attempt, last.retryAfterMs()));
-    boolean inTime = deadlineNanos - System.nanoTime() > delay.toNanos();
+    boolean inTime = deadlineNanos - System.nanoTime() > delay.toNanos() + reserveNanos;
     if (attempt >= retries.maxAttempts() || !last.mayRepeat(effect) || !inTime) {
       // For a token request, which has no credentials, a denial is the result.
       boolean isInconclusive =
