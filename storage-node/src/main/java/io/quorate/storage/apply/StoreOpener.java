@@ -44,7 +44,10 @@ record StoreOpener(MvccStores stores, StoreDirectories directories, UsageFile us
     try {
       VerifyingRows rows = new VerifyingRows(store.position(), new CurrentRows(store));
       rows.forEachRemaining(row -> {});
-      LOG.info("{}: rolled back to index {}, and verified all keys", directory, store.position().appliedIndex());
+      LOG.info(
+          "{}: rolled back to index {}, and verified all keys",
+          directory,
+          store.position().appliedIndex());
       return Optional.of(StoreHandle.rolledBack(store, directory, rows.usage()));
     } catch (SnapshotDamagedException | StoreFailedException e) {
       LOG.warn("{}: was rolled back, but is damaged", directory, e);
