@@ -38,7 +38,8 @@ public final class DurableFiles {
     return FileChannel.open(file, CREATE, TRUNCATE_EXISTING, WRITE);
   }
 
-  private static void writeFully(FileChannel channel, ByteBuffer bytes) throws IOException {
+  /** Writes all remaining bytes at the channel's position, without a sync. */
+  public static void writeFully(FileChannel channel, ByteBuffer bytes) throws IOException {
     while (bytes.hasRemaining()) {
       channel.write(bytes);
     }

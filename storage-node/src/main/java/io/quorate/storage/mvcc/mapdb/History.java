@@ -176,7 +176,7 @@ final class History {
     }
   }
 
-  /** The file that records are added to; its name is empty if there is none. */
+  /** The active file, or an entry with an empty name if no file is active. */
   synchronized HistoryFileList.Entry activeFile() {
     return active == null ? NO_FILE : active.listing();
   }

@@ -7,6 +7,7 @@ import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.key.XxHash64;
+import io.quorate.storage.file.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -57,9 +58,7 @@ final class HistoryFileList {
     ByteBuffer bytes = ByteBuffer.wrap(out.array(), 0, out.size());
     bytes.putLong(0, XxHash64.hash(out.array(), HEAD_BYTES, length)).putInt(Long.BYTES, length);
     try (FileChannel channel = FileChannel.open(directory.resolve(NAME), CREATE, WRITE)) {
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
+      DurableFiles.writeFully(channel, bytes);
     }
   }
 

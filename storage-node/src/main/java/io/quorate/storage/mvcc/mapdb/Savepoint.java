@@ -16,7 +16,7 @@ import io.quorate.storage.mvcc.Position;
  * @param treeBytes the end of the space that MapDB has allocated; the rest of the file is zeros
  * @param freeBytes the free space within {@code treeBytes}
  * @param listNumber that of the {@link HistoryFileList} at that time
- * @param history the name of the history file that is being appended to; empty if there is none
+ * @param history the name of the active history file; empty if no file is active
  * @param historyBytes the end of that file's records
  */
 record Savepoint(

@@ -8,6 +8,7 @@ import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.key.XxHash64;
+import io.quorate.storage.file.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.invoke.VarHandle;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   0    i64 magic with the format version | i64 XXH64 of boot id and inode
- *   16   i32 slot of the savepoint, or 0 if there is none | i32 end of the entries
+ *   16   i32 slot of the savepoint, 0 without a savepoint | i32 end of the entries
  *   256  slot 1: i64 XXH64 of the savepoint | i32 its length | savepoint
  *   512  slot 2
  *   768  entries, which are read backwards: old bytes | i64 offset in the tree | i32 length
@@ -86,7 +87,8 @@ final class UndoLog {
     Path file = directory.resolve(NAME);
     try (FileChannel channel = FileChannel.open(file, CREATE_NEW, READ, WRITE)) {
       ByteBuffer header = ByteBuffer.allocate(FIRST_CLAIM_BYTES);
-      write(channel, header.putLong(0, MAGIC).putLong(IDENTITY_AT, identity(file)), 0);
+      header.putLong(0, MAGIC).putLong(IDENTITY_AT, identity(file));
+      DurableFiles.writeFully(channel, header);
       return Optional.of(
           new UndoLog(file, channel.map(FileChannel.MapMode.READ_WRITE, 0, MAX_BYTES)));
     }
@@ -147,19 +149,13 @@ final class UndoLog {
       for (int wanted = Math.min(MAX_BYTES, 2 * Integer.highestOneBit(bytes));
           claimed < wanted;
           claimed += FIRST_CLAIM_BYTES) {
-        write(channel, zeros.clear(), claimed);
+        DurableFiles.writeFully(channel.position(claimed), zeros.clear());
       }
       return true;
     } catch (IOException e) {
       LOG.warn("{} can't grow beyond {} bytes: {}", file, claimed, e.toString());
       limit = claimed;
       return false;
-    }
-  }
-
-  private static void write(FileChannel channel, ByteBuffer bytes, long at) throws IOException {
-    for (long next = at; bytes.hasRemaining(); ) {
-      next += channel.write(bytes, next);
     }
   }
 
@@ -222,7 +218,7 @@ final class UndoLog {
       require(length >= 0 && length <= at - ENTRIES_AT);
       require(offset >= 0 && offset <= treeBytes - length);
       at -= length;
-      write(tree, log.slice(at, length), offset);
+      DurableFiles.writeFully(tree.position(offset), log.slice(at, length));
     }
   }
 
