@@ -277,9 +277,7 @@ public final class BackupReader {
   private void add(BackupInfo backup, BackupInfo.Part part, List<KeyRange> ranges)
       throws IOException {
     try (SnapshotReader reader = store.open(backup.backupId(), part.file())) {
-      // Key ranges only apply to files whose keys begin with the tenant id.
-      Iterator<Row> rows =
-          backup.format() == 1 || !hasTenants(part) ? reader.rows() : reader.rows(ranges);
+      Iterator<Row> rows = rows(reader, backup, part, ranges);
       BackupInfo.Tenant source = source(backup);
       while (rows.hasNext()) {
         batch.keyRead();
@@ -290,8 +288,19 @@ public final class BackupReader {
     }
   }
 
+  /** Returns a part's rows in the ranges, or all its rows if their keys are not store keys. */
+  static Iterator<Row> rows(
+      SnapshotReader file, BackupInfo backup, BackupInfo.Part part, List<KeyRange> ranges)
+      throws IOException {
+    return hasStoreKeys(backup, part) ? file.rows(ranges) : file.rows();
+  }
+
+  private static boolean hasStoreKeys(BackupInfo backup, BackupInfo.Part part) {
+    return backup.format() > 1 && hasTenants(part);
+  }
+
   /** Whether keys begin with the tenant; those of earlier versions began with the shard. */
-  static boolean hasTenants(BackupInfo.Part part) {
+  private static boolean hasTenants(BackupInfo.Part part) {
     return part.file().endsWith(BackupWriter.WITH_TENANTS);
   }
 
@@ -301,7 +310,7 @@ public final class BackupReader {
    */
   static byte[] storeKey(
       BackupInfo backup, BackupInfo.Part part, BackupInfo.Tenant source, Row row) {
-    if (backup.format() > 1 && hasTenants(part)) {
+    if (hasStoreKeys(backup, part)) {
       return row.key();
     }
     int skipped = hasTenants(part) ? Integer.BYTES : 0;

@@ -67,7 +67,7 @@ final class InPlaceRestore {
         SnapshotReader file = reader.store.open(backup.backupId(), part.file())) {
       long revision = view.position().revision();
       reader.group.keepHistoryFrom(backup.backupId(), Math.min(savedRevision, revision));
-      Wanted wanted = new Wanted(BackupReader.hasTenants(part) ? file.rows(ranges) : file.rows());
+      Wanted wanted = new Wanted(BackupReader.rows(file, backup, part, ranges));
       for (KeyRange range : ranges) {
         ShardCursor present =
             new ShardCursor(view, revision, range.start(), range.end(), BackupWriter.PAGE);

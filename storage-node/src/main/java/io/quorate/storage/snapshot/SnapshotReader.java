@@ -142,10 +142,9 @@ public final class SnapshotReader implements AutoCloseable {
   }
 
   /**
-   * Returns the rows of the blocks that may overlap the ranges, ascending, and reads no other
-   * blocks. The result may include keys outside the ranges.
+   * Returns the rows in the ranges, ascending. It reads only the blocks that may overlap them.
    *
-   * @param ranges each must have an end key
+   * @param ranges ascending; each must have an end key
    */
   public Iterator<Row> rows(List<KeyRange> ranges) throws IOException {
     try {
@@ -154,7 +153,7 @@ public final class SnapshotReader implements AutoCloseable {
       byte[] index = checked(indexOffset, end, "the index");
       Blocks wanted =
           new Blocks(new ByteReader(index, SnapshotFormat.INDEX_HEAD_BYTES, length), ranges);
-      return new RowCursor(this, firstBlock, indexOffset, wanted::next);
+      return new RowsInRanges(new RowCursor(this, firstBlock, indexOffset, wanted::next), ranges);
     } catch (MalformedException | ArithmeticException e) {
       throw new SnapshotDamagedException("damaged: " + e.getMessage(), e);
     }

@@ -117,6 +117,52 @@ class ClusterBackupTest extends BackupCalls {
     }
   }
 
+  @Test
+  void aRestoreCountsEachKeyOnce() {
+    Map<String, String> keys = new TreeMap<>();
+    IntStream.range(0, 200).forEach(i -> keys.put("key" + i, "value" + i));
+    var unused = createTenant("counted", 16);
+    unused = createTenant("neighbour", 1);
+    unused = createTenant("recounted", 16);
+    TestCluster.eventually(20_000, "routes", () -> routes(tenant("recounted")).get(0));
+    put("counted", keys, Lifetime.FOREVER);
+    put("neighbour", Map.of("a", "x"), Lifetime.FOREVER);
+    BackupWork work =
+        BackupWork.newBuilder()
+            .setBackupId(ended(create("system")).getBackup().getBackupId())
+            .setTenant(tenant("recounted"))
+            .setSource("counted")
+            .setRestore(true)
+            .build();
+    BackupStore store = new BackupStore(cluster.config("n1").backup());
+
+    long counted = 0;
+    for (String groupId :
+        routes(tenant("recounted")).stream()
+            .map(ShardRangeRecord::getGroupId)
+            .distinct()
+            .toList()) {
+      counted +=
+          TestCluster.eventually(
+              60_000,
+              "restore at one leader",
+              () -> {
+                LongAdder read = new LongAdder();
+                new BackupReader(
+                        store,
+                        leader(groupId),
+                        work,
+                        BackgroundThrottle.unlimited(),
+                        () -> false,
+                        read,
+                        0)
+                    .restore(cluster.catalog());
+                return read.sum();
+              });
+    }
+    assertThat(counted).isEqualTo(keys.size());
+  }
+
   /** The first attempt is that of a leader below the format level of blocks. */
   @Test
   void aRestoreIntoOtherShardsStartsOverAfterAnInterruption() {
