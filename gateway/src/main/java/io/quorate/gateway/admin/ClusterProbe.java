@@ -18,6 +18,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,6 +100,17 @@ public final class ClusterProbe {
   /** Like {@code askAll} for the given nodes, each with its own request. */
   static <Q, R> Future<SortedMap<String, R>> askEach(
       List<String> nodeIds, NodeClient nodes, Method<Q, R> method, Function<String, Q> request) {
+    return askUntil(nodeIds, nodes, method, request, replies -> false);
+  }
+
+  /** Like {@code askEach}, but waits for no further node once the replies are sufficient. */
+  static <Q, R> Future<SortedMap<String, R>> askUntil(
+      List<String> nodeIds,
+      NodeClient nodes,
+      Method<Q, R> method,
+      Function<String, Q> request,
+      Predicate<Collection<R>> areSufficient) {
+    Promise<SortedMap<String, R>> result = Promise.promise();
     SortedMap<String, R> replies = new TreeMap<>();
     List<Future<R>> pending = new ArrayList<>();
     for (String nodeId : nodeIds) {
@@ -105,9 +118,18 @@ public final class ClusterProbe {
           nodes
               .call(nodeId, method, request.apply(nodeId), DEADLINE_MS)
               .timeout(DEADLINE_MS, TimeUnit.MILLISECONDS)
-              .onSuccess(reply -> replies.put(nodeId, reply)));
+              .andThen(
+                  reply -> {
+                    if (reply.succeeded()) {
+                      replies.put(nodeId, reply.result());
+                      if (areSufficient.test(replies.values())) {
+                        result.tryComplete(new TreeMap<>(replies));
+                      }
+                    }
+                  }));
     }
-    return Future.join(pending).transform(ended -> Future.succeededFuture(replies));
+    Future.join(pending).onComplete(ended -> result.tryComplete(replies));
+    return result.future();
   }
 
   /**

@@ -34,7 +34,12 @@ record HistoryProbe(NodeClient nodes) {
             .toList();
     MeasureHistoryRequest request =
         MeasureHistoryRequest.newBuilder().setTenantId(tenantId).addAllGroupIds(groups).build();
-    return ClusterProbe.askEach(members, nodes, Methods.NODE_MEASURE_HISTORY, node -> request)
+    return ClusterProbe.askUntil(
+            members,
+            nodes,
+            Methods.NODE_MEASURE_HISTORY,
+            node -> request,
+            replies -> sum(groups, replies).isPresent())
         .map(replies -> sum(groups, replies.values()));
   }
 

@@ -6,6 +6,7 @@ import io.quorate.client.admin.RetainedHistory;
 import io.quorate.gateway.json.Timestamps;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ShardRangeRecord;
+import io.vertx.core.Future;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -13,27 +14,32 @@ import org.junit.jupiter.api.Test;
 final class HistoryProbeTest {
   private final TestCluster cluster = new TestCluster(3);
 
-  private Optional<RetainedHistory> measure() {
+  private final FakeNodes nodes = new FakeNodes(cluster);
+
+  private Future<Optional<RetainedHistory>> measure() {
     CatalogView catalog =
         cluster.catalog().toBuilder()
             .addRoutes(ShardRangeRecord.newBuilder().setTenantId(2).setGroupId("meta"))
             .build();
-    return new HistoryProbe(new FakeNodes(cluster))
-        .measure(catalog, 2)
-        .toCompletionStage()
-        .toCompletableFuture()
-        .join();
+    return new HistoryProbe(nodes).measure(catalog, 2);
   }
 
   @Test
   void bytesAddUpAndTheShortestHistoryCounts() {
     cluster.silence("n3");
-    assertThat(measure()).contains(new RetainedHistory(1_400, Timestamps.of(2_000)));
+    assertThat(measure().await()).contains(new RetainedHistory(1_400, Timestamps.of(2_000)));
+  }
+
+  @Test
+  void aFollowerThatHangsIsNotWaitedFor() {
+    nodes.stalled.add("n3");
+    // The other nodes reply before the call returns.
+    assertThat(measure().result()).contains(new RetainedHistory(1_400, Timestamps.of(2_000)));
   }
 
   @Test
   void theHistoryIsUnknownWithoutOneOfTheLeaders() {
     cluster.silence("n2");
-    assertThat(measure()).isEmpty();
+    assertThat(measure().await()).isEmpty();
   }
 }
