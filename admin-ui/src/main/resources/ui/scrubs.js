@@ -13,11 +13,18 @@ import { asApiError } from './session.js';
 
 /**
  * @typedef {{node_id: string, state: string, ended_at: string | null, duration_ms: number, bytes: number,
- *   found_damage: boolean}} Scrub
+ *   found_damage: boolean, damaged_files?: string[]}} Scrub
  * @typedef {{items: Scrub[], unanswered: string[]}} ScrubList
  */
 
 const REFRESH_MS = 2_000;
+
+/** The result of a replica's last scrub. @param {Scrub} scrub */
+function result(scrub) {
+  if (!scrub.ended_at) return 'None since the node started';
+  if (!scrub.found_damage) return badge('intact');
+  return html`${badge('found_damage')} ${scrub.damaged_files?.length ? `in the ${list(scrub.damaged_files)}` : nothing}`;
+}
 
 class Scrubs extends Page {
   static properties = {
@@ -103,7 +110,7 @@ class Scrubs extends Page {
     return table('scrubs', [
       ['Node', (scrub) => scrub.node_id],
       ['State', (scrub) => badge(scrub.state)],
-      ['Last result', (scrub) => (scrub.ended_at ? badge(scrub.found_damage ? 'found_damage' : 'intact') : 'None since the node started')],
+      ['Last result', result],
       ['Ended', (scrub) => (scrub.ended_at ? dateTime(scrub.ended_at) : '–')],
       ['Took', (scrub) => (scrub.ended_at ? duration(scrub.duration_ms) : '–'), 'num'],
       ['Read', (scrub) => (scrub.ended_at ? bytes(scrub.bytes) : '–'), 'num'],

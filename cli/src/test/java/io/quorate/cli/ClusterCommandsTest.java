@@ -496,13 +496,14 @@ class ClusterCommandsTest {
     String scrubs =
         """
         {"items":[{"group_id":"g1","node_id":"n1","state":"%s","ended_at":"2025-01-02T03:04:05Z",
-          "duration_ms":2000,"bytes":4096,"found_damage":true}],"unanswered":["n3"]}
+          "duration_ms":2000,"bytes":4096,"found_damage":true,"damaged_files":["store","log"]}],
+         "unanswered":["n3"]}
         """;
     gateway.staff("GET /admin/v1/groups/g1/scrubs", scrubs.formatted("idle"));
     gateway.staff("POST /admin/v1/groups/g1/scrubs", scrubs.formatted("queued"));
 
     Cli.Result shown = cli.run("cluster", "scrub", "g1");
-    assertThat(shown.out()).contains("idle", "found damage");
+    assertThat(shown.out()).contains("idle", "found damage: store, log");
     assertThat(shown.out() + shown.err()).contains("n3 did not respond");
     assertThat(cli.run("cluster", "scrub", "g1", "--start", "--node", "n1").out())
         .contains("queued");

@@ -96,6 +96,9 @@ final class ScrubCommand extends ResultCommand {
     if (scrub.endedAt() == null) {
       return null;
     }
-    return scrub.foundDamage() ? "found damage" : "intact";
+    if (scrub.damagedFiles().isEmpty()) {
+      return scrub.foundDamage() ? "found damage" : "intact";
+    }
+    return "found damage: " + String.join(", ", scrub.damagedFiles());
   }
 }

@@ -275,7 +275,8 @@ record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
         status.getEndedAtMs() == 0 ? null : Timestamps.of(status.getEndedAtMs()),
         status.getDurationMs(),
         status.getBytes(),
-        status.getFoundDamage());
+        status.getFoundDamage(),
+        status.getDamagedFilesList());
   }
 
   /** Lists the snapshots of all members that reply in time, and names the other members. */

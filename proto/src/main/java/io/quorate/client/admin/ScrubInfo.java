@@ -1,5 +1,6 @@
 package io.quorate.client.admin;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The scrub of one replica: whether one is running, and the last one since its node started. */
@@ -11,5 +12,22 @@ public record ScrubInfo(
         @Nullable String endedAt,
     long durationMs,
     @Schema("The bytes of keys, values and log entries that the last scrub read") long bytes,
-    @Schema("Whether the last scrub found damage, which the node then repairs")
-        boolean foundDamage) {}
+    @Schema("Whether the last scrub found damage, which the node then repairs") boolean foundDamage,
+    @Schema("The kinds of files in which it found damage: store, snapshot or log")
+        List<String> damagedFiles) {
+  public ScrubInfo {
+    damagedFiles = Lists.copyOrEmpty(damagedFiles);
+  }
+
+  /** A scrub whose kinds of damaged files are unknown. */
+  public ScrubInfo(
+      String groupId,
+      String nodeId,
+      String state,
+      @Nullable String endedAt,
+      long durationMs,
+      long bytes,
+      boolean foundDamage) {
+    this(groupId, nodeId, state, endedAt, durationMs, bytes, foundDamage, List.of());
+  }
+}

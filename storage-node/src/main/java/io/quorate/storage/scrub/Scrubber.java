@@ -9,9 +9,13 @@ import io.quorate.storage.health.DamageCounts.FileKind;
 import io.quorate.storage.replica.Replica;
 import io.quorate.storage.replica.Replicas;
 import io.quorate.storage.throttle.BackgroundThrottle;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -161,20 +165,25 @@ public final class Scrubber implements AutoCloseable {
     Pace pace = new Pace();
     try {
       Group group = replica.serving().orElseThrow(() -> new CancellationException("it stopped"));
+      Set<FileKind> damaged = EnumSet.noneOf(FileKind.class);
       boolean areEntriesDamaged = log.entries().test(group.groupId(), pace);
+      if (isLogDamaged || areEntriesDamaged) {
+        damaged.add(FileKind.LOG);
+      }
       if (areEntriesDamaged && !isLogDamaged) {
         damage.found(FileKind.LOG);
       }
       // Snapshots come before the store, because a damaged store is rebuilt from them.
-      boolean isSnapshotDamaged =
-          counted(FileKind.SNAPSHOT, new SnapshotScrub(group, peers).run(pace));
-      group.machine().upkeep().scrubStore(pace);
-      boolean hasFailed = group.machine().failure() != null;
-      if (!hasFailed) {
-        replica.passedScrub();
+      if (counted(FileKind.SNAPSHOT, new SnapshotScrub(group, peers).run(pace))) {
+        damaged.add(FileKind.SNAPSHOT);
       }
-      boolean isDamaged = isLogDamaged || areEntriesDamaged || isSnapshotDamaged || hasFailed;
-      complete(replica.groupId(), progress, startMs, pace.bytes, isDamaged);
+      group.machine().upkeep().scrubStore(pace);
+      if (group.machine().failure() == null) {
+        replica.passedScrub();
+      } else {
+        damaged.add(FileKind.STORE);
+      }
+      complete(replica.groupId(), progress, startMs, pace.bytes, damaged);
     } catch (CancellationException e) {
       LOG.info("scrub cancelled group={} reason={}", replica.groupId(), e.getMessage());
       retry(progress);
@@ -190,7 +199,9 @@ public final class Scrubber implements AutoCloseable {
   }
 
   private synchronized void complete(
-      String groupId, Progress progress, long startMs, long bytes, boolean isDamaged) {
+      String groupId, Progress progress, long startMs, long bytes, Set<FileKind> damaged) {
+    List<String> kinds =
+        damaged.stream().map(kind -> kind.name().toLowerCase(Locale.ROOT)).toList();
     long nowMs = monotonicMs();
     progress.isRunning = false;
     progress.completedMs = nowMs;
@@ -200,13 +211,15 @@ public final class Scrubber implements AutoCloseable {
         .setEndedAtMs(System.currentTimeMillis())
         .setDurationMs(nowMs - startMs)
         .setBytes(bytes)
-        .setFoundDamage(isDamaged);
+        .setFoundDamage(!kinds.isEmpty())
+        .clearDamagedFiles()
+        .addAllDamagedFiles(kinds);
     LOG.info(
-        "scrub ended group={} bytes={} duration_ms={} found_damage={}",
+        "scrub ended group={} bytes={} duration_ms={} damaged_files={}",
         groupId,
         bytes,
         nowMs - startMs,
-        isDamaged);
+        kinds);
   }
 
   private boolean counted(FileKind kind, boolean isDamaged) {

@@ -150,7 +150,7 @@ final class AdminUiIT {
                 .page
                 .locator("q-scrubs tr", new Page.LocatorOptions().setHasText("n2"))
                 .innerText())
-        .contains("Idle", "Found damage", "3 s", "12.8 MiB");
+        .contains("Idle", "Found damage", "in the store and log", "3 s", "12.8 MiB");
     screen.shoot("7-scrubs");
     assertThat(screen.axe()).isEmpty();
     screen.page.setViewportSize(Screen.NARROW, 800);

@@ -162,7 +162,10 @@ final class FakeStorage {
       return scrubs.getOrDefault(replica, status.build());
     }
     status.setEndedAtMs(System.currentTimeMillis()).setDurationMs(3_000).setBytes(13_400_000);
-    scrubs.put(replica, status.setFoundDamage(node.equals("n2")).build());
+    if (node.equals("n2")) {
+      status.setFoundDamage(true).addDamagedFiles("store").addDamagedFiles("log");
+    }
+    scrubs.put(replica, status.build());
     return ScrubStatus.newBuilder().setState("running").build();
   }
 
