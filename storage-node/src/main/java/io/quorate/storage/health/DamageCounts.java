@@ -1,5 +1,6 @@
 package io.quorate.storage.health;
 
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -12,7 +13,12 @@ public final class DamageCounts {
     SNAPSHOT,
     LOG,
     WATERMARK,
-    IDENTITY
+    IDENTITY;
+
+    /** The name in metrics and in the results of scrubs. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
   }
 
   private final Map<FileKind, AtomicLong> counts = new ConcurrentHashMap<>();

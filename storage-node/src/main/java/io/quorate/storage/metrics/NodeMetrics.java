@@ -106,7 +106,7 @@ public final class NodeMetrics implements AutoCloseable {
     for (DamageCounts.FileKind kind : DamageCounts.FileKind.values()) {
       FunctionCounter.builder("quorate_damage_found", damage, counts -> counts.of(kind))
           .description("Times that damage was found in the node's files")
-          .tag("file", kind.name().toLowerCase(Locale.ROOT))
+          .tag("file", kind.label())
           .register(registry);
     }
   }

@@ -13,7 +13,6 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -200,8 +199,7 @@ public final class Scrubber implements AutoCloseable {
 
   private synchronized void complete(
       String groupId, Progress progress, long startMs, long bytes, Set<FileKind> damaged) {
-    List<String> kinds =
-        damaged.stream().map(kind -> kind.name().toLowerCase(Locale.ROOT)).toList();
+    List<String> kinds = damaged.stream().map(FileKind::label).toList();
     long nowMs = monotonicMs();
     progress.isRunning = false;
     progress.completedMs = nowMs;

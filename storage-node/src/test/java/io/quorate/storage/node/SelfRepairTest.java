@@ -68,7 +68,7 @@ class SelfRepairTest {
     long joinedEpoch = group().getJoinedOrDefault("n2", 0);
     flip("n2", ".mapdb", "value for a scrub");
 
-    assertThat(scrub("n2").getDamagedFilesList()).containsExactly("store");
+    assertScrubFinds("n2", "store");
     awaitAgreement();
     assertThat(scrub("n2").getFoundDamage()).isFalse();
     assertThat(group().getJoinedOrDefault("n2", 0)).as("no repair").isEqualTo(joinedEpoch);
@@ -80,7 +80,7 @@ class SelfRepairTest {
     Group before = cluster.group("n2", "g1").orElseThrow();
     flip("n2", ".wal", "value in the log");
 
-    assertThat(scrub("n2").getDamagedFilesList()).containsExactly("log");
+    assertScrubFinds("n2", "log");
     assertThat(scrub("n2").getFoundDamage()).isFalse();
     assertThat(cluster.group("n2", "g1")).containsSame(before);
   }
@@ -95,9 +95,7 @@ class SelfRepairTest {
             PATIENCE_MS, "snapshot", () -> before.replica().snapshot().toCompletableFuture().get());
     flip(follower, ".qsnap", "g1");
 
-    ScrubStatus damaged = scrub(follower);
-    assertThat(damaged.getFoundDamage()).isTrue();
-    assertThat(damaged.getDamagedFilesList()).containsExactly("snapshot");
+    assertScrubFinds(follower, "snapshot");
     assertThat(scrub(follower).getFoundDamage()).isFalse();
     assertThat(cluster.group(follower, "g1")).containsSame(before);
   }
@@ -164,6 +162,12 @@ class SelfRepairTest {
               .extracting(id -> cluster.group(id, "g1").orElseThrow().machine().position())
               .containsOnly(cluster.group("n1", "g1").orElseThrow().machine().position());
         });
+  }
+
+  private static void assertScrubFinds(String nodeId, String damagedFile) {
+    ScrubStatus status = scrub(nodeId);
+    assertThat(status.getFoundDamage()).isTrue();
+    assertThat(status.getDamagedFilesList()).containsExactly(damagedFile);
   }
 
   private static ScrubStatus scrub(String nodeId) {
