@@ -206,9 +206,8 @@ public final class StorageNode {
     }
   }
 
-  /** This node's replica of a group, while it serves. */
-  Optional<Group> group(String groupId) {
-    return local.replicas.serving(groupId);
+  Replicas replicas() {
+    return local.replicas;
   }
 
   /** Whether the node is ready, and if not, why. */

@@ -6,6 +6,7 @@ import io.quorate.proto.time.RepeatedTask;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.health.DamageCounts;
 import io.quorate.storage.health.DamageCounts.FileKind;
+import io.quorate.storage.mvcc.StoreDamagedException;
 import io.quorate.storage.replica.Replica;
 import io.quorate.storage.replica.Replicas;
 import io.quorate.storage.throttle.BackgroundThrottle;
@@ -177,10 +178,14 @@ public final class Scrubber implements AutoCloseable {
         damaged.add(FileKind.SNAPSHOT);
       }
       group.machine().upkeep().scrubStore(pace);
-      if (group.machine().failure() == null) {
+      Throwable failure = group.machine().failure();
+      if (failure == null) {
         replica.passedScrub();
-      } else {
+      } else if (failure.getCause() instanceof StoreDamagedException) {
         damaged.add(FileKind.STORE);
+      } else if (damaged.isEmpty()) {
+        // The store may not have been read, so the result is neither intact nor damaged.
+        throw new CancellationException("the replica failed");
       }
       complete(replica.groupId(), progress, startMs, pace.bytes, damaged);
     } catch (CancellationException e) {

@@ -13,9 +13,14 @@ import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.Await;
 import io.quorate.storage.group.Group;
+import io.quorate.storage.health.DamageCounts;
 import io.quorate.storage.raft.RaftReplica;
+import io.quorate.storage.scrub.LogScrub;
+import io.quorate.storage.scrub.Scrubber;
+import io.quorate.storage.throttle.BackgroundThrottle;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -72,6 +77,36 @@ class SelfRepairTest {
     awaitAgreement();
     assertThat(scrub("n2").getFoundDamage()).isFalse();
     assertThat(group().getJoinedOrDefault("n2", 0)).as("no repair").isEqualTo(joinedEpoch);
+  }
+
+  @Test
+  void aScrubReportsNoDamageWhenItsReplicaFailsForAnotherReason() {
+    write("value before a full disk");
+    Group before = cluster.group("n3", "g1").orElseThrow();
+    LogScrub meetsFullDisk =
+        new LogScrub(
+            pace -> false,
+            (groupId, pace) -> {
+              before.machine().fail(new UncheckedIOException(new IOException("no space left")));
+              return false;
+            });
+    try (Scrubber scrubber =
+        new Scrubber(
+            cluster.replicas("n3"),
+            meetsFullDisk,
+            null,
+            BackgroundThrottle.unlimited(),
+            new DamageCounts(),
+            0,
+            () -> false)) {
+      scrubber.request("g1");
+      scrubber.start();
+      Await.until(() -> before.machine().failure() != null);
+      Await.until(() -> !scrubber.status("g1").getState().equals("running"));
+
+      assertThat(scrubber.status("g1").getDamagedFilesList()).isEmpty();
+    }
+    awaitAgreement();
   }
 
   @Test

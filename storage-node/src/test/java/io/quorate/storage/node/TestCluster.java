@@ -12,6 +12,7 @@ import io.quorate.storage.Await;
 import io.quorate.storage.config.NodeConfig;
 import io.quorate.storage.config.NodeConfigFile;
 import io.quorate.storage.group.Group;
+import io.quorate.storage.replica.Replicas;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -239,7 +240,12 @@ public final class TestCluster implements AutoCloseable {
 
   /** A node's part in a group, while it serves. */
   public Optional<Group> group(String nodeId, String groupId) {
-    return Optional.ofNullable(running.get(nodeId)).flatMap(node -> node.group(groupId));
+    return Optional.ofNullable(running.get(nodeId))
+        .flatMap(node -> node.replicas().serving(groupId));
+  }
+
+  Replicas replicas(String nodeId) {
+    return running.get(nodeId).replicas();
   }
 
   /** Makes a unary call with these headers. */
