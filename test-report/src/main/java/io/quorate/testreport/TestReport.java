@@ -22,8 +22,8 @@ import org.junit.platform.launcher.TestIdentifier;
 /**
  * A JUnit listener that keeps the build's output short. Whatever a test class prints, including the
  * logs of in-process servers, goes to a file. The console shows only failures, each with the end of
- * that file, and the classes that took long. Skipped tests are appended to a list that the build
- * prints at its end.
+ * that file, the classes that took long, and the threads of a test that hangs. Skipped tests are
+ * appended to a list that the build prints at its end.
  *
  * <p>Each JVM must run one test at a time. The system properties come from {@code pom.xml}; the
  * listener does nothing unless {@code test.quiet} is true.
@@ -32,9 +32,13 @@ public final class TestReport implements TestExecutionListener {
   private static final int LOG_LINES = 120;
   private static final Duration SLOW = Duration.ofSeconds(10);
 
+  /** Longer than the timeout in {@code pom.xml}, which ends a test that can be interrupted. */
+  private static final Duration HUNG = Duration.ofMinutes(9);
+
   private final boolean isEnabled;
   private final Path logs;
   private final Path skipped;
+  private final HangWatchdog watchdog;
 
   /** Null between classes, and when the listener is off. */
   private @Nullable RunningClass current;
@@ -45,20 +49,28 @@ public final class TestReport implements TestExecutionListener {
     this(
         Boolean.getBoolean("test.quiet"),
         Path.of(System.getProperty("test.logs", "")),
-        Path.of(System.getProperty("test.skipped", "")));
+        Path.of(System.getProperty("test.skipped", "")),
+        HUNG);
   }
 
-  TestReport(boolean isEnabled, Path logs, Path skipped) {
+  TestReport(boolean isEnabled, Path logs, Path skipped, Duration hung) {
     this.isEnabled = isEnabled;
     this.logs = logs;
     this.skipped = skipped;
+    this.watchdog = new HangWatchdog(hung);
   }
 
   @Override
   public void executionStarted(TestIdentifier test) {
-    if (!isEnabled || !isTopLevelClass(test)) {
-      return;
+    if (isEnabled && isTopLevelClass(test)) {
+      start(test);
     }
+    if (current != null) {
+      watchdog.watch(name(test), current.out());
+    }
+  }
+
+  private void start(TestIdentifier test) {
     try {
       Path log = Files.createDirectories(logs).resolve(test.getLegacyReportingName() + ".log");
       PrintStream file = new PrintStream(Files.newOutputStream(log), true, UTF_8);
@@ -96,6 +108,7 @@ public final class TestReport implements TestExecutionListener {
     }
     if (isTopLevelClass(test)) {
       current = null;
+      watchdog.stop();
       finish(test, running);
     }
   }

@@ -7,6 +7,7 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,8 @@ import org.junit.platform.launcher.core.LauncherFactory;
 
 /** Runs sample classes with the listener. Maven does not run these static classes by themselves. */
 final class TestReportTest {
+  private static final ByteArrayOutputStream console = new ByteArrayOutputStream();
+
   @TempDir Path directory;
 
   static final class Passing {
@@ -30,6 +33,15 @@ final class TestReportTest {
     void fails() {
       System.out.println("a server's warning");
       throw new AssertionError("wrong value");
+    }
+  }
+
+  static final class Hanging {
+    @Test
+    void waitsUntilItIsReported() {
+      while (!console.toString(UTF_8).contains("HANGS TestReportTest$Hanging#")) {
+        Thread.onSpinWait();
+      }
     }
   }
 
@@ -66,19 +78,31 @@ final class TestReportTest {
         .hasContent("  TestReportTest$WithoutBrowser: chromium is missing");
   }
 
+  @Test
+  void aHangingTestIsPrintedWithItsStack() {
+    assertThat(consoleOf(Hanging.class, Duration.ofMillis(100)))
+        .containsSubsequence(
+            "HANGS TestReportTest$Hanging#waitsUntilItIsReported",
+            "TestReportTest$Hanging.waitsUntilItIsReported(");
+  }
+
   private Path logOf(Class<?> sample) {
     return directory.resolve(sample.getName() + ".log");
   }
 
   private String consoleOf(Class<?> sample) {
+    return consoleOf(sample, Duration.ofMinutes(9));
+  }
+
+  private String consoleOf(Class<?> sample, Duration hung) {
     PrintStream out = System.out;
-    ByteArrayOutputStream console = new ByteArrayOutputStream();
+    console.reset();
     System.setOut(new PrintStream(console, true, UTF_8));
     try {
       LauncherFactory.create()
           .execute(
               LauncherDiscoveryRequestBuilder.request().selectors(selectClass(sample)).build(),
-              new TestReport(true, directory, directory.resolve("skipped")));
+              new TestReport(true, directory, directory.resolve("skipped"), hung));
     } finally {
       System.setOut(out);
     }
