@@ -104,9 +104,11 @@ final class HistoryIT {
   void deletedKeysAreRestored() throws Exception {
     http.put(prefix + "a", "one");
     http.put(prefix + "b", "two");
-    String then = "/v1/kv?before=1s&prefix=" + Targets.percentEncode(prefix);
+    // The command counts back from its own start, which comes later than this test's last look at
+    // the clock. The old state must have lasted longer than that delay.
+    String then = "/v1/kv?before=8s&prefix=" + Targets.percentEncode(prefix);
     Await.until(
-        "the group knows its revision of a second ago",
+        "the group knows its revision of that time",
         Duration.ofSeconds(60),
         () -> http.send("GET", then, NONE),
         page -> page.status() == 200 && page.json().required("items").size() == 2);
@@ -115,7 +117,7 @@ final class HistoryIT {
     http.put(prefix + "c", "new");
     assertThat(http.send("DELETE", Targets.kv(prefix + "b"), NONE).status()).isEqualTo(204);
 
-    long agoMs = 1_000 + (System.nanoTime() - seenNanos) / 1_000_000;
+    long agoMs = 8_000 + (System.nanoTime() - seenNanos) / 1_000_000;
     Command.Ended reverted =
         new Cli(cluster, cluster.session())
             .runInProcess("kv", "revert", "--prefix", prefix, "--before", agoMs + "ms", "--yes");
