@@ -302,9 +302,9 @@ class KvCommandsTest {
 
   @Test
   void aValueThatNoMemoryHoldsIsRejected() {
-    byte[] large = new byte[(1 << 20) + 5];
+    byte[] large = new byte[2 << 20];
     assertThat(cli.runWith(large, "kv", "put", "k", "-").err())
-        .contains("payload_too_large: the value has more than 1048576 bytes");
+        .contains("payload_too_large: the value has more than 1572864 bytes");
   }
 
   /** A disk that is always full. */

@@ -8,8 +8,10 @@ import static io.quorate.client.SingleKey.path;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.RequestId;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -149,6 +151,25 @@ public final class AsyncKv {
             HttpCall.Effect.REPEATABLE);
     return transport.send(
         call, ResponseDecoder.ofBody(body -> Json.object(body).path("deleted").asLong()));
+  }
+
+  /** Compacts the tenant's history, as {@link Kv#compact} does. */
+  public CompletableFuture<Map<String, Long>> compact(long revision) {
+    return compaction("{\"revision\":" + revision + "}");
+  }
+
+  /** Raises the tenant's revision, as {@link Kv#raiseRevision} does. */
+  public CompletableFuture<Map<String, Long>> raiseRevision() {
+    return compaction("{\"raise\":true}");
+  }
+
+  private CompletableFuture<Map<String, Long>> compaction(String json) {
+    HttpCall call =
+        new HttpCall("POST", "/v1/compact", HttpCall.Effect.NOT_IDEMPOTENT)
+            .json(BodyPublishers.ofString(json))
+            .once();
+    return transport.send(
+        call, ResponseDecoder.ofBody(body -> KvResponses.revisions(Json.object(body))));
   }
 
   /** Reads one page of at most {@code rows} rows; {@code pageToken} is null for the first. */

@@ -5,6 +5,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Condition;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -137,6 +138,26 @@ public final class Kv {
    */
   public long deletePrefix(byte[] prefix) {
     return Blocking.write(async.deletePrefix(prefix));
+  }
+
+  /**
+   * Makes the tenant's revisions below one unreadable, for reads and for new watches.
+   *
+   * @param revision 0 for the current one; any other needs a tenant in one group
+   * @return the oldest readable revision in each group
+   */
+  public Map<String, Long> compact(long revision) {
+    return Blocking.write(async.compact(revision));
+  }
+
+  /**
+   * Moves the tenant's revision above any that another store can have given its clients, and
+   * compacts the history before it.
+   *
+   * @return the new revision in each group
+   */
+  public Map<String, Long> raiseRevision() {
+    return Blocking.write(async.raiseRevision());
   }
 
   /** Reads one page of a scan; {@code pageToken} is null for the first. */

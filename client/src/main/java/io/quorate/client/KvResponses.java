@@ -28,13 +28,10 @@ final class KvResponses {
 
   static Page page(byte[] body) {
     JsonNode json = Json.object(body);
-    JsonNode groups = json.path("revisions");
-    Map<String, Long> revisions = new HashMap<>();
-    groups.fieldNames().forEachRemaining(group -> revisions.put(group, number(groups, group)));
     return new Page(
         list(json, "items", KvResponses::keyValue),
         json.path("next_page_token").textValue(),
-        revisions,
+        revisions(json),
         json.has("as_of") ? time(json.path("as_of").asText()) : null);
   }
 
@@ -81,6 +78,14 @@ final class KvResponses {
   }
 
   /** Decodes a transaction's result, and checks that it matches the transaction's operations. */
+  /** Decodes the member that has a revision for each group. */
+  static Map<String, Long> revisions(JsonNode json) {
+    JsonNode groups = json.path("revisions");
+    Map<String, Long> revisions = new HashMap<>();
+    groups.fieldNames().forEachRemaining(group -> revisions.put(group, number(groups, group)));
+    return revisions;
+  }
+
   static TransactionResult transaction(byte[] body, Transaction transaction) {
     JsonNode json = Json.object(body);
     JsonNode succeeded = json.path("succeeded");
@@ -105,6 +110,11 @@ final class KvResponses {
       case GET -> new Got(result.isNull() ? Optional.empty() : Optional.of(keyValue(result)));
       case PUT, APPEND -> new Wrote(written(result));
       case DELETE, DELETE_RANGE -> new Deleted(number(result, "deleted"));
+      case RANGE ->
+          new TransactionResult.Rows(
+              list(result, "items", KvResponses::keyValue),
+              number(result, "count"),
+              result.path("more").asBoolean());
       case INCREMENT -> new Counted(number(result, "value"), written(result));
     };
   }

@@ -14,6 +14,7 @@ import io.quorate.v1.PutResponse;
 import io.quorate.v1.TxnGetResult;
 import io.quorate.v1.TxnIncrementResult;
 import io.quorate.v1.TxnOperation;
+import io.quorate.v1.TxnRangeResult;
 import io.quorate.v1.TxnRequest;
 import io.quorate.v1.TxnResponse;
 import io.quorate.v1.TxnResult;
@@ -134,6 +135,10 @@ final class NodeMessages {
                   ? new TransactionResult.Deleted(result.getDelete().getCount())
                   : null;
           case INCREMENT -> result.hasIncrement() ? counted(result.getIncrement()) : null;
+          case RANGE ->
+              result.hasRange()
+                  ? rows(result.getRange(), !operation.getRange().getKeysOnly())
+                  : null;
           case OPERATION_NOT_SET -> null;
         };
     if (step == null) {
@@ -141,6 +146,13 @@ final class NodeMessages {
           result.getResultCase() + " as the result of " + operation.getOperationCase());
     }
     return step;
+  }
+
+  private static TransactionResult.Rows rows(TxnRangeResult range, boolean hasValues) {
+    return new TransactionResult.Rows(
+        range.getKvsList().stream().map(kv -> record(kv, hasValues)).toList(),
+        range.getCount(),
+        range.getMore());
   }
 
   private static TransactionResult.Got got(TxnGetResult get, boolean hasValue) {

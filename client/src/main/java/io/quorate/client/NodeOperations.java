@@ -120,7 +120,7 @@ final class NodeOperations {
               case DELETE -> operation.getDelete().getKey();
               case INCREMENT -> operation.getIncrement().getKey();
               case APPEND -> operation.getAppend().getKey();
-              case DELETE_RANGE, OPERATION_NOT_SET -> ByteString.EMPTY;
+              case RANGE, DELETE_RANGE, OPERATION_NOT_SET -> ByteString.EMPTY;
             };
         if (!key.isEmpty()) {
           return key.toByteArray();

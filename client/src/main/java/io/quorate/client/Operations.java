@@ -34,7 +34,8 @@ public final class Operations {
     DELETE,
     DELETE_RANGE,
     INCREMENT,
-    APPEND;
+    APPEND,
+    RANGE;
 
     /** All names, for error messages. */
     static final String NAMES =
@@ -45,7 +46,7 @@ public final class Operations {
     }
 
     boolean writes() {
-      return this != GET;
+      return this != GET && this != RANGE;
     }
 
     static @Nullable Kind of(String apiName) {
@@ -195,6 +196,25 @@ public final class Operations {
         .end(
             operation ->
                 operation.getDeleteRangeBuilder().setStart(bytes(start)).setEnd(bytes(end)));
+  }
+
+  public Operations range(String prefix, int limit) {
+    return range(prefix.getBytes(UTF_8), limit);
+  }
+
+  /**
+   * Reads the first keys with the prefix, and counts all of them; its result is a {@link
+   * TransactionResult.Rows}. A transaction's ranges may cover at most 25,000 keys.
+   *
+   * @param limit 0 only counts
+   */
+  public Operations range(byte[] prefix, int limit) {
+    if (limit < 0) {
+      throw QuorateException.invalid("the limit must not be negative");
+    }
+    return start(Kind.RANGE, "prefix", Keys.checkBound(prefix))
+        .text(",\"limit\":" + limit)
+        .end(operation -> operation.getRangeBuilder().setPrefix(bytes(prefix)).setLimit(limit));
   }
 
   /** Starts the failure branch: the operations that run if a comparison does not hold. */

@@ -12,7 +12,7 @@ import java.util.Optional;
 public record TransactionResult(boolean succeeded, long revision, List<Step> results) {
 
   /** The result of one operation. */
-  public sealed interface Step permits Got, Wrote, Deleted, Counted {}
+  public sealed interface Step permits Got, Wrote, Deleted, Counted, Rows {}
 
   /** The result of a get; empty if the key is absent. */
   public record Got(Optional<KeyValue> item) implements Step {}
@@ -22,6 +22,18 @@ public record TransactionResult(boolean succeeded, long revision, List<Step> res
 
   /** The result of a delete or a range delete: the number of keys deleted. */
   public record Deleted(long count) implements Step {}
+
+  /**
+   * The result of a range.
+   *
+   * @param count all keys in the range, whatever the limit
+   * @param more whether the limit has left keys out
+   */
+  public record Rows(List<KeyValue> items, long count, boolean more) implements Step {
+    public Rows {
+      items = List.copyOf(items);
+    }
+  }
 
   public TransactionResult {
     results = List.copyOf(results);
@@ -45,6 +57,11 @@ public record TransactionResult(boolean succeeded, long revision, List<Step> res
   /** Returns the result of the increment at the index. */
   public Counted counted(int index) {
     return step(index, Counted.class);
+  }
+
+  /** Returns the result of the range at the index. */
+  public Rows rows(int index) {
+    return step(index, Rows.class);
   }
 
   private <T extends Step> T step(int index, Class<T> type) {

@@ -116,14 +116,14 @@ class TransactionTest {
     byte[] longValue = new byte[Limits.MAX_VALUE_BYTES + 1];
     assertRefused(() -> operations.get(""), ErrorCode.INVALID_ARGUMENT, "empty");
     assertRefused(() -> operations.delete(longKey), ErrorCode.KEY_TOO_LONG, "4096");
-    assertRefused(() -> operations.put("k", longValue), ErrorCode.PAYLOAD_TOO_LARGE, "1048576");
-    assertRefused(() -> operations.append("k", longValue), ErrorCode.PAYLOAD_TOO_LARGE, "1048576");
+    assertRefused(() -> operations.put("k", longValue), ErrorCode.PAYLOAD_TOO_LARGE, "1572864");
+    assertRefused(() -> operations.append("k", longValue), ErrorCode.PAYLOAD_TOO_LARGE, "1572864");
     assertRefused(() -> operations.deletePrefix(""), ErrorCode.INVALID_ARGUMENT, "unbounded range");
     assertRefused(
         () -> operations.deleteRange("", ""), ErrorCode.INVALID_ARGUMENT, "unbounded range");
     assertRefused(() -> Transaction.when().exists(""), ErrorCode.INVALID_ARGUMENT, "empty");
     assertRefused(
-        () -> Transaction.when().value("k", longValue), ErrorCode.PAYLOAD_TOO_LARGE, "1048576");
+        () -> Transaction.when().value("k", longValue), ErrorCode.PAYLOAD_TOO_LARGE, "1572864");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Transaction.when().version("k", Relation.EQUAL, -1));
     assertThatIllegalStateException().isThrownBy(() -> operations.otherwise().otherwise());

@@ -1,5 +1,7 @@
 package io.quorate.cli.bulk;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
@@ -25,6 +27,7 @@ final class Conversion {
   private static final int BUFFER_BYTES = 1 << 16;
   private static final int MAX_NAMED_KEYS = 20;
   private static final int MAX_SHOWN_KEY_BYTES = 100;
+  private static final byte[] KUBERNETES_COMPACTION = "compact_rev_key".getBytes(UTF_8);
 
   private final BulkInput input;
   private final Shell shell;
@@ -59,6 +62,12 @@ final class Conversion {
   }
 
   private void add(ForeignRecord record) throws IOException {
+    if (input.format() == InputFormat.ETCD_SNAPSHOT
+        && Arrays.equals(record.key(), KUBERNETES_COMPACTION)) {
+      shell.say(
+          "left out compact_rev_key, which holds a revision of the old store; Kubernetes writes it again");
+      return;
+    }
     if (record.key().length > Limits.MAX_KEY_BYTES
         || record.value().length > Limits.MAX_VALUE_BYTES) {
       oversized++;

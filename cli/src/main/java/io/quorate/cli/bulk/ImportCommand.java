@@ -7,6 +7,8 @@ import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ConnectionOptions;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.client.BulkAdvice;
+import io.quorate.client.Kv;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +16,7 @@ import java.nio.channels.Channels;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,6 +38,8 @@ import picocli.CommandLine.Parameters;
       "FILE can also be the output of `etcdctl snapshot save`, `etcdctl get --prefix \"\" -w json`",
       "or `consul kv export`. Such a file is checked as a whole before a key is written. Any",
       "input can be compressed with gzip. Both need space for temporary files in $TMPDIR.",
+      "A snapshot that is imported into a tenant with one shard also raises its revision and",
+      "compacts its history, so that the caches of etcd's clients reload.",
       "",
       "Progress is saved in FILE.import-state, so the same command resumes after an",
       "interruption. It skips the requests that the cluster has acknowledged."
@@ -141,6 +146,9 @@ public final class ImportCommand extends ResultCommand {
     }
     BulkSender sender =
         BulkSender.connect(target.client().kv(), Duration.ofSeconds(retryForSeconds));
+    Kv kv = target.client().kv();
+    boolean replacesEtcd =
+        in.format() == InputFormat.ETCD_SNAPSHOT && sender.advice().shards() == 1 && raise(kv);
     Importer importer =
         new Importer(reader, sender, sender.advice(), resumption, progress, keepGoing, connections);
     Thread onSignal = new Thread(() -> interrupted(importer, resumption, progress), "import-stop");
@@ -156,6 +164,9 @@ public final class ImportCommand extends ResultCommand {
       Signals.release(onSignal);
     }
     progress.clear();
+    if (replacesEtcd) {
+      var unused = kv.compact(0);
+    }
     resumption.complete();
     if (reader.line() == 0) {
       shell.say("warning: " + in.name() + " has no records; check that its export succeeded");
@@ -171,6 +182,27 @@ public final class ImportCommand extends ResultCommand {
             progress.elapsedMs());
     output.print(shell, report, ImportCommand::text);
     return report.rejected() == 0 ? ExitCode.OK : ExitCode.ERROR;
+  }
+
+  /**
+   * Raises the revision before any key is written, so that no key gets a revision that it had in
+   * etcd.
+   */
+  private boolean raise(Kv kv) {
+    try {
+      var unused = kv.raiseRevision();
+      return true;
+    } catch (QuorateException e) {
+      if (!Set.of(ErrorCode.NOT_FOUND, ErrorCode.OPERATION_UNKNOWN, ErrorCode.PERMISSION_DENIED)
+          .contains(e.code())) {
+        throw e;
+      }
+      shell.say(
+          "warning: the revision was not raised ("
+              + e.detail()
+              + "); restart etcd's clients after the import");
+      return false;
+    }
   }
 
   private static String text(Report report) {

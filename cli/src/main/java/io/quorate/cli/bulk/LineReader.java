@@ -16,8 +16,8 @@ import java.util.zip.CRC32C;
  * next call reuses: nothing is copied or decoded. Not thread-safe.
  */
 final class LineReader {
-  /** Larger than any record: a 1 MiB value with every byte escaped takes 6 MiB. */
-  static final int MAX_LINE_BYTES = 8 << 20;
+  /** Larger than any record: a value of 1.5 MiB with every byte escaped takes 9 MiB. */
+  static final int MAX_LINE_BYTES = 16 << 20;
 
   private static final VarHandle WORDS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);

@@ -22,6 +22,10 @@ public class GatewayOptions extends ShellCommand {
     return connection.open(shell, audience).client();
   }
 
+  public ConnectionOptions.Connection connect(Audience audience) {
+    return connection.open(shell, audience);
+  }
+
   /** Connects as staff. */
   public Admin admin() {
     return connection.admin(shell);

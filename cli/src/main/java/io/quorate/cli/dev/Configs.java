@@ -150,6 +150,19 @@ final class Configs {
     rewrite(layout.config(Topology.GATEWAY), config);
   }
 
+  /** The address at which the gateway serves etcd's API; empty if it does not. */
+  Optional<String> etcdAddress() throws IOException {
+    return Optional.ofNullable(
+        load(layout.config(Topology.GATEWAY)).at("/etcd/listen").textValue());
+  }
+
+  /** Makes the gateway serve a tenant by etcd's API, without sign-in. */
+  void serveEtcd(String address, String tenant) throws IOException {
+    ObjectNode config = load(layout.config(Topology.GATEWAY));
+    config.withObjectProperty("etcd").put("listen", address).put("anonymous_tenant", tenant);
+    rewrite(layout.config(Topology.GATEWAY), config);
+  }
+
   private static void listen(ObjectNode section, Topology.Service service) {
     section.put("listen", service.address()).put("metrics_listen", service.metrics());
   }

@@ -4,6 +4,7 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.PrivateFiles;
 import io.quorate.cli.UsageChecks;
+import io.quorate.client.Admin;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.admin.MemberRequests.CreateJoinToken;
 import io.quorate.proto.config.HostPort;
@@ -58,7 +59,11 @@ final class DevCluster {
 
   /** The requested cluster settings; null for options that were not given. */
   record Wishes(
-      @Nullable Integer nodes, @Nullable Integer groups, @Nullable Integer port, boolean tls) {}
+      @Nullable Integer nodes,
+      @Nullable Integer groups,
+      @Nullable Integer port,
+      boolean tls,
+      @Nullable Integer etcdPort) {}
 
   /**
    * The result of a start.
@@ -67,6 +72,13 @@ final class DevCluster {
    * @param supervised whether another process supervises the cluster
    */
   record Started(Topology topology, List<String> started, boolean supervised) {}
+
+  /** The URL of etcd's API; empty if the cluster does not serve it. */
+  Optional<String> etcdUrl(Topology topology) throws IOException {
+    return configs
+        .etcdAddress()
+        .map(address -> (topology.tls() ? "https://" : "http://") + address);
+  }
 
   RunningCluster running() throws IOException {
     RunningCluster cluster = RunningCluster.read(layout.clusterFile());
@@ -94,6 +106,10 @@ final class DevCluster {
         new ReadinessWait(layout, progress)
             .await(started.topology(), running(), children, patience);
       }
+      if (configs.etcdAddress().isPresent()) {
+        DevEtcd.createTenant(
+            staff(started.topology()), PrivateFiles.readSecret(layout.passwordFile()));
+      }
       serves = true;
       return started;
     } finally {
@@ -112,6 +128,13 @@ final class DevCluster {
     if (topology.tls()) {
       Secrets.certify(layout.certificates(), added.stream().map(Topology.Service::id).toList());
     }
+    String token = staff(topology).call(new CreateJoinToken(null)).token();
+    for (Topology.Service node : added) {
+      configs.createJoining(grown, node, token);
+    }
+  }
+
+  private Admin staff(Topology topology) throws IOException {
     QuorateClient.Builder client = QuorateClient.builder(URI.create(topology.url()));
     if (topology.tls()) {
       client.ca(layout.certificates().certificateFile());
@@ -119,10 +142,7 @@ final class DevCluster {
     QuorateClient staff = client.build();
     var unused =
         staff.auth().login("system", "admin", PrivateFiles.readSecret(layout.passwordFile()));
-    String token = staff.admin().call(new CreateJoinToken(null)).token();
-    for (Topology.Service node : added) {
-      configs.createJoining(grown, node, token);
-    }
+    return staff.admin();
   }
 
   private Started launch(
@@ -135,6 +155,7 @@ final class DevCluster {
       launching = true;
       RunningCluster before = running();
       Topology topology = prepare(wishes, before);
+      new DevEtcd(configs).prepare(wishes.etcdPort(), before.alive(Topology.GATEWAY));
       List<String> missing = topology.serviceIds().stream().filter(s -> !before.alive(s)).toList();
       // A start that adds nodes launches twice, and then finds its own supervisor record.
       boolean supervised = before.supervised() && !Objects.equals(before.supervisor(), supervisor);

@@ -27,6 +27,7 @@ import picocli.CommandLine.Option;
       "  quorate dev",
       "  quorate dev --data /tmp/q --nodes 5 --port 0 --detach",
       "  quorate dev --data /tmp/q2 --tls",
+      "  quorate dev --etcd 2379",
       "  quorate dev stop --data /tmp/q"
     },
     subcommands = DevStopCommand.class)
@@ -65,6 +66,13 @@ public final class DevCommand extends ShellCommand implements Callable<Integer> 
   @Nullable Integer port;
 
   @Option(
+      names = "--etcd",
+      paramLabel = "PORT",
+      description =
+          "Also serve the tenant \"etcd\" by etcd's API on this port, without sign-in; 0 picks a free one. Later starts keep it.")
+  @Nullable Integer etcdPort;
+
+  @Option(
       names = "--tls",
       description = {
         "Create the cluster with HTTPS, and mutual TLS between its processes. DIR/certs has the",
@@ -89,6 +97,7 @@ public final class DevCommand extends ShellCommand implements Callable<Integer> 
     UsageChecks.check("--nodes", nodes, 1, 9);
     UsageChecks.check("--groups", groups, 1, 64);
     UsageChecks.check("--port", port, 0, 65_535);
+    UsageChecks.check("--etcd", etcdPort, 0, 65_535);
     DevLayout layout = new DevLayout(data);
     DevCluster cluster = new DevCluster(layout, shell::say);
     ProcessStarter starter =
@@ -98,7 +107,7 @@ public final class DevCommand extends ShellCommand implements Callable<Integer> 
     // Register before the first process starts, so that Ctrl-C leaves no orphans.
     Runtime.getRuntime().addShutdownHook(onSignal);
     long begun = System.nanoTime();
-    DevCluster.Wishes wishes = new DevCluster.Wishes(nodes, groups, port, tls);
+    DevCluster.Wishes wishes = new DevCluster.Wishes(nodes, groups, port, tls, etcdPort);
     DevCluster.Started started;
     try {
       started = cluster.start(wishes, starter, self, Duration.ofSeconds(timeoutSeconds));
@@ -112,7 +121,11 @@ public final class DevCommand extends ShellCommand implements Callable<Integer> 
       return ExitCode.OK;
     }
     double seconds = (System.nanoTime() - begun) / 1e9;
-    shell.out().print(StartupBanner.text(layout, started.topology(), seconds, detach));
+    shell
+        .out()
+        .print(
+            StartupBanner.text(
+                layout, started.topology(), cluster.etcdUrl(started.topology()), seconds, detach));
     shell.out().flush();
     if (detach || started.supervised()) {
       Signals.release(onSignal);

@@ -1,6 +1,7 @@
 package io.quorate.cli.dev;
 
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The URLs, credentials and example commands printed after a cluster starts. */
@@ -10,7 +11,12 @@ final class StartupBanner {
 
   private StartupBanner() {}
 
-  static String text(DevLayout layout, Topology topology, double seconds, boolean detached) {
+  static String text(
+      DevLayout layout,
+      Topology topology,
+      Optional<String> etcdUrl,
+      double seconds,
+      boolean detached) {
     String url = topology.url();
     boolean tls = topology.tls();
     String data = layout.directory().toString();
@@ -30,7 +36,7 @@ final class StartupBanner {
       curl -i%9$s -X PUT %1$s/v1/kv/greeting -H "Authorization: Bearer $TOKEN" --data-binary hello
       curl -i%9$s %1$s/v1/kv/greeting -H "Authorization: Bearer $TOKEN"
 
-    %6$s
+    %11$s%6$s
     """
         .formatted(
             url,
@@ -46,6 +52,14 @@ final class StartupBanner {
             tls ? " --cacert " + layout.certificates().certificateFile() : "",
             topology.services().stream()
                 .map(service -> service.id() + " http://" + service.metrics() + "/metrics")
-                .collect(Collectors.joining("\n           ")));
+                .collect(Collectors.joining("\n           ")),
+            etcdUrl
+                .map(
+                    etcd ->
+                        "  Tenant \"etcd\" speaks etcd's API, without sign-in:\n  etcdctl --endpoints=%s%s put greeting hello\n\n"
+                            .formatted(
+                                etcd,
+                                tls ? " --cacert=" + layout.certificates().certificateFile() : ""))
+                .orElse(""));
   }
 }

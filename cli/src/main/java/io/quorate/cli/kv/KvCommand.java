@@ -17,6 +17,7 @@ import picocli.CommandLine.Command;
       DeleteCommand.class,
       ScanCommand.class,
       RevertCommand.class,
+      CompactHistoryCommand.class,
       WatchCommand.class,
       IncrementCommand.class,
       AppendCommand.class,

@@ -23,6 +23,7 @@ import io.quorate.cli.context.LogoutCommand;
 import io.quorate.cli.context.WhoamiCommand;
 import io.quorate.cli.dev.DevCommand;
 import io.quorate.cli.dev.HashPasswordCommand;
+import io.quorate.cli.etcd.EtcdCommand;
 import io.quorate.cli.identity.ApiKeyCommand;
 import io.quorate.cli.identity.RoleCommand;
 import io.quorate.cli.identity.SessionCommand;
@@ -102,6 +103,7 @@ public final class QuorateCli {
           UserCommand.class,
           ApiKeyCommand.class,
           SessionCommand.class,
+          EtcdCommand.class,
           CertsCommand.class,
           HashPasswordCommand.class,
           BenchCommand.class,

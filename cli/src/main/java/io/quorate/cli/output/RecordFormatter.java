@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.client.Counted;
 import io.quorate.client.JsonBytes;
 import io.quorate.client.KeyValue;
+import io.quorate.client.TransactionResult;
 import io.quorate.client.TransactionResult.Deleted;
 import io.quorate.client.TransactionResult.Got;
 import io.quorate.client.TransactionResult.Step;
@@ -50,6 +51,9 @@ public final class RecordFormatter {
       return json.put("deleted", deleted.count());
     } else if (step instanceof Counted counted) {
       return written(json.put("value", counted.count()), counted.write());
+    } else if (step instanceof TransactionResult.Rows rows) {
+      json.putArray("items").addAll(rows.items().stream().map(RecordFormatter::json).toList());
+      return json.put("count", rows.count()).put("more", rows.more());
     } else {
       return written(json, ((Wrote) step).write());
     }

@@ -3,8 +3,12 @@ package io.quorate.cli.tenant;
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.PrivateFiles;
+import io.quorate.cli.UsageChecks;
+import io.quorate.cli.context.ConnectionOptions;
 import io.quorate.cli.context.ResultCommand;
+import io.quorate.cli.etcd.EtcdClientSetup;
 import io.quorate.client.admin.NewTenant;
+import io.quorate.proto.auth.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,6 +29,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  quorate tenant create acme --owner ann --password-file ann.password",
       "  quorate tenant create small --shards 1 --max-bytes 100MiB",
+      "  quorate tenant create k8s --etcd --max-bytes 8GiB",
       "  quorate tenant create big --groups g3,g4"
     })
 final class CreateCommand extends ResultCommand {
@@ -62,14 +67,44 @@ final class CreateCommand extends ResultCommand {
       description = "Read the first user's password from the first line of a file.")
   @Nullable Path passwordFile;
 
+  @Option(
+      names = "--etcd",
+      description =
+          "Create a tenant with one shard for etcd's API, with a user and its credentials in ./NAME-etcd, and print the flags of etcdctl and kube-apiserver.")
+  boolean etcd;
+
   @Override
   public Integer call() throws IOException {
+    UsageChecks.check(
+        !etcd || shards == null || shards == 1, "--etcd needs a tenant with one shard");
     NewTenant tenant =
-        new NewTenant(name, shards, groups, historyWindow, quota.over(null, null), first());
-    print(
-        admin().createTenant(tenant),
-        made -> "made " + made.name() + " with " + made.shards() + " shards");
+        new NewTenant(
+            name,
+            etcd ? Integer.valueOf(1) : shards,
+            groups,
+            historyWindow,
+            quota.over(null, null),
+            first());
+    if (etcd) {
+      createForEtcd(tenant);
+    } else {
+      print(
+          admin().createTenant(tenant),
+          made -> "made " + made.name() + " with " + made.shards() + " shards");
+    }
     return ExitCode.OK;
+  }
+
+  private void createForEtcd(NewTenant tenant) throws IOException {
+    ConnectionOptions.Connection staff = connect(ConnectionOptions.Audience.STAFF);
+    var unusedAccess = new EtcdClientSetup(staff, null).requirePort();
+    var unusedTenant = staff.client().admin().createTenant(tenant);
+    shell.say(
+        "made %1$s; to give it further clients: quorate etcd client USER --tenant %1$s"
+            .formatted(name));
+    print(
+        new EtcdClientSetup(staff, name).run(EtcdClientSetup.USER, List.of(Role.WRITER.id()), null),
+        EtcdClientSetup.Credentials::text);
   }
 
   private NewTenant.@Nullable Owner first() throws IOException {

@@ -18,13 +18,15 @@ final class OperationText {
       case "append" -> operations.append(line.key(), line.operand("VALUE").bytes());
       case "increment" ->
           operations.increment(line.key(), line.atEnd() ? 1 : line.number(line.operand("N")));
+      case "range" -> operations.range(line.operand("PREFIX").bytes(), Integer.MAX_VALUE);
+      case "count" -> operations.range(line.operand("PREFIX").bytes(), 0);
       case "del", "delete" -> delete(line, operations);
       default ->
           throw line.error(
               name.start(),
               "unknown operation "
                   + name.shown()
-                  + "; there are get, put, del, increment and append");
+                  + "; there are get, range, count, put, del, increment and append");
     }
   }
 

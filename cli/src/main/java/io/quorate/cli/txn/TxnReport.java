@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.output.RecordFormatter;
 import io.quorate.client.Counted;
+import io.quorate.client.KeyValue;
 import io.quorate.client.Transaction;
 import io.quorate.client.TransactionResult;
 import io.quorate.client.TransactionResult.Deleted;
@@ -79,6 +80,14 @@ final class TxnReport {
           : "deleted " + deleted.count() + (deleted.count() == 1 ? " key" : " keys");
     } else if (step instanceof Counted counted) {
       return Long.toString(counted.count());
+    } else if (step instanceof TransactionResult.Rows rows) {
+      StringBuilder text = new StringBuilder(rows.count() + (rows.count() == 1 ? " key" : " keys"));
+      for (KeyValue item : rows.items()) {
+        text.append("\n  ").append(RecordFormatter.shortText(item.key()));
+        text.append(
+            item.value() == null ? "" : ": " + RecordFormatter.shortText(item.requireValue()));
+      }
+      return text.toString();
     } else {
       WriteResult write = ((Wrote) step).write();
       return write.created() ? "created" : "updated, version " + write.version();

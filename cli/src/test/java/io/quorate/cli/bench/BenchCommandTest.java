@@ -195,7 +195,7 @@ class BenchCommandTest {
       delimiter = '|',
       textBlock =
           """
-          put --value-size 2MiB      | invalid --value-size: 2,097,152 is not between 0 and 1,048,576
+          put --value-size 2MiB      | invalid --value-size: 2,097,152 is not between 0 and 1,572,864
           put --value-size 4x        | "4x" is not a size such as 256, 4KiB or 1MiB
           put --duration soon        | "soon" is not a duration such as 10s, 500ms or 5m
           put --streams 4            | --streams is for --protocol grpc

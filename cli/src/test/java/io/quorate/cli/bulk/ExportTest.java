@@ -6,6 +6,7 @@ import io.quorate.cli.Cli;
 import io.quorate.cli.fake.FakeGateway;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.Limits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -64,6 +65,18 @@ class ExportTest {
     assertThat(out).hasContent(CANONICAL);
     assertThat(Files.readAllBytes(out)).isEqualTo(Files.readAllBytes(in));
     assertThat(home.resolve("out.partial")).doesNotExist();
+  }
+
+  @Test
+  void theLongestExportedLineIsImported() throws IOException {
+    Path in =
+        Files.writeString(
+            home.resolve("in"),
+            "{\"key\":\"k\",\"value\":\"" + "\\u0000".repeat(Limits.MAX_VALUE_BYTES) + "\"}\n");
+
+    Cli.Result result = cli.run("kv", "import", in.toString(), "--dry-run");
+
+    assertThat(result.code()).as(result.err()).isZero();
   }
 
   @Test

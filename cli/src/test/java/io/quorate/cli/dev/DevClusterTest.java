@@ -36,7 +36,7 @@ class DevClusterTest {
   void aProcessThatEndsEarlyIsShownAndTheOthersAreStopped() throws IOException {
     ProcessStarter starter =
         starter("case $3 in */n2/*) echo 'no space left'; exit 3;; esac; exec sleep 100");
-    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(3, 2, 0, false)))
+    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(3, 2, 0, false, null)))
         .isInstanceOf(CliException.class)
         .hasMessageContaining("n2 ended with code 3")
         .hasMessageContaining("no space left");
@@ -47,7 +47,7 @@ class DevClusterTest {
   @Test
   void aClusterThatDoesNotServeInTimeIsStopped() throws IOException {
     ProcessStarter starter = starter("exec sleep 100");
-    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(1, 1, 0, false)))
+    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(1, 1, 0, false, null)))
         .isInstanceOf(CliException.class)
         .hasMessageContaining("does not serve")
         .hasMessageContaining("waiting for n1: starting; gateway: starting")
@@ -59,7 +59,7 @@ class DevClusterTest {
   void aStartThatMakesProgressIsWaitedForHoweverLong() throws Exception {
     long replayNanos = PATIENCE.multipliedBy(3).toNanos();
     try (Readyz readyz = new Readyz(directory, replayNanos)) {
-      start(starter("exec sleep 100"), new DevCluster.Wishes(1, 1, 0, false));
+      start(starter("exec sleep 100"), new DevCluster.Wishes(1, 1, 0, false, null));
       assertThat(readyz.isReady()).isTrue();
     }
     assertThat(said)
@@ -71,14 +71,14 @@ class DevClusterTest {
   void aClusterThatRunsIsWaitedForToo() throws Exception {
     ProcessStarter starter = starter("exec sleep 100");
     try (Readyz readyz = new Readyz(directory, 0)) {
-      start(starter, new DevCluster.Wishes(1, 1, 0, false));
+      start(starter, new DevCluster.Wishes(1, 1, 0, false, null));
       assertThat(readyz.isReady()).isTrue();
     }
     try (Readyz readyz = new Readyz(directory, Duration.ofMillis(500).toNanos())) {
-      start(starter, new DevCluster.Wishes(null, null, null, false));
+      start(starter, new DevCluster.Wishes(null, null, null, false, null));
       assertThat(readyz.isReady()).isTrue();
     }
-    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(null, null, null, false)))
+    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(null, null, null, false, null)))
         .hasMessageContaining("does not serve")
         .hasMessageContaining("--timeout");
     // It was started by somebody else, who may know better.
@@ -88,10 +88,10 @@ class DevClusterTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aStartThatAddsNodesOwnsAllProcessesThatItStarted(boolean detach) throws Exception {
-    assertThatThrownBy(() -> start(starter("exit 1"), new DevCluster.Wishes(1, 1, 0, false)))
+    assertThatThrownBy(() -> start(starter("exit 1"), new DevCluster.Wishes(1, 1, 0, false, null)))
         .isInstanceOf(CliException.class);
     DevCluster cluster = cluster();
-    DevCluster.Wishes more = new DevCluster.Wishes(2, 1, 0, false);
+    DevCluster.Wishes more = new DevCluster.Wishes(2, 1, 0, false, null);
     ProcessRecord self = detach ? null : ProcessRecord.of(ProcessHandle.current());
     try (Readyz readyz = new Readyz(directory, 0)) {
       DevCluster.Started started = cluster.start(more, starter("exec sleep 100"), self, PATIENCE);
@@ -126,7 +126,7 @@ class DevClusterTest {
   @Test
   void theDataOptionCanPrecedeTheStopCommand() throws Exception {
     try (Readyz readyz = new Readyz(directory, 0)) {
-      start(starter("exec sleep 100"), new DevCluster.Wishes(1, 1, 0, false));
+      start(starter("exec sleep 100"), new DevCluster.Wishes(1, 1, 0, false, null));
       assertThat(readyz.isReady()).isTrue();
     }
     Cli.Result stop = new Cli(directory).run("dev", "--data", directory.toString(), "stop", "n1");
@@ -137,7 +137,7 @@ class DevClusterTest {
   @Test
   void secretsAreMadeOnceAndForTheOwnerOnly() throws IOException {
     ProcessStarter starter = starter("exit 1");
-    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(1, 1, 0, false)))
+    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(1, 1, 0, false, null)))
         .isInstanceOf(CliException.class);
     String password = Files.readString(directory.resolve("admin.password"));
     assertThat(password).hasSize(24).matches("[A-Za-z2-9]+");
@@ -150,7 +150,7 @@ class DevClusterTest {
     assertThat(Files.readString(directory.resolve("n1/config.yaml")))
         .contains("$argon2id$v=19$m=19456,t=2,p=1$")
         .doesNotContain(password);
-    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(null, null, null, false)))
+    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(null, null, null, false, null)))
         .isInstanceOf(CliException.class);
     assertThat(Files.readString(directory.resolve("admin.password"))).isEqualTo(password);
   }
@@ -158,11 +158,11 @@ class DevClusterTest {
   @Test
   void anotherShapeIsAnotherCluster() throws IOException {
     ProcessStarter starter = starter("exit 1");
-    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(2, 1, 0, false)))
+    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(2, 1, 0, false, null)))
         .isInstanceOf(CliException.class);
-    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(1, 1, 0, false)))
+    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(1, 1, 0, false, null)))
         .hasMessageContaining("has 2 nodes, not 1");
-    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(2, 9, 0, false)))
+    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(2, 9, 0, false, null)))
         .hasMessageContaining("has 1 groups, not 9");
   }
 

@@ -147,7 +147,7 @@ class TxnTextTest {
         "exists(a) < true | line 1, column 11: exists can only be compared with = or !=",
         "exists(a) = yes | line 1, column 13: expected true or false, not \"yes\"",
         "value(😀) ? 1 | line 1, column 10: expected =",
-        "~puts a | line 2, column 1: unknown operation \"puts\"; there are get, put, del,",
+        "~puts a | line 2, column 1: unknown operation \"puts\"; there are get, range, count, put, del,",
         "~put | line 2, column 4: expected KEY",
         "~put k | line 2, column 6: expected VALUE",
         "~put k v w | line 2, column 9: nothing more is expected on this line",

@@ -21,6 +21,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.auth.TokenVerifier;
+import io.quorate.proto.error.ErrorCode;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * Routes for login, token refresh, logout and whoami. Only the public keys may be cached. One per
  * event loop.
  */
-public final class AuthRoutes implements RouteModule {
+public final class AuthRoutes implements RouteModule, SecretSignIn {
   /** RFC 8693. */
   private static final String TOKEN_EXCHANGE = "urn:ietf:params:oauth:grant-type:token-exchange";
 
@@ -106,6 +107,29 @@ public final class AuthRoutes implements RouteModule {
                 staff.generation(),
                 Long.MAX_VALUE));
     return new AccessToken(issued.token(), issued.expiresInSeconds());
+  }
+
+  @Override
+  public Future<String> accessToken(
+      String tenant, String username, String secret, RequestOrigin origin) {
+    Future<Session> signedIn =
+        ApiKey.parse(secret).isEmpty()
+            ? signIn.byPassword(new Credentials(tenant, username, secret), origin)
+            : apiKeys
+                .byKey(secret, origin)
+                .onComplete(ended -> signIn.count(LoginOutcome.ACCEPTED, ended));
+    return signedIn.map(
+        session -> {
+          if (!session.tenant().equals(tenant) || !session.username().equals(username)) {
+            throw ErrorCode.UNAUTHENTICATED.error("the API key belongs to another user");
+          }
+          return tokens.access(session).token();
+        });
+  }
+
+  @Override
+  public Future<String> hash(String password) {
+    return signIn.passwords().admittedHash(password);
   }
 
   /** A request to change a password, authenticated by the old or a one-time password. */

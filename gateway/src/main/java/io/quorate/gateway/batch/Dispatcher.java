@@ -11,6 +11,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.kv.KeyOperation;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.OperationLevel;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
@@ -96,12 +97,11 @@ public final class Dispatcher {
   }
 
   /**
-   * Sends a lease operation to the group of one shard.
+   * Sends an operation to the group of the shard that it names.
    *
    * @param operation for the origin's tenant and that shard; its epoch is replaced
    */
-  public Future<Outcome> lease(
-      WriteOrigin origin, Operation.OfLease operation, long deadlineNanos) {
+  public Future<Outcome> write(WriteOrigin origin, Operation operation, long deadlineNanos) {
     return send(origin, (tenantId, shards, epoch) -> operation.withEpoch(epoch), deadlineNanos);
   }
 
@@ -149,6 +149,12 @@ public final class Dispatcher {
         origin.tenantId(),
         (table, tenant) -> {
           Operation requested = routed.operation(origin.tenantId(), tenant.shards(), table.epoch());
+          ErrorCode tooNew =
+              table.hasEtcdApi() ? null : OperationLevel.refusalBelowEtcdApi(requested);
+          if (tooNew != null) {
+            throw tooNew.error(
+                "values above 1 MiB, ranges in transactions and compactions need all storage nodes to be upgraded");
+          }
           Operation operation = repeatable(origin.withRequestId(requested));
           return submit(
               tenant.groupOf(requested.shard()),
@@ -250,21 +256,19 @@ public final class Dispatcher {
   }
 
   /**
-   * Reads leases in the group of one shard; a stale epoch is the caller's to handle.
+   * Reads linearizably in the group of one shard; a stale epoch is the caller's to handle.
    *
    * @param operation builds the read for the newest epoch
    */
-  public Future<ReadResult> leases(
-      int tenantId, int shard, LongFunction<ReadOperation.OfLeases> operation, long deadlineNanos) {
+  public Future<ReadResult> read(
+      int tenantId, int shard, LongFunction<ReadOperation> operation, long deadlineNanos) {
     return route(
         tenantId,
-        (table, tenant) ->
-            submit(
-                tenant.groupOf(shard),
-                ReadBatches.SCANS,
-                tenantId,
-                operation.apply(table.epoch()),
-                deadlineNanos));
+        (table, tenant) -> {
+          ReadOperation read = operation.apply(table.epoch());
+          ReadBatches type = ReadBatches.of(read, values.expected(tenantId));
+          return submit(tenant.groupOf(shard), type, tenantId, read, deadlineNanos);
+        });
   }
 
   /** Retries a request with a newer routing table while its route is stale. */

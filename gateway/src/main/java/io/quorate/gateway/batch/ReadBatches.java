@@ -47,6 +47,20 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
   }
 
   /**
+   * Returns the batch type for a linearizable read.
+   *
+   * @param expectedBytes estimated size of the tenant's values
+   */
+  static ReadBatches of(ReadOperation read, int expectedBytes) {
+    if (read.plain() instanceof ReadOperation.Get get) {
+      return ofGet(false, get.withoutValue() ? 0 : expectedBytes);
+    } else if (read instanceof ReadOperation.TenantState) {
+      return GETS;
+    }
+    return read instanceof ReadOperation.EndPolls ? CHANGES : SCANS;
+  }
+
+  /**
    * Returns the batch type for a get.
    *
    * @param expectedBytes estimated size of its response
@@ -59,7 +73,8 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
   }
 
   @Override
-  public int bytesOf(ReadOperation operation) {
+  public int bytesOf(ReadOperation read) {
+    ReadOperation operation = read.plain();
     if (operation instanceof ReadOperation.Get get) {
       return OVERHEAD_BYTES + get.key().length;
     }
@@ -67,7 +82,14 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
       int bounds = changes.start().length + changes.end().length;
       return OVERHEAD_BYTES + bounds + 3 * changes.shards().length;
     }
-    if (operation instanceof ReadOperation.RevisionAt) {
+    if (operation instanceof ReadOperation.Count count) {
+      return OVERHEAD_BYTES + count.start().length + count.end().length;
+    }
+    if (operation instanceof ReadOperation.EndPolls polls) {
+      return OVERHEAD_BYTES + polls.start().length + polls.end().length;
+    }
+    if (operation instanceof ReadOperation.RevisionAt
+        || operation instanceof ReadOperation.TenantState) {
       return OVERHEAD_BYTES;
     }
     if (operation instanceof ReadOperation.OfLeases) {
@@ -102,7 +124,8 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
   }
 
   @Override
-  public int responseBytes(ReadResult result) {
+  public int responseBytes(ReadResult read) {
+    ReadResult result = read.plain();
     if (result instanceof ReadResult.Found found) {
       return found.entry().value().length;
     }
@@ -128,11 +151,20 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
 
   @Override
   public int shardOf(ReadOperation operation) {
-    return ((ReadOperation.Get) operation).shard();
+    return operation instanceof ReadOperation.TenantState state
+        ? state.shard()
+        : ((ReadOperation.Get) operation.plain()).shard();
   }
 
   @Override
   public ReadOperation withEpoch(ReadOperation operation, long epoch) {
+    if (operation instanceof ReadOperation.WithRevision wrapped) {
+      return new ReadOperation.WithRevision(withEpoch(wrapped.read(), epoch));
+    }
+    if (operation instanceof ReadOperation.TenantState state) {
+      return new ReadOperation.TenantState(
+          state.tenantId(), state.shard(), epoch, state.withOldest());
+    }
     ReadOperation.Get get = (ReadOperation.Get) operation;
     return new ReadOperation.Get(
         get.tenantId(), get.shard(), epoch, get.revision(), get.withoutValue(), get.key());

@@ -3,10 +3,12 @@ package io.quorate.gateway.kv;
 import static io.quorate.proto.error.QuorateException.invalid;
 
 import io.quorate.gateway.json.StrictJson;
+import io.quorate.proto.key.KeyRange;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Lifetime;
 import io.quorate.proto.op.Limits;
+import io.quorate.proto.op.RangeQuery;
 import io.quorate.proto.op.TxnStep;
 import java.io.IOException;
 import java.util.List;
@@ -24,6 +26,8 @@ final class OperationMembers {
   private long ttlMs;
   private long leaseId;
   private boolean keysOnly;
+  private boolean reverse;
+  private int limit = RangeQuery.NO_LIMIT;
 
   private OperationMembers() {}
 
@@ -61,8 +65,17 @@ final class OperationMembers {
       case "by" -> by = json.number("a number");
       case "ttl" -> ttlMs = Lifetimes.ttlMs(json);
       case "lease" -> leaseId = Lifetimes.leaseId(json);
+      case "reverse" -> reverse = json.flag(name);
+      case "limit" -> limit = limit(json.number("a number"));
       default -> keysOnly = json.flag(name);
     }
+  }
+
+  private static int limit(long wanted) {
+    if (wanted < 0) {
+      throw invalid("'limit' must not be negative");
+    }
+    return (int) Math.min(wanted, RangeQuery.NO_LIMIT);
   }
 
   private void restrict(Condition wanted) {
@@ -120,14 +133,25 @@ final class OperationMembers {
   }
 
   TxnStep deletedRange() {
+    KeyRange range = range();
+    return TxnStep.DeleteRange.of(range.start(), range.end());
+  }
+
+  TxnStep readRange() {
+    KeyRange range = range();
+    return new TxnStep.Range(RangeQuery.of(range.start(), range.end(), limit, keysOnly, reverse));
+  }
+
+  private KeyRange range() {
     boolean hasBounds = start != null || end != null;
     if (hasBounds == (prefix != null)) {
       throw invalid("a range has either a prefix, or start and end");
     }
     if (prefix != null) {
-      return TxnStep.DeleteRange.ofPrefix(prefix);
+      return KeyRange.ofPrefix(Keys.checkBound(prefix));
     }
-    return TxnStep.DeleteRange.of(
-        start == null ? new byte[0] : start, end == null ? new byte[0] : end);
+    return new KeyRange(
+        Keys.checkBound(start == null ? new byte[0] : start),
+        Keys.checkBound(end == null ? new byte[0] : end));
   }
 }

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the body of {@code POST /v1/txn}. */
 final class TxnReader {
-  private static final String OPERATIONS = "get, put, delete, delete_range, increment, append";
+  private static final String OPERATIONS =
+      "get, put, delete, delete_range, increment, append, range";
   private static final String TARGETS =
       "value, version, create_revision, mod_revision, lease, exists";
 
@@ -158,6 +159,8 @@ final class TxnReader {
       }
       case "delete" -> new TxnStep.Delete(OperationMembers.read(json, "key").key());
       case "delete_range" -> OperationMembers.read(json, "prefix, start, end").deletedRange();
+      case "range" ->
+          OperationMembers.read(json, "prefix, start, end, limit, keys_only, reverse").readRange();
       case "increment" -> {
         OperationMembers increment = OperationMembers.read(json, "key, by");
         yield new TxnStep.Increment(increment.key(), increment.by());

@@ -15,6 +15,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.RangeQuery;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.op.StepResult;
 import io.quorate.proto.op.Txn;
@@ -55,7 +56,7 @@ public final class TxnRoute {
   }
 
   /** Authorizes and runs a transaction; fails with the reason if the group rejects it. */
-  Future<Outcome.Committed> commit(
+  public Future<Outcome.Committed> commit(
       Principal caller,
       @Nullable SocketAddress remote,
       RequestKey requestKey,
@@ -63,7 +64,7 @@ public final class TxnRoute {
       long deadlineNanos) {
     Authorizer.require(caller, txn);
     int tenantId = caller.tenantId();
-    if (!plane.hasRoomForValue(tenantId) && txn.steps().anyMatch(TxnStep.Get.class::isInstance)) {
+    if (!plane.hasRoomForValue(tenantId) && txn.reads()) {
       throw DataPlane.noRoom();
     }
     // The rate limit is charged for the longer branch.
@@ -85,13 +86,7 @@ public final class TxnRoute {
   }
 
   private static int valueBytes(Outcome.Committed committed) {
-    int bytes = 0;
-    for (StepResult result : committed.results()) {
-      if (result instanceof StepResult.Got got && got.entry() != null) {
-        bytes += got.entry().value().length;
-      }
-    }
-    return bytes;
+    return (int) committed.results().stream().mapToLong(StepResult::bytes).sum();
   }
 
   /** The error for a committed write: OVERLOADED would mean that it was not applied. */
@@ -101,7 +96,7 @@ public final class TxnRoute {
   }
 
   private void respond(Exchange exchange, Txn txn, Outcome.Committed committed) {
-    List<TxnStep> steps = committed.succeeded() ? txn.success() : txn.failure();
+    List<TxnStep> steps = txn.branch(committed.succeeded());
     plane.object(
         exchange,
         64 + 96 * steps.size(),
@@ -116,6 +111,8 @@ public final class TxnRoute {
             StepResult result = committed.results().get(i);
             if (result instanceof StepResult.Got got) {
               got(out, json, got.entry(), (TxnStep.Get) steps.get(i));
+            } else if (result instanceof StepResult.Rows rows) {
+              rows(out, json, rows, ((TxnStep.Range) steps.get(i)).query());
             } else {
               done(json, result, committed.revision());
             }
@@ -135,6 +132,22 @@ public final class TxnRoute {
       out.record(entry, !step.withoutValue());
       json.writeEndObject();
     }
+  }
+
+  private static void rows(
+      JsonWriter out, JsonGenerator json, StepResult.Rows rows, RangeQuery query)
+      throws IOException {
+    json.writeStartObject();
+    json.writeArrayFieldStart("items");
+    for (Entry entry : rows.entries()) {
+      json.writeStartObject();
+      out.record(entry, !query.keysOnly());
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+    json.writeNumberField("count", rows.count());
+    json.writeBooleanField("more", rows.more());
+    json.writeEndObject();
   }
 
   private static void done(JsonGenerator json, StepResult result, long revision)

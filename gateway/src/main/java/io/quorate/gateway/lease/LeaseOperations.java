@@ -168,7 +168,7 @@ public final class LeaseOperations {
     return fanOut(
             () -> LeaseShards.of(route(tenantId), leaseId),
             shard ->
-                dispatcher.leases(
+                dispatcher.read(
                     tenantId,
                     shard,
                     epoch ->
@@ -209,7 +209,7 @@ public final class LeaseOperations {
     return fanOut(
             () -> LeaseShards.onePerGroup(route(tenantId)),
             shard ->
-                dispatcher.leases(
+                dispatcher.read(
                     tenantId,
                     shard,
                     epoch -> new ReadOperation.Leases(tenantId, shard, epoch, afterLeaseId, limit),
@@ -258,7 +258,7 @@ public final class LeaseOperations {
       long deadlineNanos) {
     return fanOut(
         () -> LeaseShards.of(route(requestKey.tenantId()), leaseId),
-        shard -> dispatcher.lease(requestKey.part(shard), operation.apply(shard), deadlineNanos));
+        shard -> dispatcher.write(requestKey.part(shard), operation.apply(shard), deadlineNanos));
   }
 
   /** A write that failed in one group may have been applied in others: its outcome is unknown. */

@@ -30,6 +30,7 @@ public record ApiDocument(JsonObject json, Buffer body, String etag) {
           "batch",
           "bulk",
           "txn",
+          "compact",
           "watch",
           "leases",
           "locks",

@@ -191,7 +191,7 @@ public final class RateLimitAdmission {
   }
 
   /** Counts a connection against the tenant that used it last: proxies share connections. */
-  private boolean connect(HttpConnection connection, TenantMeter tenant) {
+  boolean connect(HttpConnection connection, TenantMeter tenant) {
     Connected known = connections.get(connection);
     if (known == null || known.tenant == tenant) {
       return true;

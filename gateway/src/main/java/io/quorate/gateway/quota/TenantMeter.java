@@ -30,6 +30,10 @@ final class TenantMeter {
   private final LongAdder more = new LongAdder();
 
   private final LongAdder rejected = new LongAdder();
+
+  /** Requests that had to wait. They count as demand, so that this gateway's share can grow. */
+  private final LongAdder delayed = new LongAdder();
+
   private final LongAdder bytesIn = new LongAdder();
   private final LongAdder bytesOut = new LongAdder();
   private volatile RateLimits limits = RateLimits.NONE;
@@ -77,6 +81,10 @@ final class TenantMeter {
   /** Counts an admitted request. */
   void served(RouteClass kind) {
     Objects.requireNonNull(served.get(kind)).increment();
+  }
+
+  void delayed() {
+    delayed.increment();
   }
 
   void rejected() {
@@ -148,7 +156,10 @@ final class TenantMeter {
   @Nullable TenantDemand demand(double seconds, long nowNanos) {
     TrafficCounts counts = counts();
     long operationsNow =
-        served.values().stream().mapToLong(LongAdder::sum).sum() + rejected.sum() + more.sum();
+        served.values().stream().mapToLong(LongAdder::sum).sum()
+            + rejected.sum()
+            + delayed.sum()
+            + more.sum();
     long bytesNow = counts.getBytesIn() + counts.getBytesOut();
     long wanted = operationsNow - toldOperations;
     long moved = bytesNow - toldBytes;

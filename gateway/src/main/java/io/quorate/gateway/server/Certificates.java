@@ -8,6 +8,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.net.TrustOptions;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -48,6 +49,19 @@ record Certificates(Optional<LiveCredentials> edge, Optional<LiveCredentials> up
   /** Enables TLS in a server's options before it listens, if a certificate is configured. */
   HttpServerOptions secure(HttpServerOptions options) {
     edge.ifPresent(credentials -> credentials.server(options).setClientAuth(ClientAuth.NONE));
+    return options;
+  }
+
+  /**
+   * As {@link #secure}, for a server that requests client certificates and verifies them itself.
+   */
+  HttpServerOptions secureWithClients(HttpServerOptions options) {
+    edge.ifPresent(
+        credentials ->
+            credentials
+                .server(options)
+                .setClientAuth(ClientAuth.REQUEST)
+                .setTrustOptions(TrustOptions.wrap(new AnyClientCertificate())));
     return options;
   }
 

@@ -20,10 +20,13 @@ import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.bulk.BulkRoute;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.data.GrpcMethods;
+import io.quorate.gateway.etcd.EtcdConfig;
+import io.quorate.gateway.etcd.EtcdPort;
 import io.quorate.gateway.http.Bodies;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.kv.BatchRoute;
+import io.quorate.gateway.kv.CompactRoute;
 import io.quorate.gateway.kv.GrpcKv;
 import io.quorate.gateway.kv.GrpcScan;
 import io.quorate.gateway.kv.KeyUpdates;
@@ -38,6 +41,8 @@ import io.quorate.gateway.lock.GrpcLocks;
 import io.quorate.gateway.lock.QueueRoutes;
 import io.quorate.gateway.lock.Queues;
 import io.quorate.gateway.metrics.GatewayMetrics;
+import io.quorate.gateway.quota.DelayingAdmission;
+import io.quorate.gateway.quota.RateLimitAdmission;
 import io.quorate.gateway.quota.TenantMeters;
 import io.quorate.gateway.scan.ScanRoute;
 import io.quorate.gateway.watch.GrpcWatch;
@@ -51,6 +56,7 @@ import io.vertx.grpc.server.GrpcProtocol;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.GrpcServerOptions;
 import java.security.SecureRandom;
+import java.time.Clock;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -64,6 +70,7 @@ final class DataServices {
   private final Queues queues;
   private final RangeDeletionJournal deletions;
   private final TxnRoute transactions;
+  private final BufferBudget requestBudget;
 
   DataServices(
       Vertx vertx,
@@ -77,12 +84,13 @@ final class DataServices {
     long bufferedBytes = limits.bufferedBytes();
     this.vertx = vertx;
     this.limits = limits;
+    this.requestBudget = new BufferBudget(bufferedBytes);
     this.leases = new LeaseOperations(dispatcher, random::nextLong);
     this.plane =
         new DataPlane(
             dispatcher,
             access,
-            new Bodies(vertx, new BufferBudget(bufferedBytes), limits.bodyTimeoutMs()),
+            new Bodies(vertx, requestBudget, limits.bodyTimeoutMs()),
             new BufferBudget(bufferedBytes),
             leases::requireRights,
             meters,
@@ -124,6 +132,7 @@ final class DataServices {
         DataRoute.of("/v1/batch", BATCH).on(POST, new BatchRoute(plane)::handle),
         DataRoute.of("/v1/bulk", BATCH).on(GET, bulk::advise).on(POST, bulk::write),
         DataRoute.of("/v1/txn", TXN).on(POST, transactions::handle),
+        DataRoute.of("/v1/compact", KV_WRITE).on(POST, new CompactRoute(plane, deletions)::handle),
         DataRoute.of("/v1/watch", WATCH).on(GET, new WatchRoute(plane, watches)::handle),
         DataRoute.of(LeaseRoutes.ROOT, LEASE).on(GET, lease::list).on(POST, lease::grant),
         DataRoute.of(LeaseRoutes.ROOT + '/', LEASE)
@@ -160,6 +169,32 @@ final class DataServices {
     new GrpcElections(queues).bind(methods);
     new GrpcLeases(leases, plane).bind(methods);
     return methods;
+  }
+
+  /** Creates the etcd port on the same data plane. */
+  EtcdPort etcd(
+      EtcdConfig config,
+      GatewayVerticle.Shared shared,
+      GatewayModules.Parts parts,
+      RateLimitAdmission admission) {
+    GatewayMetrics metrics = shared.modules().metrics();
+    return new EtcdPort(
+        config,
+        new EtcdPort.Parts(
+            plane,
+            transactions,
+            leases,
+            watches,
+            deletions,
+            requestBudget,
+            new DelayingAdmission(shared.meters(), admission, metrics, plane.dispatcher().timer()),
+            parts.catalog(),
+            parts.client(),
+            shared.modules().secretSignIn(parts, plane.access()),
+            metrics,
+            shared.traces(),
+            shared.health()::ready),
+        Clock.systemUTC());
   }
 
   /** Ends watches and pending lock and election calls, which would block shutdown. */

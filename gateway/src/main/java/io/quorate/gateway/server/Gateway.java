@@ -116,7 +116,7 @@ public final class Gateway {
         .mapEmpty();
   }
 
-  private static <T> Future<T> notBound(String key, HostPort address, Throwable error) {
+  static <T> Future<T> notBound(String key, HostPort address, Throwable error) {
     return Future.failedFuture(
         error instanceof IOException
             ? ConfigException.unavailable(
@@ -126,6 +126,10 @@ public final class Gateway {
 
   public int port() {
     return edges.isEmpty() ? 0 : edges.get(0).port();
+  }
+
+  public int etcdPort() {
+    return edges.isEmpty() ? 0 : edges.get(0).etcdPort();
   }
 
   public int metricsPort() {

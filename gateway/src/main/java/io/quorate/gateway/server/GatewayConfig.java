@@ -2,6 +2,7 @@ package io.quorate.gateway.server;
 
 import io.quorate.gateway.auth.AuthConfig;
 import io.quorate.gateway.batch.BatchLimits;
+import io.quorate.gateway.etcd.EtcdConfig;
 import io.quorate.gateway.quota.RateLimits;
 import io.quorate.gateway.trace.Collector;
 import io.quorate.gateway.upstream.UpstreamOptions;
@@ -22,6 +23,7 @@ import java.util.Optional;
  * @param directAccess whether clients may fetch their routes and call storage nodes directly
  * @param settings the effective settings by key, for display
  * @param telemetry slow request logging and tracing
+ * @param etcd empty if etcd's API is off
  */
 public record GatewayConfig(
     String clusterName,
@@ -34,7 +36,8 @@ public record GatewayConfig(
     AuthConfig auth,
     boolean directAccess,
     Map<String, String> settings,
-    Telemetry telemetry) {
+    Telemetry telemetry,
+    Optional<EtcdConfig> etcd) {
 
   /**
    * Settings of the slow request log and of tracing.

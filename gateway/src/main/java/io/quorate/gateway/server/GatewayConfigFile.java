@@ -2,6 +2,7 @@ package io.quorate.gateway.server;
 
 import io.quorate.gateway.auth.AuthConfig;
 import io.quorate.gateway.batch.BatchLimits;
+import io.quorate.gateway.etcd.EtcdConfig;
 import io.quorate.gateway.issuer.IssuerAccess;
 import io.quorate.gateway.quota.RateLimits;
 import io.quorate.gateway.trace.Collector;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Declares and parses the gateway's configuration file; {@link GatewayConfig} explains the values.
@@ -34,94 +36,95 @@ public final class GatewayConfigFile {
 
   /** The keys of a gateway, beside {@link Settings#OF_ALL}. */
   public static final List<Setting> SETTINGS =
-      List.of(
-          Setting.text("gateway.listen", "Address for clients"),
-          Setting.text(
-              "gateway.metrics_listen",
-              "Address of `/metrics`, `/health`, `/livez` and `/readyz`, for operators"),
-          Setting.flag(
-              "gateway.direct_access",
-              "Whether Java clients may send requests to storage nodes directly"),
-          Setting.text(
-              "nodes[]",
-              "Addresses of some storage nodes; it learns of the others. Or a name of SRV records in DNS,"
-                  + " such as `_quorate._tcp.example.com`"),
-          Setting.text(
-              "upstream_tls.certificate",
-              "PEM file, shown to storage nodes. Read again when it changes"),
-          Setting.text("upstream_tls.private_key", "PEM file. Read again when it changes"),
-          Setting.text(
-              "upstream_tls.ca",
-              "PEM file that their certificates are verified with. Read again when it changes"),
-          Setting.number("upstream.connect_timeout_ms", 300, 10, MINUTE_MS)
-              .means("A node that accepts no connection for this long counts as down"),
-          Setting.number("upstream.ping_interval_ms", 500, 50, MINUTE_MS)
-              .means(
-                  "How often connections to nodes are probed; they are closed after two intervals"
-                      + " without a response"),
-          Setting.number("limits.request_timeout_ms", 5_000, 100, 5 * MINUTE_MS)
-              .means(
-                  "Requests fail after this without a storage node's reply; longer than an"
-                      + " election"),
-          Setting.number("limits.prefix_delete_timeout_ms", 30_000, 100, 60 * MINUTE_MS)
-              .means("The same for deletions by prefix"),
-          Setting.number("limits.body_timeout_ms", 30_000, 100, 60 * MINUTE_MS)
-              .means("A request's body must have arrived by then"),
-          Setting.number("limits.idle_timeout_ms", 75_000, 1_000, 60 * MINUTE_MS)
-              .means("Connections without traffic are closed after this"),
-          Setting.number("limits.max_connections", 10_000, 1, 10_000_000).means("Of clients"),
-          Setting.number("limits.buffered_bytes", 64L << 20, 10 << 20, 1L << 40)
-              .means("Of request bodies, and as much of responses, for each event loop"),
-          EVENT_LOOPS,
-          Setting.number("limits.shutdown_wait_ms", 500, 0, 10 * MINUTE_MS)
-              .means(
-                  "On shutdown, how long requests are accepted after `/readyz` has begun to fail"),
-          Setting.number("limits.group_operations", BATCHES.groupOperations(), 1, 10_000_000)
-              .means(
-                  "Requests that wait for one Raft group, for each event loop; more are rejected"),
-          Setting.number("limits.group_bytes", BATCHES.groupBytes(), 2 << 20, 1L << 40)
-              .means("The same in bytes"),
-          Setting.number("limits.tenant_operations", BATCHES.tenantOperations(), 1, 10_000_000)
-              .means("Requests of one tenant that wait, for each event loop; more are rejected"),
-          Setting.number("limits.tenant_bytes", BATCHES.tenantBytes(), 2 << 20, 1L << 40)
-              .means("The same in bytes"),
-          Setting.number("limits.tenant_requests_per_second", 0, 0, MAX_RATE)
-              .means("Of each tenant without a limit of its own, over all gateways; 0: unlimited"),
-          Setting.number("limits.tenant_bytes_per_second", 0, 0, MAX_RATE)
-              .means("The same in bytes"),
-          Setting.number("limits.tenant_connections", 0, 0, 10_000_000)
-              .means("The same of connections; always at most 3/4 of `limits.max_connections`"),
-          Setting.number("limits.tenant_watches", 0, 0, 10_000_000).means("The same of watches"),
-          Setting.number("log.slow_request_ms", 500, 0, 10 * MINUTE_MS)
-              .means("Requests that take longer are logged, with where they waited; 0: none"),
-          Setting.text(
-              "tracing.endpoint",
-              "URL of an OpenTelemetry collector that takes OTLP over HTTP, such as"
-                  + " `http://127.0.0.1:4318/v1/traces`; default: no traces"),
-          Setting.secret(
-              "tracing.headers[]",
-              "HTTP headers for the collector, each as `name=value`, such as"
-                  + " `authorization=Bearer TOKEN`"),
-          Setting.text(
-              "tracing.ca",
-              "PEM file that the collector's certificate is verified with; default: the JVM's CAs"),
-          Setting.text(
-              "tracing.instance_id",
-              "The `service.instance.id` of this gateway's spans; default: its host name and port"),
-          Setting.number("tracing.percent", 1, 1, 100).means("Of requests that are traced"),
-          Setting.number("auth.login_workers", AUTH.loginWorkers(), 1, 64)
-              .means("Threads that verify passwords, which takes about 50 ms of CPU time each"),
-          Setting.number("auth.login_queue", AUTH.loginQueue(), 0, 10_000)
-              .means("Logins that may wait for them; more are rejected"),
-          Setting.number("auth.wrong_passwords", AUTH.wrongPasswords(), 1, 1_000_000)
-              .means("Wrong passwords for a user from one address before it must wait"),
-          Setting.text(
-              "auth.issuer_hosts[]",
-              "Hosts that keys of other issuers of tokens may be fetched from"),
-          Setting.flag("auth.issuer_private_addresses", "Whether these may have private addresses"),
-          Setting.text("auth.issuer_ca", "PEM file that their certificates are verified with"));
+      Stream.concat(own().stream(), EtcdConfig.SETTINGS.stream()).toList();
 
   private GatewayConfigFile() {}
+
+  private static List<Setting> own() {
+    return List.of(
+        Setting.text("gateway.listen", "Address for clients"),
+        Setting.text(
+            "gateway.metrics_listen",
+            "Address of `/metrics`, `/health`, `/livez` and `/readyz`, for operators"),
+        Setting.flag(
+            "gateway.direct_access",
+            "Whether Java clients may send requests to storage nodes directly"),
+        Setting.text(
+            "nodes[]",
+            "Addresses of some storage nodes; it learns of the others. Or a name of SRV records in DNS,"
+                + " such as `_quorate._tcp.example.com`"),
+        Setting.text(
+            "upstream_tls.certificate",
+            "PEM file, shown to storage nodes. Read again when it changes"),
+        Setting.text("upstream_tls.private_key", "PEM file. Read again when it changes"),
+        Setting.text(
+            "upstream_tls.ca",
+            "PEM file that their certificates are verified with. Read again when it changes"),
+        Setting.number("upstream.connect_timeout_ms", 300, 10, MINUTE_MS)
+            .means("A node that accepts no connection for this long counts as down"),
+        Setting.number("upstream.ping_interval_ms", 500, 50, MINUTE_MS)
+            .means(
+                "How often connections to nodes are probed; they are closed after two intervals"
+                    + " without a response"),
+        Setting.number("limits.request_timeout_ms", 5_000, 100, 5 * MINUTE_MS)
+            .means(
+                "Requests fail after this without a storage node's reply; longer than an"
+                    + " election"),
+        Setting.number("limits.prefix_delete_timeout_ms", 30_000, 100, 60 * MINUTE_MS)
+            .means("The same for deletions by prefix"),
+        Setting.number("limits.body_timeout_ms", 30_000, 100, 60 * MINUTE_MS)
+            .means("A request's body must have arrived by then"),
+        Setting.number("limits.idle_timeout_ms", 75_000, 1_000, 60 * MINUTE_MS)
+            .means("Connections without traffic are closed after this"),
+        Setting.number("limits.max_connections", 10_000, 1, 10_000_000).means("Of clients"),
+        Setting.number("limits.buffered_bytes", 64L << 20, 10 << 20, 1L << 40)
+            .means("Of request bodies, and as much of responses, for each event loop"),
+        EVENT_LOOPS,
+        Setting.number("limits.shutdown_wait_ms", 500, 0, 10 * MINUTE_MS)
+            .means("On shutdown, how long requests are accepted after `/readyz` has begun to fail"),
+        Setting.number("limits.group_operations", BATCHES.groupOperations(), 1, 10_000_000)
+            .means("Requests that wait for one Raft group, for each event loop; more are rejected"),
+        Setting.number("limits.group_bytes", BATCHES.groupBytes(), 2 << 20, 1L << 40)
+            .means("The same in bytes"),
+        Setting.number("limits.tenant_operations", BATCHES.tenantOperations(), 1, 10_000_000)
+            .means("Requests of one tenant that wait, for each event loop; more are rejected"),
+        Setting.number("limits.tenant_bytes", BATCHES.tenantBytes(), 2 << 20, 1L << 40)
+            .means("The same in bytes"),
+        Setting.number("limits.tenant_requests_per_second", 0, 0, MAX_RATE)
+            .means("Of each tenant without a limit of its own, over all gateways; 0: unlimited"),
+        Setting.number("limits.tenant_bytes_per_second", 0, 0, MAX_RATE).means("The same in bytes"),
+        Setting.number("limits.tenant_connections", 0, 0, 10_000_000)
+            .means("The same of connections; always at most 3/4 of `limits.max_connections`"),
+        Setting.number("limits.tenant_watches", 0, 0, 10_000_000).means("The same of watches"),
+        Setting.number("log.slow_request_ms", 500, 0, 10 * MINUTE_MS)
+            .means("Requests that take longer are logged, with where they waited; 0: none"),
+        Setting.text(
+            "tracing.endpoint",
+            "URL of an OpenTelemetry collector that takes OTLP over HTTP, such as"
+                + " `http://127.0.0.1:4318/v1/traces`; default: no traces"),
+        Setting.secret(
+            "tracing.headers[]",
+            "HTTP headers for the collector, each as `name=value`, such as"
+                + " `authorization=Bearer TOKEN`"),
+        Setting.text(
+            "tracing.ca",
+            "PEM file that the collector's certificate is verified with; default: the JVM's CAs"),
+        Setting.text(
+            "tracing.instance_id",
+            "The `service.instance.id` of this gateway's spans; default: its host name and port"),
+        Setting.number("tracing.percent", 1, 1, 100).means("Of requests that are traced"),
+        Setting.number("auth.login_workers", AUTH.loginWorkers(), 1, 64)
+            .means("Threads that verify passwords, which takes about 50 ms of CPU time each"),
+        Setting.number("auth.login_queue", AUTH.loginQueue(), 0, 10_000)
+            .means("Logins that may wait for them; more are rejected"),
+        Setting.number("auth.wrong_passwords", AUTH.wrongPasswords(), 1, 1_000_000)
+            .means("Wrong passwords for a user from one address before it must wait"),
+        Setting.text(
+            "auth.issuer_hosts[]",
+            "Hosts that keys of other issuers of tokens may be fetched from"),
+        Setting.flag("auth.issuer_private_addresses", "Whether these may have private addresses"),
+        Setting.text("auth.issuer_ca", "PEM file that their certificates are verified with"));
+  }
 
   static GatewayConfig read(Path file, Map<String, String> environment) {
     return Settings.read(file, environment, SETTINGS, GatewayConfigFile::config);
@@ -134,12 +137,13 @@ public final class GatewayConfigFile {
     if (seeds.isEmpty()) {
       throw new ConfigException("nodes is empty: name at least one storage node as host:port");
     }
+    Optional<EtcdConfig> etcd = EtcdConfig.read(settings);
     return new GatewayConfig(
         settings.required("cluster.name"),
         listen,
         metrics,
         seeds,
-        TlsSettings.read(settings, listen, metrics, seeds),
+        TlsSettings.read(settings, listen, metrics, etcd.map(EtcdConfig::listen), seeds),
         upstream(settings),
         limits(settings),
         auth(settings),
@@ -148,7 +152,8 @@ public final class GatewayConfigFile {
         new GatewayConfig.Telemetry(
             settings.integer("log.slow_request_ms"),
             Collector.read(settings, listen),
-            settings.integer("tracing.percent")));
+            settings.integer("tracing.percent")),
+        etcd);
   }
 
   /** Upstream options without TLS, which is added when the certificate files are opened. */

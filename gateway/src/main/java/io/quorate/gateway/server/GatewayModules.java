@@ -2,6 +2,7 @@ package io.quorate.gateway.server;
 
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.auth.Authenticator;
+import io.quorate.gateway.auth.SecretSignIn;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.metrics.GatewayMetrics;
@@ -37,4 +38,7 @@ public interface GatewayModules {
 
   /** Creates the route modules, in the order in which they are mounted. */
   List<RouteModule> routes(Parts parts, Access access);
+
+  /** Creates the sign-in of the etcd port. */
+  SecretSignIn secretSignIn(Parts parts, Access access);
 }

@@ -4,6 +4,8 @@ import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.gateway.batch.LoopTimer;
 import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.gateway.etcd.EtcdConfig;
+import io.quorate.gateway.etcd.EtcdPort;
 import io.quorate.gateway.quota.RateExchange;
 import io.quorate.gateway.quota.RateLimitAdmission;
 import io.quorate.gateway.quota.TenantMeters;
@@ -20,9 +22,11 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.rpc.ConnectionKeepAlive;
 import io.quorate.proto.rpc.SharedFlush;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +65,8 @@ final class GatewayVerticle extends VerticleBase {
   private final Shared shared;
   private final boolean dividesRates;
   private @Nullable HttpServer server;
+  private @Nullable HttpServer etcdServer;
+  private Supplier<Future<?>> closeEtcd = Future::succeededFuture;
   private Supplier<Future<?>> shutdown = Future::succeededFuture;
 
   /**
@@ -133,38 +139,75 @@ final class GatewayVerticle extends VerticleBase {
             admission,
             shared.traces());
     HttpServerOptions options = certificates.secure(HttpOptions.edge(config));
-    HttpServer listening =
-        vertx
-            .createHttpServer(options)
-            .requestHandler(door)
-            .invalidRequestHandler(InvalidRequests::handle)
-            .connectionHandler(
-                connection -> {
-                  SharedFlush.install(connection);
-                  ConnectionKeepAlive.install(connection, config.limits().idleTimeoutMs());
-                  PendingResponses.install(connection);
-                  SendBufferLimit.bound(connection);
-                  HeaderTimeout.watch(connection, HeaderTimeout.LOOK_MS);
-                  admission.opened(connection);
-                  shared.connections().accept(connection, () -> admission.closed(connection));
-                })
-            .exceptionHandler(failure -> log.debug("a connection failed", failure));
+    HttpServer listening = server(options, door, admission);
     server = listening;
     shutdown =
         () -> {
           if (rates != null) {
             rates.close();
           }
+          Future<?> etcdClosed = closeEtcd.get();
           services.close();
-          return listening
-              .shutdown(SHUTDOWN_SECONDS, TimeUnit.SECONDS)
+          return Future.join(etcdClosed, listening.shutdown(SHUTDOWN_SECONDS, TimeUnit.SECONDS))
               .eventually(
                   () -> deletions.close().timeout(AUDIT_DELETIONS_MS, TimeUnit.MILLISECONDS))
               .eventually(streams::close)
               .eventually(client::close);
         };
     checkCatalog(parts.client(), false);
-    return listening.listen().onSuccess(bound -> certificates.follow(bound, options));
+    Future<?> etcd =
+        config
+            .etcd()
+            .<Future<?>>map(
+                wanted ->
+                    listenEtcd(wanted, services.etcd(wanted, shared, parts, admission), admission))
+            .orElse(Future.succeededFuture());
+    return etcd.compose(open -> listening.listen())
+        .onSuccess(bound -> certificates.follow(bound, options));
+  }
+
+  private Future<?> listenEtcd(EtcdConfig config, EtcdPort port, RateLimitAdmission admission) {
+    HttpServerOptions options =
+        shared.certificates().secureWithClients(HttpOptions.etcd(config.listen(), shared.config()));
+    HttpServer listening =
+        server(
+            options,
+            request -> {
+              if (!InvalidRequests.rejectsFraming(request)) {
+                port.handle(request);
+              }
+            },
+            admission);
+    etcdServer = listening;
+    closeEtcd =
+        () -> {
+          Future<?> closed = listening.shutdown(SHUTDOWN_SECONDS, TimeUnit.SECONDS);
+          port.close();
+          return closed;
+        };
+    return listening
+        .listen()
+        .recover(failure -> Gateway.notBound("etcd.listen", config.listen(), failure))
+        .onSuccess(bound -> shared.certificates().follow(bound, options));
+  }
+
+  private HttpServer server(
+      HttpServerOptions options, Handler<HttpServerRequest> handler, RateLimitAdmission admission) {
+    return vertx
+        .createHttpServer(options)
+        .requestHandler(handler)
+        .invalidRequestHandler(InvalidRequests::handle)
+        .connectionHandler(
+            connection -> {
+              SharedFlush.install(connection);
+              ConnectionKeepAlive.install(connection, shared.config().limits().idleTimeoutMs());
+              PendingResponses.install(connection);
+              SendBufferLimit.bound(connection);
+              HeaderTimeout.watch(connection, HeaderTimeout.LOOK_MS);
+              admission.opened(connection);
+              shared.connections().accept(connection, () -> admission.closed(connection));
+            })
+        .exceptionHandler(failure -> log.debug("a connection failed", failure));
   }
 
   /**
@@ -194,6 +237,12 @@ final class GatewayVerticle extends VerticleBase {
   /** The port that was bound. */
   int port() {
     HttpServer opened = server;
+    return opened == null ? 0 : opened.actualPort();
+  }
+
+  /** The port of etcd's API that was bound; 0 if there is none. */
+  int etcdPort() {
+    HttpServer opened = etcdServer;
     return opened == null ? 0 : opened.actualPort();
   }
 

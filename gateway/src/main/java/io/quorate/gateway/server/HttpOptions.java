@@ -16,13 +16,27 @@ final class HttpOptions {
   private static final int MAX_CHUNK_BYTES = 64 << 10;
 
   private static final int MAX_CONCURRENT_STREAMS = 256;
+  private static final int MAX_ETCD_STREAMS = 2_048;
+  private static final int MAX_ETCD_RESETS = 20_000;
   private static final int STREAM_WINDOW_BYTES = 1 << 20;
   private static final int CONNECTION_WINDOW_BYTES = 8 << 20;
 
   private HttpOptions() {}
 
   static HttpServerOptions edge(GatewayConfig config) {
-    return listening(config.listen(), config)
+    return edge(config.listen(), config);
+  }
+
+  /** etcd's clients use one connection for all their calls, and cancel calls at their deadlines. */
+  static HttpServerOptions etcd(HostPort address, GatewayConfig config) {
+    HttpServerOptions options =
+        edge(address, config).setHttp2RstFloodMaxRstFramePerWindow(MAX_ETCD_RESETS);
+    options.getInitialSettings().setMaxConcurrentStreams(MAX_ETCD_STREAMS);
+    return options;
+  }
+
+  private static HttpServerOptions edge(HostPort address, GatewayConfig config) {
+    return listening(address, config)
         .setMaxInitialLineLength(MAX_REQUEST_LINE_BYTES)
         .setMaxHeaderSize(MAX_HEADER_BYTES)
         .setMaxChunkSize(MAX_CHUNK_BYTES)

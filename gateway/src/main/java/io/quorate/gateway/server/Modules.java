@@ -7,8 +7,10 @@ import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.auth.AuthRoutes;
 import io.quorate.gateway.auth.Authenticator;
 import io.quorate.gateway.auth.PasswordVerifier;
+import io.quorate.gateway.auth.SecretSignIn;
 import io.quorate.gateway.auth.SignInThrottle;
 import io.quorate.gateway.direct.RoutingRoute;
+import io.quorate.gateway.etcd.EtcdAccessRoutes;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.identity.IdentityRoutes;
 import io.quorate.gateway.metrics.GatewayMetrics;
@@ -56,17 +58,7 @@ final class Modules implements GatewayModules {
   @Override
   public List<RouteModule> routes(Parts parts, Access access) {
     health.connect(parts.catalog(), parts.nodes());
-    AuthRoutes auth =
-        new AuthRoutes(
-            parts.vertx(),
-            parts.catalog(),
-            parts.client(),
-            passwords,
-            throttle,
-            parts.config().auth(),
-            access,
-            clock,
-            metrics);
+    AuthRoutes auth = auth(parts, access);
     return List.of(
         auth,
         new AdminRoutes(
@@ -83,6 +75,13 @@ final class Modules implements GatewayModules {
             passwords::admittedHash),
         new IdentityRoutes(
             parts.vertx(), access, parts.catalog(), parts.client(), passwords, auth::readToken),
+        new EtcdAccessRoutes(
+            parts.vertx(),
+            access,
+            parts.catalog(),
+            parts.client(),
+            parts.config().etcd(),
+            parts.config().tls().edge().isPresent()),
         new OpenApiRoute(parts.vertx()),
         new RoutingRoute(
             access,
@@ -90,6 +89,24 @@ final class Modules implements GatewayModules {
             parts.config().directAccess(),
             parts.config().tls().upstream().isPresent()),
         ui);
+  }
+
+  @Override
+  public SecretSignIn secretSignIn(Parts parts, Access access) {
+    return auth(parts, access);
+  }
+
+  private AuthRoutes auth(Parts parts, Access access) {
+    return new AuthRoutes(
+        parts.vertx(),
+        parts.catalog(),
+        parts.client(),
+        passwords,
+        throttle,
+        parts.config().auth(),
+        access,
+        clock,
+        metrics);
   }
 
   /** The routes of the metrics port. */

@@ -15,13 +15,18 @@ final class TlsSettings {
   private TlsSettings() {}
 
   static GatewayConfig.Tls read(
-      Settings settings, HostPort listen, HostPort metrics, List<HostPort> seeds) {
+      Settings settings,
+      HostPort listen,
+      HostPort metrics,
+      Optional<HostPort> etcd,
+      List<HostPort> seeds) {
     Optional<TlsFiles> edge = settings.tls("tls", false);
     Optional<TlsFiles> upstream = settings.tls("upstream_tls", true);
     boolean plaintext = settings.flag("plaintext");
     if (!plaintext && edge.isEmpty()) {
       requireLoopback("gateway.listen", listen, "tls");
       requireLoopback("gateway.metrics_listen", metrics, "tls");
+      etcd.ifPresent(address -> requireLoopback("etcd.listen", address, "tls"));
     }
     if (!plaintext && upstream.isEmpty()) {
       seeds.forEach(node -> requireLoopback("nodes", node, "upstream_tls"));

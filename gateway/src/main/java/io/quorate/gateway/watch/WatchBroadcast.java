@@ -3,11 +3,13 @@ package io.quorate.gateway.watch;
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.routing.RoutingTable;
 import io.quorate.proto.routing.TenantRoute.GroupShards;
 import io.quorate.proto.watch.Positions;
 import io.quorate.proto.watch.WatchedKeys;
+import io.vertx.core.Future;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -52,6 +54,7 @@ final class WatchBroadcast {
   private NotifyThrottle throttle = NotifyThrottle.START;
   private boolean isPaused;
   private boolean closed;
+  private Future<?> endingPolls = Future.succeededFuture();
 
   private static final class Part {
     final int index;
@@ -138,6 +141,22 @@ final class WatchBroadcast {
             part.route.group(),
             keys.after(at.at(part.index), part.route.shards(), table.epoch(), PAGE_BYTES, waitMs))
         .onComplete(result -> polled(part, result), failure -> retryLater(part));
+  }
+
+  /** Makes the pending polls reply now. Watchers that request this at once share one request. */
+  Future<?> endPolls(long deadlineNanos) {
+    if (endingPolls.isComplete()) {
+      endingPolls = Future.join(parts.stream().map(part -> endPoll(part, deadlineNanos)).toList());
+    }
+    return endingPolls;
+  }
+
+  private Future<ReadResult> endPoll(Part part, long deadlineNanos) {
+    return dispatcher.read(
+        keys.tenantId(),
+        part.route.shards()[0],
+        epoch -> new ReadOperation.EndPolls(keys.tenantId(), epoch, keys.start(), keys.end()),
+        deadlineNanos);
   }
 
   private void retryLater(Part part) {

@@ -82,7 +82,8 @@ public final class WatchHub {
    * @param access called periodically; throws when the client may not read these keys any more
    * @return fails with a QuorateException, and then the sink was not touched
    */
-  public Future<Void> open(WatchedKeys keys, WatchStart start, Runnable access, WatchSink sink) {
+  public Future<OpenWatch> open(
+      WatchedKeys keys, WatchStart start, Runnable access, WatchSink sink) {
     if (watchers.size() >= MAX_WATCHES
         || watchersOf.getOrDefault(keys.tenantId(), 0) >= MAX_TENANT_WATCHES) {
       return Future.failedFuture(
@@ -97,7 +98,7 @@ public final class WatchHub {
   private record Opening(WatchedKeys keys, WatchStart start, Runnable access, WatchSink sink) {}
 
   /** Reads from each group, and starts the watch when all have responded. */
-  private Future<Void> attempt(Opening opening) {
+  private Future<OpenWatch> attempt(Opening opening) {
     RoutingTable table = dispatcher.routing().table();
     List<GroupShards> groups = opening.keys().parts(table);
     Positions from = opening.start().positions(groups);
@@ -121,7 +122,7 @@ public final class WatchHub {
         : history.read(opening.keys(), route, after);
   }
 
-  private Future<Void> begin(
+  private Future<OpenWatch> begin(
       Opening opening,
       List<GroupShards> groups,
       Positions from,
@@ -140,7 +141,7 @@ public final class WatchHub {
     watchers.add(watcher);
     watchersOf.merge(keys.tenantId(), 1, Integer::sum);
     watcher.start(first);
-    return Future.succeededFuture();
+    return Future.succeededFuture(watcher);
   }
 
   /** Wraps the first read of a watch that starts now, without history. */
@@ -212,6 +213,14 @@ public final class WatchHub {
     broadcasts.put(keys, fresh);
     dispatcher.timer().soon(fresh::start);
     return fresh.join(watcher);
+  }
+
+  /** Ends the long polls of a watcher's broadcast. A watcher without one is reading anyway. */
+  Future<?> endPolls(Watcher watcher) {
+    WatchBroadcast broadcast = broadcasts.get(watcher.keys());
+    return broadcast == null
+        ? Future.succeededFuture()
+        : broadcast.endPolls(dispatcher.timer().nanoTime() + timeoutNanos);
   }
 
   void remove(Watcher watcher) {

@@ -20,6 +20,7 @@ public final class WatchPage {
   private final List<RevisionChanges> transactions;
   private final SharedBuffer events = new SharedBuffer();
   private @Nullable List<Buffer> messages;
+  private @Nullable Buffer etcdEvents;
 
   /** Cache of the last suffix requested, since many watchers may be at the same position. */
   private @Nullable WatchPage rest;
@@ -100,6 +101,16 @@ public final class WatchPage {
     if (cached == null) {
       cached = encoder.apply(this);
       messages = cached;
+    }
+    return cached;
+  }
+
+  /** Returns the page as the events of etcd's watch response, encoded once. */
+  public Buffer etcdEvents(Function<WatchPage, Buffer> encoder) {
+    Buffer cached = etcdEvents;
+    if (cached == null) {
+      cached = encoder.apply(this);
+      etcdEvents = cached;
     }
     return cached;
   }

@@ -8,6 +8,7 @@ import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.routing.TenantRoute.GroupShards;
 import io.quorate.proto.watch.Positions;
 import io.quorate.proto.watch.WatchedKeys;
+import io.vertx.core.Future;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>On its event loop only.
  */
-final class Watcher {
+final class Watcher implements OpenWatch {
   private static final Logger log = LoggerFactory.getLogger(Watcher.class);
 
   /** A client that reads nothing for so long gets an error, and is then disconnected. */
@@ -91,8 +92,13 @@ final class Watcher {
     return batch == null && !ended;
   }
 
-  /** Returns the position up to which changes were sent to the client. */
-  Positions position() {
+  @Override
+  public Future<?> advance() {
+    return hub.endPolls(this);
+  }
+
+  @Override
+  public Positions position() {
     Positions mine = own;
     if (mine != null) {
       return mine;

@@ -74,8 +74,8 @@ final class BulkRouteTest {
 
   @Test
   void theLargestValuesOfOneShardGetBlocksOfTheirOwn() {
-    Answer answer = post(numbered("{large}/", 3, "x".repeat(Limits.MAX_VALUE_BYTES)));
-    assertThat(json(answer).getInteger("written")).isEqualTo(3);
+    Answer answer = post(numbered("{large}/", 2, "x".repeat(Limits.MAX_VALUE_BYTES)));
+    assertThat(json(answer).getInteger("written")).isEqualTo(2);
   }
 
   @Test
@@ -121,7 +121,8 @@ final class BulkRouteTest {
     assertFails(post(afterOne(bytes("first"), 1, 0)), "invalid_argument", "records 0 and 1");
     assertFails(post(afterOne(new byte[0], 1, 0)), "invalid_argument", "record 1: the key is");
     assertFails(post(afterOne(new byte[4_097], 1, 0)), "key_too_long", "record 1");
-    assertFails(post(afterOne(bytes("k"), (1 << 20) + 1, 0)), "payload_too_large", "record 1");
+    assertFails(
+        post(afterOne(bytes("k"), Limits.MAX_VALUE_BYTES + 1, 0)), "payload_too_large", "record 1");
     assertFails(post(afterOne(bytes("k"), 1, 999)), "ttl_invalid", "record 1");
     assertFails(post(afterOne(bytes("k"), 1, -1)), "ttl_invalid", "record 1");
     assertFails(post(new byte[] {1, 'a', 9, 'b'}), "invalid_argument", "record 0 is malformed");
@@ -169,7 +170,7 @@ final class BulkRouteTest {
   }
 
   private static void upgrade(EdgeFixture fixture) throws InterruptedException {
-    fixture.cluster().raiseTo(FormatLevel.LARGE_DATA);
+    fixture.cluster().raiseTo(FormatLevel.ETCD_API);
     Eventually.until(() -> advice(fixture).text().contains("\"available\":true"));
   }
 

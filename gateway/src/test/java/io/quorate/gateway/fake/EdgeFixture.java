@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.auth.AuthConfig;
 import io.quorate.gateway.auth.Authenticator;
+import io.quorate.gateway.auth.SecretSignIn;
 import io.quorate.gateway.batch.BatchLimits;
 import io.quorate.gateway.direct.RoutingRoute;
 import io.quorate.gateway.http.RouteModule;
@@ -154,10 +155,16 @@ public final class EdgeFixture implements AutoCloseable {
         AuthConfig.DEFAULTS,
         directAccess,
         Map.of(),
-        GatewayConfig.Telemetry.NONE);
+        GatewayConfig.Telemetry.NONE,
+        Optional.empty());
   }
 
   private static final class Words implements GatewayModules {
+    @Override
+    public SecretSignIn secretSignIn(Parts parts, Access access) {
+      throw new UnsupportedOperationException("this fixture has no etcd port");
+    }
+
     private final MeterRegistry registry = new SimpleMeterRegistry();
     private final GatewayMetrics metrics = new GatewayMetrics(registry);
 

@@ -39,6 +39,7 @@ final class DocumentedRoutesTest {
       List.of(
           "/v1/kv/{key}",
           "/v1/kv",
+          "/v1/compact",
           "/v1/batch",
           "/v1/bulk",
           "/v1/txn",
@@ -129,7 +130,8 @@ final class DocumentedRoutesTest {
             AuthConfig.DEFAULTS,
             true,
             Map.of(),
-            GatewayConfig.Telemetry.NONE);
+            GatewayConfig.Telemetry.NONE,
+            Optional.empty());
     Router router = Router.router(vertx);
     Access nobody =
         new Access(

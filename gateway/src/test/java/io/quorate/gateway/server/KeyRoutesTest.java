@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.gateway.fake.EdgeFixture;
 import io.quorate.gateway.fake.RawHttp;
 import io.quorate.gateway.fake.RawHttp.Answer;
+import io.quorate.proto.op.Limits;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -218,7 +219,10 @@ final class KeyRoutesTest {
     Arrays.fill(largest, (byte) 7);
     assertThat(send("PUT", "/v1/kv/large", largest).status()).isEqualTo(201);
     assertThat(get("/v1/kv/large").body()).isEqualTo(largest);
-    assertProblem(send("PUT", "/v1/kv/large", new byte[(1 << 20) + 1]), 413, "payload_too_large");
+    assertProblem(
+        send("PUT", "/v1/kv/large", new byte[Limits.MAX_VALUE_BYTES + 1]),
+        413,
+        "payload_too_large");
   }
 
   @Test

@@ -45,7 +45,8 @@ public final class RealGateway {
             AuthConfig.DEFAULTS,
             true,
             Map.of(),
-            GatewayConfig.Telemetry.NONE);
+            GatewayConfig.Telemetry.NONE,
+            Optional.empty());
     return new Gateway(vertx, config, new Modules(vertx, config), List.of());
   }
 }

@@ -242,7 +242,7 @@ final class WatchHubTest {
 
   private Sink watch() {
     Sink sink = new Sink();
-    Future<Void> opened = hub.open(ALL, new WatchStart.Now(), () -> {}, sink);
+    Future<OpenWatch> opened = hub.open(ALL, new WatchStart.Now(), () -> {}, sink);
     loop.advance(1_100);
     assertThat(opened.succeeded()).isTrue();
     assertThat(sink.began).isNotNull();
@@ -544,7 +544,7 @@ final class WatchHubTest {
     answer("g1", 6);
     answer("g2", 7);
     Sink second = new Sink();
-    Future<Void> opened = hub.open(ALL, new WatchStart.Now(), () -> {}, second);
+    Future<OpenWatch> opened = hub.open(ALL, new WatchStart.Now(), () -> {}, second);
     loop.run();
     assertThat(opened.succeeded()).isTrue();
     assertThat(first.told).as("it rests").containsExactly(6L);

@@ -6,6 +6,7 @@ import io.quorate.client.admin.AdminRoute;
 import io.quorate.client.admin.AuditRequests;
 import io.quorate.client.admin.BackupRequests;
 import io.quorate.client.admin.ClusterRequests;
+import io.quorate.client.admin.EtcdRequests;
 import io.quorate.client.admin.GroupRequests;
 import io.quorate.client.admin.IssuerRequests;
 import io.quorate.client.admin.MemberRequests;
@@ -79,6 +80,7 @@ public record AdminAction<R>(
             AuditRequests.class,
             BackupRequests.class,
             ClusterRequests.class,
+            EtcdRequests.class,
             GroupRequests.class,
             IssuerRequests.class,
             MemberRequests.class,

@@ -71,10 +71,16 @@ public final class RangeDeletionJournal {
    * @param actor has no request id, so that its deletions can share a line
    */
   public void committed(Supplier<Actor> actor, Txn txn, Outcome.Committed committed) {
-    List<TxnStep> steps = committed.succeeded() ? txn.success() : txn.failure();
+    ran(actor, txn.branch(committed.succeeded()), committed.results());
+  }
+
+  private void ran(Supplier<Actor> actor, List<TxnStep> steps, List<StepResult> results) {
     for (int i = 0; i < steps.size(); i++) {
-      if (steps.get(i) instanceof TxnStep.DeleteRange range
-          && committed.results().get(i) instanceof StepResult.Deleted deleted
+      if (steps.get(i) instanceof TxnStep.Nested nested
+          && results.get(i) instanceof StepResult.Nested result) {
+        ran(actor, nested.txn().branch(result.succeeded()), result.results());
+      } else if (steps.get(i) instanceof TxnStep.DeleteRange range
+          && results.get(i) instanceof StepResult.Deleted deleted
           && deleted.count() > 0) {
         String target = KeyEvents.range(range.start(), range.end());
         add(new Line(actor.get(), "kv.delete_range", target, "ok"), deleted.count());
@@ -91,6 +97,11 @@ public final class RangeDeletionJournal {
    */
   public void prefixDeleted(Actor actor, byte[] prefix, String result, long keys) {
     add(new Line(actor, "kv.delete_prefix", KeyEvents.prefix(prefix), result), keys);
+  }
+
+  /** Notes a compaction of a tenant's history, which deletes no current key. */
+  public void compacted(Actor actor, long revision) {
+    add(new Line(actor, "kv.compact", "revision/" + revision, "ok"), 0);
   }
 
   private synchronized void add(Line wanted, long keys) {

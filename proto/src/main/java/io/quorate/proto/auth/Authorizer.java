@@ -5,6 +5,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Lifetime;
+import io.quorate.proto.op.RangeQuery;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
 import io.quorate.proto.queue.QueueName;
@@ -64,16 +65,28 @@ public final class Authorizer {
     if (caller.data().read().isAll() && caller.data().write().isAll()) {
       return;
     }
-    for (Compare compare : txn.compares()) {
+    txn.allCompares().forEach(compare -> require(caller, compare));
+    txn.steps().forEach(step -> require(caller, step));
+  }
+
+  private static void require(Principal caller, Compare compare) {
+    if (compare instanceof Compare.OfRange range) {
+      requireRead(caller, range.key(), range.end());
+    } else {
       requireRead(caller, compare.key());
     }
-    txn.steps().forEach(step -> require(caller, step));
   }
 
   private static void require(Principal caller, TxnStep step) {
     switch (step.kind()) {
       case GET -> requireRead(caller, ((TxnStep.Get) step).key());
-      case PUT, DELETE, APPEND -> requireWrite(caller, ((TxnStep.OnKey) step).key());
+      case RANGE -> {
+        RangeQuery query = ((TxnStep.Range) step).query();
+        requireRead(caller, query.start(), query.end());
+      }
+      // The caller visits the steps of a nested transaction too.
+      case NESTED, FAIL -> {}
+      case PUT, DELETE, APPEND, UPDATE -> requireWrite(caller, ((TxnStep.OnKey) step).key());
       case DELETE_RANGE -> {
         TxnStep.DeleteRange range = (TxnStep.DeleteRange) step;
         requireWrite(caller, range.start(), range.end());

@@ -12,7 +12,9 @@ import java.security.KeyFactory;
 import java.security.interfaces.RSAPublicKey;
 import java.security.spec.X509EncodedKeySpec;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -130,6 +132,20 @@ public final class TokenVerifier {
       checked.accept(Check.REJECTED);
       throw rejected;
     }
+  }
+
+  /**
+   * Returns a caller that was verified in another way than by a token, with the current grants of
+   * its roles. It does not expire.
+   */
+  public Principal principal(
+      int tenantId, String tenant, String subject, Collection<String> roleNames) {
+    refresh();
+    Set<Role> roles = new HashSet<>();
+    Set<String> custom = new HashSet<>();
+    roleNames.forEach(name -> Role.ofId(name).ifPresentOrElse(roles::add, () -> custom.add(name)));
+    DataRights data = DataRights.of(roles, customRoles.grants(tenantId, custom));
+    return new Principal(subject, tenantId, tenant, roles, custom, data, Long.MAX_VALUE, "", "", 1);
   }
 
   /** Parses a token without checking its claims; empty unless a key of the cluster signed it. */

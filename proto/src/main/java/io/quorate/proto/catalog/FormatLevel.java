@@ -12,10 +12,12 @@ public enum FormatLevel {
   RECOVERY(3),
 
   /** Incremental snapshots, bulk ingestion, and compaction of one tenant's history. */
-  LARGE_DATA(4);
+  LARGE_DATA(4),
+  /** Values above 1 MiB, ranges and nesting in transactions, and the revisions of tenants. */
+  ETCD_API(5);
 
   /** The highest level that this version understands. */
-  public static final FormatLevel SUPPORTED = LARGE_DATA;
+  public static final FormatLevel SUPPORTED = ETCD_API;
 
   private final int number;
 

@@ -15,9 +15,11 @@ import io.quorate.proto.op.Outcome;
  *          | 2 mod:varint | 3 error:u8
  *          | 4 succeeded:u8 revision:varint count:varint step{count}
  *          | 5 succeeded:u8 step:varint error:u8 | 6 revision:varint ttlMs:varint
- *          | 7 revision:varint written:varint skipped:varint
+ *          | 7 revision:varint written:varint skipped:varint | 8 revision:varint
  * step     = 0 (got nothing) | 1 entry (got) | 2 create:varint version:varint (written)
  *          | 3 count:varint (deleted) | 4 value:i64 create:varint version:varint (counted)
+ *          | 5 count:varint more:u8 rows:varint entry{rows} (range)
+ *          | 6 succeeded:u8 count:varint step{count} (nested)
  * </pre>
  */
 public final class Outcomes {
@@ -29,6 +31,7 @@ public final class Outcomes {
   private static final int STEP_REFUSED = 5;
   private static final int LEASED = 6;
   private static final int INGESTED = 7;
+  private static final int REVISED = 8;
 
   private Outcomes() {}
 
@@ -54,6 +57,7 @@ public final class Outcomes {
         Outcome.Leased leased = (Outcome.Leased) outcome;
         yield out.u8(LEASED).varint(leased.revision()).varint(leased.ttlMs());
       }
+      case REVISED -> out.u8(REVISED).varint(((Outcome.Revised) outcome).revision());
       case CONDITION_FAILED ->
           out.u8(CONDITION_FAILED).varint(((Outcome.ConditionFailed) outcome).modRevision());
       case COMMITTED -> {
@@ -85,6 +89,7 @@ public final class Outcomes {
               in.boundedVarint("step", Limits.MAX_TXN_OPERATIONS - 1),
               ErrorCode.ofId(in.u8()));
       case LEASED -> new Outcome.Leased(in.varint(), in.varint());
+      case REVISED -> new Outcome.Revised(in.varint());
       case INGESTED ->
           new Outcome.Ingested(
               in.varint(),

@@ -28,12 +28,19 @@ import java.util.List;
  *             afterShard:varint afterKey:bytes
  *           | 5 tenant:varint shard:varint epoch:varint afterLease:varint limit:varint
  *           | 6 tenant:varint epoch:varint timeMs:varint
+ *           | 7 tenant:varint shard:varint epoch:varint revision:varint start:bytes end:bytes
+ *           | 8 operation (1, 2 or 7, with the tenant's revision)
+ *           | 9 tenant:varint shard:varint epoch:varint withOldest:u8
+ *           | 10 tenant:varint epoch:varint start:bytes end:bytes
  * response  = as in {@link WriteFrames}, with results
  * result    = 0 entry | 1 revision:varint | 2 revision:varint more:u8 count:varint entry{count}
  *           | 3 error:u8 detail:string | 4 upTo:varint count:varint change{count}
  *           | 5 lease more:u8 count:varint (shard:varint key:bytes){count}
  *           | 6 more:u8 count:varint lease{count} | 7 after:varint compactRevision:varint
  *           | 8 revision:varint reachedMs:varint clockMs:varint
+ *           | 9 revision:varint count:varint next:bytes | 10 tenantRevision:varint result (not 10)
+ *           | 11 tracked:u8 revision:varint compactRevision:varint emptyAt:varint bytes:varint
+ *             oldest:varint count:varint key:bytes{count}
  * entry     = key:bytes record
  * record    = value:bytes mod:varint create:varint version:varint end
  * end       = 0 (never) | n:varint [lease:varint when n is odd]
@@ -50,6 +57,10 @@ public final class ReadFrames {
   private static final int LEASE = 4;
   private static final int LEASES = 5;
   private static final int REVISION_AT = 6;
+  private static final int COUNT = 7;
+  private static final int WITH_REVISION = 8;
+  private static final int STATE = 9;
+  private static final int END_POLLS = 10;
   private static final int FOUND = 0;
   private static final int ABSENT = 1;
   private static final int PAGE = 2;
@@ -59,6 +70,9 @@ public final class ReadFrames {
   private static final int LEASE_FOUND = 5;
   private static final int LEASE_PAGE = 6;
   private static final int PAST_REVISION = 8;
+  private static final int COUNTED = 9;
+  private static final int AT_REVISION = 10;
+  private static final int STATE_FOUND = 11;
 
   private ReadFrames() {}
 
@@ -119,6 +133,14 @@ public final class ReadFrames {
       LeaseFrames.write(leases, out.u8(LEASES));
     } else if (operation instanceof ReadOperation.RevisionAt at) {
       out.u8(REVISION_AT).varint(at.tenantId()).varint(at.epoch()).varint(at.timeMs());
+    } else if (operation instanceof ReadOperation.Count count) {
+      TenantFrames.write(count, out.u8(COUNT));
+    } else if (operation instanceof ReadOperation.WithRevision wrapped) {
+      writeOperation(wrapped.read(), out.u8(WITH_REVISION));
+    } else if (operation instanceof ReadOperation.TenantState state) {
+      TenantFrames.write(state, out.u8(STATE));
+    } else if (operation instanceof ReadOperation.EndPolls polls) {
+      TenantFrames.write(polls, out.u8(END_POLLS));
     }
   }
 
@@ -140,6 +162,17 @@ public final class ReadFrames {
 
   private static ReadOperation readOperation(ByteReader in) {
     int kind = in.u8();
+    if (kind != WITH_REVISION) {
+      return readOperation(kind, in);
+    }
+    int wrapped = in.u8();
+    if (wrapped != GET && wrapped != SCAN && wrapped != COUNT) {
+      throw new MalformedException("read kind " + wrapped + " has no revision");
+    }
+    return new ReadOperation.WithRevision(readOperation(wrapped, in));
+  }
+
+  private static ReadOperation readOperation(int kind, ByteReader in) {
     return switch (kind) {
       case GET ->
           new ReadOperation.Get(
@@ -156,6 +189,9 @@ public final class ReadFrames {
       case REVISION_AT ->
           new ReadOperation.RevisionAt(
               in.boundedVarint("tenant", Integer.MAX_VALUE), in.varint(), in.varint());
+      case COUNT -> TenantFrames.count(in);
+      case STATE -> TenantFrames.state(in);
+      case END_POLLS -> TenantFrames.endPolls(in);
       default -> throw new MalformedException("unknown read kind " + kind);
     };
   }
@@ -232,11 +268,23 @@ public final class ReadFrames {
       LeaseFrames.write(page, out.u8(LEASE_PAGE));
     } else if (result instanceof ReadResult.PastRevision past) {
       out.u8(PAST_REVISION).varint(past.revision()).varint(past.reachedMs()).varint(past.clockMs());
+    } else if (result instanceof ReadResult.Counted counted) {
+      TenantFrames.write(counted, out.u8(COUNTED));
+    } else if (result instanceof ReadResult.AtRevision wrapped) {
+      writeResult(wrapped.result(), out.u8(AT_REVISION).varint(wrapped.tenantRevision()));
+    } else if (result instanceof ReadResult.TenantState state) {
+      TenantFrames.write(state, out.u8(STATE_FOUND));
     }
   }
 
   private static ReadResult readResult(ByteReader in) {
     int kind = in.u8();
+    return kind == AT_REVISION
+        ? new ReadResult.AtRevision(in.varint(), readResult(in.u8(), in))
+        : readResult(kind, in);
+  }
+
+  private static ReadResult readResult(int kind, ByteReader in) {
     return switch (kind) {
       case FOUND -> new ReadResult.Found(readEntry(in));
       case ABSENT -> new ReadResult.Absent(in.varint());
@@ -245,12 +293,14 @@ public final class ReadFrames {
               in.varint(), in.flag(), in.list("rows", Limits.MAX_SCAN_ROWS, ReadFrames::readEntry));
       case CHANGED ->
           new ReadResult.Changed(
-              in.varint(), in.list("changes", Limits.MAX_SCAN_ROWS, ReadFrames::readChange));
+              in.varint(), in.list("changes", Limits.MAX_REPLY_CHANGES, ReadFrames::readChange));
       case COMPACTED -> new ReadResult.Compacted(in.varint(), in.varint());
       case REFUSED -> new ReadResult.Refused(ErrorCode.ofId(in.u8()), in.string("detail", 1 << 16));
       case LEASE_FOUND -> LeaseFrames.found(in);
       case LEASE_PAGE -> LeaseFrames.page(in);
       case PAST_REVISION -> new ReadResult.PastRevision(in.varint(), in.varint(), in.varint());
+      case COUNTED -> TenantFrames.counted(in);
+      case STATE_FOUND -> TenantFrames.stateFound(in);
       default -> throw new MalformedException("unknown result kind " + kind);
     };
   }

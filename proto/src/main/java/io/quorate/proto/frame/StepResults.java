@@ -15,6 +15,8 @@ final class StepResults {
   private static final int WRITTEN = 2;
   private static final int DELETED = 3;
   private static final int COUNTED = 4;
+  private static final int ROWS = 5;
+  private static final int NESTED = 6;
 
   private StepResults() {}
 
@@ -23,7 +25,14 @@ final class StepResults {
   }
 
   static List<StepResult> read(ByteReader in) {
-    return in.list("results of steps", Limits.MAX_TXN_OPERATIONS, StepResults::result);
+    return read(in, 0);
+  }
+
+  private static List<StepResult> read(ByteReader in, int depth) {
+    if (depth > Limits.MAX_TXN_DEPTH) {
+      throw new MalformedException("results are nested too deeply");
+    }
+    return in.list("results of steps", Limits.MAX_TXN_OPERATIONS, next -> result(next, depth));
   }
 
   private static ByteWriter write(StepResult result, ByteWriter out) {
@@ -42,10 +51,19 @@ final class StepResults {
         out.u8(COUNTED).i64(counted.value());
         yield out.varint(counted.createRevision()).varint(counted.version());
       }
+      case ROWS -> {
+        StepResult.Rows rows = (StepResult.Rows) result;
+        out.u8(ROWS).varint(rows.count()).u8(rows.more() ? 1 : 0);
+        yield out.list(rows.entries(), ReadFrames::writeEntry);
+      }
+      case NESTED -> {
+        StepResult.Nested nested = (StepResult.Nested) result;
+        yield write(nested.results(), out.u8(NESTED).u8(nested.succeeded() ? 1 : 0));
+      }
     };
   }
 
-  private static StepResult result(ByteReader in) {
+  private static StepResult result(ByteReader in, int depth) {
     int kind = in.u8();
     return switch (kind) {
       case NOTHING -> new StepResult.Got(null);
@@ -53,6 +71,12 @@ final class StepResults {
       case WRITTEN -> new StepResult.Written(in.varint(), in.varint());
       case DELETED -> new StepResult.Deleted(in.varint());
       case COUNTED -> new StepResult.Counted(in.i64(), in.varint(), in.varint());
+      case ROWS ->
+          new StepResult.Rows(
+              in.varint(),
+              in.flag(),
+              in.list("rows", Limits.MAX_TXN_RANGE_KEYS, ReadFrames::readEntry));
+      case NESTED -> new StepResult.Nested(in.flag(), read(in, depth + 1));
       default -> throw new MalformedException("unknown kind of a step's result: " + kind);
     };
   }

@@ -14,7 +14,8 @@ public sealed interface Compare {
   /** The variants, for exhaustive switches. */
   enum Kind {
     VALUE,
-    NUMBER
+    NUMBER,
+    RANGE
   }
 
   Kind kind();
@@ -56,6 +57,35 @@ public sealed interface Compare {
     @Override
     public Kind kind() {
       return Kind.NUMBER;
+    }
+  }
+
+  /**
+   * Holds if a comparison holds for each key from its key up to an end. An empty range counts as
+   * one absent key.
+   *
+   * @param end exclusive; empty: no end
+   */
+  record OfRange(Compare each, byte[] end) implements Compare {
+    public OfRange {
+      if (each instanceof OfRange) {
+        throw new IllegalArgumentException("comparisons of ranges can't be nested");
+      }
+    }
+
+    @Override
+    public byte[] key() {
+      return each.key();
+    }
+
+    @Override
+    public Relation relation() {
+      return each.relation();
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.RANGE;
     }
   }
 

@@ -50,4 +50,9 @@ public record Entry(
   public Entry(byte[] key, byte[] value, long modRevision, long createRevision, long version) {
     this(key, value, modRevision, createRevision, version, End.NEVER);
   }
+
+  /** The bytes of its key and value. */
+  public int bytes() {
+    return key.length + value.length;
+  }
 }

@@ -6,7 +6,16 @@ package io.quorate.proto.op;
  */
 public final class Limits {
   public static final int MAX_KEY_BYTES = 4 << 10;
-  public static final int MAX_VALUE_BYTES = 1 << 20;
+  public static final int MAX_VALUE_BYTES = 1_536 << 10;
+
+  /** The largest value below the format level {@code ETCD_API}. */
+  public static final int MAX_EARLIER_VALUE_BYTES = 1 << 20;
+
+  /**
+   * The largest result of an append. It can't rise: older logs must replay as they were applied.
+   */
+  public static final int MAX_APPENDED_VALUE_BYTES = 1 << 20;
+
   public static final int MAX_REQUEST_BYTES = 4 << 20;
 
   /**
@@ -23,6 +32,21 @@ public final class Limits {
 
   /** Comparisons of a transaction, and operations in each of its branches. */
   public static final int MAX_TXN_OPERATIONS = 128;
+
+  /** Comparisons and operations of a transaction, together with those of all nested ones. */
+  public static final int MAX_NESTED_OPERATIONS = 4_096;
+
+  /** Levels of transactions within a transaction. */
+  public static final int MAX_TXN_DEPTH = 64;
+
+  /**
+   * Keys that the ranges of one transaction read, compare or delete. All replicas visit them while
+   * the other writes of their group wait.
+   */
+  public static final int MAX_TXN_RANGE_KEYS = 25_000;
+
+  /** Bytes of stored values that a transaction's large deletions and nested transactions touch. */
+  public static final int MAX_TXN_LOADED_BYTES = 128 << 20;
 
   /** Bytes of keys and values that the gets of one transaction return. */
   public static final int MAX_TXN_READ_BYTES = 4 << 20;
@@ -65,6 +89,10 @@ public final class Limits {
 
   /** Changes in one reply. The reply ends after the revision that reaches this count. */
   public static final int MAX_CHANGES = 1_000;
+
+  /** Changes in one reply, together with those of its last revision. */
+  public static final int MAX_REPLY_CHANGES =
+      MAX_CHANGES + MAX_NESTED_OPERATIONS + MAX_TXN_RANGE_KEYS;
 
   /** Bytes of previous values in the changes of one revision; further values are omitted. */
   public static final int MAX_PREVIOUS_BYTES = 4 << 20;

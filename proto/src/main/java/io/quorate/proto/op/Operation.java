@@ -21,6 +21,7 @@ public sealed interface Operation {
     GRANT_LEASE,
     KEEP_LEASE,
     REVOKE_LEASE,
+    REVISE,
     IDEMPOTENT
   }
 
@@ -40,7 +41,7 @@ public sealed interface Operation {
   default boolean adds() {
     return switch (kind()) {
       case PUT, INGEST, GRANT_LEASE -> true;
-      case DELETE, DELETE_RANGE, KEEP_LEASE, REVOKE_LEASE -> false;
+      case DELETE, DELETE_RANGE, KEEP_LEASE, REVOKE_LEASE, REVISE -> false;
       case TRANSACT -> ((Transact) this).txn().steps().anyMatch(TxnStep::adds);
       case IDEMPOTENT -> ((Idempotent) this).operation().adds();
     };
@@ -215,6 +216,43 @@ public sealed interface Operation {
     @Override
     public Kind kind() {
       return Kind.REVOKE_LEASE;
+    }
+  }
+
+  /**
+   * Changes how a tenant's revisions in one group are counted or kept. It changes no key. The shard
+   * is one that the group owns.
+   */
+  record Revise(int tenantId, int shard, long epoch, Action action, long revision)
+      implements Operation {
+    /** What is changed. */
+    public enum Action {
+      /**
+       * Makes the group record the revision of the tenant's last change, unless it does so already.
+       * That revision then stands for the current state in the results of transactions, however
+       * many other tenants write.
+       */
+      TRACK,
+      /** Rejects the tenant's reads below the revision from now on; 0 is the current revision. */
+      COMPACT,
+      /** Moves the group's revision ahead to at least this one. */
+      RAISE
+    }
+
+    public Revise {
+      if (revision < 0) {
+        throw new IllegalArgumentException("revision " + revision);
+      }
+    }
+
+    @Override
+    public Revise withEpoch(long other) {
+      return new Revise(tenantId, shard, other, action, revision);
+    }
+
+    @Override
+    public Kind kind() {
+      return Kind.REVISE;
     }
   }
 

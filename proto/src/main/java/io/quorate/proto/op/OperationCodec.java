@@ -5,6 +5,8 @@ import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.key.Shards;
 import io.quorate.proto.op.Operation.Ingest.Mode;
+import io.quorate.proto.op.Operation.Revise.Action;
+import java.util.List;
 
 /**
  * Binary encoding of an {@link Operation}; golden vectors in this module's tests keep it stable.
@@ -21,6 +23,7 @@ import io.quorate.proto.op.Operation.Ingest.Mode;
  * keep  (8)   = leaseId:varint
  * revoke(9)   = leaseId:varint
  * ingest(10)  = mode block                                           (see {@link SortedBlock})
+ * revise(11)  = (0 (track) | 1 (compact) | 2 (raise)) revision:varint
  * mode        = 0 (overwrite) | 1 (if absent) | 2 revision:varint (if unchanged)
  * condition   = 0 (always) | 1 (absent) | 2 (exists) | 3 count:varint revision:varint{count}
  * bytes       = length:varint byte{length}
@@ -41,6 +44,8 @@ public final class OperationCodec {
   private static final int KEEP_LEASE = 8;
   private static final int REVOKE_LEASE = 9;
   private static final int INGEST = 10;
+  private static final int REVISE = 11;
+  private static final List<Action> ACTIONS = List.of(Action.TRACK, Action.COMPACT, Action.RAISE);
 
   private OperationCodec() {}
 
@@ -79,6 +84,12 @@ public final class OperationCodec {
           header(KEEP_LEASE, operation, out).varint(((Operation.OfLease) operation).leaseId());
       case REVOKE_LEASE ->
           header(REVOKE_LEASE, operation, out).varint(((Operation.OfLease) operation).leaseId());
+      case REVISE -> {
+        Operation.Revise revise = (Operation.Revise) operation;
+        yield header(REVISE, revise, out)
+            .u8(ACTIONS.indexOf(revise.action()))
+            .varint(revise.revision());
+      }
       case IDEMPOTENT -> {
         Operation.Idempotent idempotent = (Operation.Idempotent) operation;
         out.u8(IDEMPOTENT).i64(idempotent.requestId().high()).i64(idempotent.requestId().low());
@@ -126,6 +137,10 @@ public final class OperationCodec {
               tenantId, shard, epoch, number("lease", in), number("time to live", in));
       case KEEP_LEASE -> new Operation.KeepLease(tenantId, shard, epoch, number("lease", in));
       case REVOKE_LEASE -> new Operation.RevokeLease(tenantId, shard, epoch, number("lease", in));
+      case REVISE -> {
+        Action action = ACTIONS.get(in.boundedVarint("action", ACTIONS.size() - 1));
+        yield new Operation.Revise(tenantId, shard, epoch, action, number("revision", in));
+      }
       default -> throw new MalformedException("unknown operation kind " + kind);
     };
   }
@@ -176,7 +191,7 @@ public final class OperationCodec {
     return lifetime;
   }
 
-  private static long number(String what, ByteReader in) {
+  static long number(String what, ByteReader in) {
     long number = in.varint();
     if (number < 0) {
       throw new MalformedException("a " + what + " of 64 bits");

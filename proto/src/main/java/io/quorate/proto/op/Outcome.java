@@ -12,6 +12,7 @@ public sealed interface Outcome {
     DELETED,
     INGESTED,
     LEASED,
+    REVISED,
     CONDITION_FAILED,
     COMMITTED,
     STEP_REFUSED,
@@ -80,6 +81,14 @@ public sealed interface Outcome {
     }
   }
 
+  /** An {@link Operation.Revise} took effect, and this is the tenant's current revision. */
+  record Revised(long revision) implements Outcome {
+    @Override
+    public Kind kind() {
+      return Kind.REVISED;
+    }
+  }
+
   /** The condition failed. Carries the current mod revision, 0 if the key is absent. */
   record ConditionFailed(long modRevision) implements Outcome {
     @Override
@@ -92,7 +101,8 @@ public sealed interface Outcome {
    * A transaction took effect.
    *
    * @param succeeded whether the comparisons held, and so which branch's results these are
-   * @param revision the revision of its changes, or the group's when it changed nothing
+   * @param revision the revision of its changes, or the tenant's current one when it changed
+   *     nothing
    * @param results one per step of that branch
    */
   record Committed(boolean succeeded, long revision, List<StepResult> results) implements Outcome {
@@ -126,7 +136,8 @@ public sealed interface Outcome {
         case NOT_A_COUNTER -> "the value is not a decimal integer of 64 bits";
         case COUNTER_OVERFLOW -> "the counter would overflow 64 bits";
         case RANGE_TOO_LARGE ->
-            "range deletes in one transaction are limited to " + Limits.MAX_DELETE_STEP + " keys";
+            "range deletes in one transaction are limited to %s keys, and its other ranges to %s keys and 8 MiB"
+                .formatted(Limits.MAX_DELETE_STEP, Limits.MAX_TXN_RANGE_KEYS);
         case PAYLOAD_TOO_LARGE ->
             "the value or the results of the gets would exceed the size limit";
         case OVERLOADED -> "concurrent transactions read too much data; retry later";

@@ -88,6 +88,68 @@ public sealed interface ReadOperation {
     }
   }
 
+  /**
+   * Counts the keys of a range in one shard, for as long as the server's time budget lasts.
+   *
+   * @param end exclusive; empty: no end
+   */
+  record Count(int tenantId, int shard, long epoch, long revision, byte[] start, byte[] end)
+      implements ReadOperation {}
+
+  /** Runs a {@link Get}, a {@link Scan} or a {@link Count}, and adds the tenant's revision. */
+  record WithRevision(ReadOperation read) implements ReadOperation {
+    public WithRevision {
+      if (!(read instanceof Get || read instanceof Scan || read instanceof Count)) {
+        throw new IllegalArgumentException(
+            "not a read of keys: " + read.getClass().getSimpleName());
+      }
+    }
+
+    @Override
+    public int tenantId() {
+      return read.tenantId();
+    }
+
+    @Override
+    public long epoch() {
+      return read.epoch();
+    }
+
+    @Override
+    public long revision() {
+      return read.revision();
+    }
+  }
+
+  /**
+   * Reads a tenant's revisions and size. The shard is one that the group owns.
+   *
+   * @param withOldest also looks up the tenant's last change before its retained history
+   */
+  record TenantState(int tenantId, int shard, long epoch, boolean withOldest)
+      implements ReadOperation {
+    @Override
+    public long revision() {
+      return 0;
+    }
+  }
+
+  /**
+   * Makes the pending long polls of a range reply at once, so that their callers learn up to which
+   * revision nothing has changed.
+   */
+  record EndPolls(int tenantId, long epoch, byte[] start, byte[] end) implements ReadOperation {
+    @Override
+    public long revision() {
+      return 0;
+    }
+  }
+
+  /** This read without the {@link WithRevision} around it. */
+  default ReadOperation plain() {
+    return this instanceof WithRevision wrapped ? wrapped.read() : this;
+  }
+
   /** A read of leases, always of the current state. The shard is one that the group owns. */
   sealed interface OfLeases extends ReadOperation {
     int shard();

@@ -71,5 +71,42 @@ public sealed interface ReadResult {
    */
   record LeasePage(List<LeaseState> leases, boolean more) implements ReadResult {}
 
+  /**
+   * The keys of a range, or of its first part.
+   *
+   * @param revision the group's revision at which they were counted; continue at it
+   * @param next the first key that was not counted; empty if the range is complete
+   */
+  record Counted(long revision, long count, byte[] next) implements ReadResult {}
+
+  /** A successful read, and the tenant's current revision when it was made. */
+  record AtRevision(long tenantRevision, ReadResult result) implements ReadResult {}
+
+  /**
+   * A tenant's revisions and size in a group.
+   *
+   * @param revision the tenant's last change, or the group's revision if that is not tracked
+   * @param compactRevision up to which the tenant itself has compacted; 0 if it has not
+   * @param emptyAt the revision at which tracking began, if the tenant had no keys then; else 0
+   * @param bytes the size of its keys and their current values
+   * @param oldest the tenant's last change before its retained history; 0 if it was not requested,
+   *     or if its keys are not known
+   * @param oldestKeys the keys that this change wrote or deleted, ascending
+   */
+  record TenantState(
+      boolean isTracked,
+      long revision,
+      long compactRevision,
+      long emptyAt,
+      long bytes,
+      long oldest,
+      List<byte[]> oldestKeys)
+      implements ReadResult {}
+
+  /** This result without the {@link AtRevision} around it. */
+  default ReadResult plain() {
+    return this instanceof AtRevision wrapped ? wrapped.result() : this;
+  }
+
   record Refused(ErrorCode code, String detail) implements ReadResult {}
 }

@@ -22,6 +22,9 @@ public final class SortedBlock {
   /** The most that the two lengths and the TTL of a row take. */
   private static final int ROW_OVERHEAD_BYTES = 2 + 3 + 9;
 
+  /** Only a block of one row grows beyond this, which is the most that earlier releases accept. */
+  private static final int FULL_BYTES = Limits.MAX_EARLIER_VALUE_BYTES + 2 * Limits.MAX_KEY_BYTES;
+
   private final byte[] rows;
   private final int keys;
   private final int dataBytes;
@@ -190,8 +193,9 @@ public final class SortedBlock {
 
     /** Whether a row fits. Any valid key and value fit into an empty block. */
     public boolean hasRoomFor(int keyLength, int valueLength) {
-      return keys < Limits.MAX_BLOCK_KEYS
-          && ROW_OVERHEAD_BYTES + keyLength + valueLength <= Limits.MAX_BLOCK_BYTES - out.size();
+      return keys == 0
+          || (keys < Limits.MAX_BLOCK_KEYS
+              && ROW_OVERHEAD_BYTES + keyLength + valueLength <= FULL_BYTES - out.size());
     }
 
     /** Whether a key sorts after all keys that were added, and is not empty. */

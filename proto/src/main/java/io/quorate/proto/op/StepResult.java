@@ -1,5 +1,6 @@
 package io.quorate.proto.op;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +13,9 @@ public sealed interface StepResult {
     GOT,
     WRITTEN,
     DELETED,
-    COUNTED
+    COUNTED,
+    ROWS,
+    NESTED
   }
 
   Kind kind();
@@ -25,7 +28,7 @@ public sealed interface StepResult {
     }
   }
 
-  /** The result of a put or an append. */
+  /** The result of a put, an update or an append. */
   record Written(long createRevision, long version) implements StepResult {
     @Override
     public Kind kind() {
@@ -47,5 +50,39 @@ public sealed interface StepResult {
     public Kind kind() {
       return Kind.COUNTED;
     }
+  }
+
+  /**
+   * The result of a range.
+   *
+   * @param count the keys in the range, before the limit and the filters
+   * @param more whether the limit has left rows out
+   */
+  record Rows(long count, boolean more, List<Entry> entries) implements StepResult {
+    @Override
+    public Kind kind() {
+      return Kind.ROWS;
+    }
+  }
+
+  /** The result of a nested transaction, with one result for each step of the branch it took. */
+  record Nested(boolean succeeded, List<StepResult> results) implements StepResult {
+    @Override
+    public Kind kind() {
+      return Kind.NESTED;
+    }
+  }
+
+  /** The bytes of the keys and values that it holds. */
+  default long bytes() {
+    return switch (kind()) {
+      case GOT -> {
+        Entry entry = ((Got) this).entry();
+        yield entry == null ? 0 : entry.bytes();
+      }
+      case ROWS -> ((Rows) this).entries().stream().mapToLong(Entry::bytes).sum();
+      case NESTED -> ((Nested) this).results().stream().mapToLong(StepResult::bytes).sum();
+      case WRITTEN, DELETED, COUNTED -> 0;
+    };
   }
 }

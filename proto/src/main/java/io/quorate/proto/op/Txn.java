@@ -34,49 +34,104 @@ public record Txn(List<Compare> compares, List<TxnStep> success, List<TxnStep> f
     }
   }
 
-  /** The steps of both branches. */
+  /** The steps that run if the comparisons hold, or those that run if they don't. */
+  public List<TxnStep> branch(boolean succeeded) {
+    return succeeded ? success : failure;
+  }
+
+  /** The steps of both branches, and those of nested transactions. */
   public Stream<TxnStep> steps() {
-    return Stream.concat(success.stream(), failure.stream());
+    return Stream.concat(success.stream(), failure.stream())
+        .mapMulti(
+            (step, all) -> {
+              all.accept(step);
+              if (step instanceof TxnStep.Nested nested) {
+                nested.txn().steps().forEach(all);
+              }
+            });
+  }
+
+  /** Its comparisons, and those of nested transactions. */
+  public Stream<Compare> allCompares() {
+    return Stream.concat(
+        compares.stream(),
+        steps()
+            .filter(TxnStep.Nested.class::isInstance)
+            .flatMap(step -> ((TxnStep.Nested) step).txn().compares().stream()));
+  }
+
+  /** The number of its comparisons and steps, with those of nested transactions. */
+  public int size() {
+    int size = compares.size();
+    for (TxnStep step : success) {
+      size += size(step);
+    }
+    for (TxnStep step : failure) {
+      size += size(step);
+    }
+    return size;
+  }
+
+  private static int size(TxnStep step) {
+    return step instanceof TxnStep.Nested nested ? 1 + nested.txn().size() : 1;
   }
 
   /** Whether it can change anything. */
   public boolean writes() {
-    return steps().anyMatch(step -> step.kind() != TxnStep.Kind.GET);
+    return steps().anyMatch(TxnStep::writes);
+  }
+
+  /** Whether its result can hold keys and values. */
+  public boolean reads() {
+    return steps().anyMatch(step -> step instanceof TxnStep.Get || step instanceof TxnStep.Range);
   }
 
   /** The leases that it may attach keys to. */
   public LongStream leaseIds() {
-    return steps()
-        .filter(TxnStep.Put.class::isInstance)
-        .mapToLong(step -> ((TxnStep.Put) step).lifetime().leaseId())
-        .filter(leaseId -> leaseId != 0);
+    return steps().mapToLong(step -> step.newLifetime().leaseId()).filter(leaseId -> leaseId != 0);
   }
 
   /** The approximate size in bytes. */
   public int bytes() {
     int bytes = 0;
     for (Compare compare : compares) {
-      int value =
-          switch (compare.kind()) {
-            case VALUE -> ((Compare.OfValue) compare).value().length;
-            case NUMBER -> 0;
-          };
-      bytes += OVERHEAD_BYTES + compare.key().length + value;
+      bytes += OVERHEAD_BYTES + bytes(compare);
     }
-    return bytes + steps().mapToInt(Txn::bytes).sum();
+    for (TxnStep step : success) {
+      bytes += OVERHEAD_BYTES + bytes(step);
+    }
+    for (TxnStep step : failure) {
+      bytes += OVERHEAD_BYTES + bytes(step);
+    }
+    return bytes;
+  }
+
+  private static int bytes(Compare compare) {
+    return switch (compare.kind()) {
+      case VALUE -> compare.key().length + ((Compare.OfValue) compare).value().length;
+      case NUMBER -> compare.key().length;
+      case RANGE ->
+          bytes(((Compare.OfRange) compare).each()) + ((Compare.OfRange) compare).end().length;
+    };
   }
 
   private static int bytes(TxnStep step) {
-    return OVERHEAD_BYTES
-        + switch (step.kind()) {
-          case GET, DELETE, INCREMENT -> ((TxnStep.OnKey) step).key().length;
-          case PUT -> ((TxnStep.Put) step).key().length + ((TxnStep.Put) step).value().length;
-          case APPEND ->
-              ((TxnStep.Append) step).key().length + ((TxnStep.Append) step).suffix().length;
-          case DELETE_RANGE ->
-              ((TxnStep.DeleteRange) step).start().length
-                  + ((TxnStep.DeleteRange) step).end().length;
-        };
+    return switch (step.kind()) {
+      case GET, DELETE, INCREMENT -> ((TxnStep.OnKey) step).key().length;
+      case PUT -> ((TxnStep.Put) step).key().length + ((TxnStep.Put) step).value().length;
+      case APPEND -> ((TxnStep.Append) step).key().length + ((TxnStep.Append) step).suffix().length;
+      case DELETE_RANGE ->
+          ((TxnStep.DeleteRange) step).start().length + ((TxnStep.DeleteRange) step).end().length;
+      case RANGE ->
+          ((TxnStep.Range) step).query().start().length
+              + ((TxnStep.Range) step).query().end().length;
+      case UPDATE -> {
+        TxnStep.Update update = (TxnStep.Update) step;
+        yield update.key().length + (update.value() == null ? 0 : update.value().length);
+      }
+      case NESTED -> ((TxnStep.Nested) step).txn().bytes();
+      case FAIL -> 0;
+    };
   }
 
   /**
@@ -87,10 +142,11 @@ public record Txn(List<Compare> compares, List<TxnStep> success, List<TxnStep> f
    *     no key
    */
   public int shard(int shards) {
-    Map<Integer, byte[]> keyOfShard = new LinkedHashMap<>();
-    for (Compare compare : compares) {
-      keyOfShard.putIfAbsent(Shards.shardOf(compare.key(), shards), compare.key());
+    if (shards == 1 && size() > 0) {
+      return 0;
     }
+    Map<Integer, byte[]> keyOfShard = new LinkedHashMap<>();
+    allCompares().forEach(compare -> note(keyOfShard, compare, shards));
     steps().forEach(step -> note(keyOfShard, step, shards));
     if (keyOfShard.isEmpty()) {
       throw QuorateException.invalid("a transaction needs a comparison or an operation");
@@ -109,23 +165,32 @@ public record Txn(List<Compare> compares, List<TxnStep> success, List<TxnStep> f
     return keyOfShard.keySet().iterator().next();
   }
 
-  private static void note(Map<Integer, byte[]> keyOfShard, TxnStep step, int shards) {
-    switch (step.kind()) {
-      case GET, PUT, DELETE, INCREMENT, APPEND -> {
-        byte[] key = ((TxnStep.OnKey) step).key();
-        keyOfShard.putIfAbsent(Shards.shardOf(key, shards), key);
-      }
-      case DELETE_RANGE -> {
-        TxnStep.DeleteRange range = (TxnStep.DeleteRange) step;
-        int shard = Shards.shardOfRange(range.start(), range.end(), shards);
-        if (shard < 0) {
-          throw new QuorateException(
-              ErrorCode.CROSS_SHARD_TXN,
-              "a range in a transaction must be in one shard: its bounds need a common {tag}");
-        }
-        keyOfShard.putIfAbsent(shard, range.start());
-      }
+  private static void note(Map<Integer, byte[]> keyOfShard, Compare compare, int shards) {
+    if (compare instanceof Compare.OfRange range) {
+      note(keyOfShard, range.key(), range.end(), shards);
+    } else {
+      keyOfShard.putIfAbsent(Shards.shardOf(compare.key(), shards), compare.key());
     }
+  }
+
+  private static void note(Map<Integer, byte[]> keyOfShard, TxnStep step, int shards) {
+    if (step instanceof TxnStep.OnKey onKey) {
+      keyOfShard.putIfAbsent(Shards.shardOf(onKey.key(), shards), onKey.key());
+    } else if (step instanceof TxnStep.DeleteRange range) {
+      note(keyOfShard, range.start(), range.end(), shards);
+    } else if (step instanceof TxnStep.Range range) {
+      note(keyOfShard, range.query().start(), range.query().end(), shards);
+    }
+  }
+
+  private static void note(Map<Integer, byte[]> keyOfShard, byte[] start, byte[] end, int shards) {
+    int shard = Shards.shardOfRange(start, end, shards);
+    if (shard < 0) {
+      throw new QuorateException(
+          ErrorCode.CROSS_SHARD_TXN,
+          "a range in a transaction must be in one shard: its bounds need a common {tag}");
+    }
+    keyOfShard.putIfAbsent(shard, start);
   }
 
   private static String shown(byte[] key) {

@@ -1,7 +1,10 @@
 package io.quorate.proto.op;
 
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.KeyPrefix;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One operation of a transaction. A step sees what the steps before it did. Arrays are not copied.
@@ -14,7 +17,11 @@ public sealed interface TxnStep {
     DELETE,
     DELETE_RANGE,
     INCREMENT,
-    APPEND
+    APPEND,
+    RANGE,
+    UPDATE,
+    NESTED,
+    FAIL
   }
 
   Kind kind();
@@ -49,8 +56,16 @@ public sealed interface TxnStep {
     }
   }
 
-  /** Deletes all keys from {@code start} (inclusive) to {@code end} (exclusive; empty: no end). */
-  record DeleteRange(byte[] start, byte[] end) implements TxnStep {
+  /**
+   * Deletes all keys from {@code start} (inclusive) to {@code end} (exclusive; empty: no end).
+   *
+   * @param isLarge whether {@link Limits#MAX_TXN_RANGE_KEYS} bounds it, and not {@link
+   *     Limits#MAX_DELETE_STEP}
+   */
+  record DeleteRange(byte[] start, byte[] end, boolean isLarge) implements TxnStep {
+    public DeleteRange(byte[] start, byte[] end) {
+      this(start, end, false);
+    }
 
     /**
      * Validates a user-supplied range.
@@ -93,11 +108,61 @@ public sealed interface TxnStep {
     }
   }
 
-  /** Whether it can grow the stored data. */
+  /** Reads and counts the keys of a range. */
+  record Range(RangeQuery query) implements TxnStep {
+    @Override
+    public Kind kind() {
+      return Kind.RANGE;
+    }
+  }
+
+  /**
+   * Writes a key that must exist.
+   *
+   * @param value null keeps the current value
+   * @param lifetime null keeps the current TTL and lease
+   */
+  record Update(byte[] key, byte @Nullable [] value, @Nullable Lifetime lifetime) implements OnKey {
+    @Override
+    public Kind kind() {
+      return Kind.UPDATE;
+    }
+  }
+
+  /** Runs a transaction within this one. Its comparisons see the state before the outermost one. */
+  record Nested(Txn txn) implements TxnStep {
+    @Override
+    public Kind kind() {
+      return Kind.NESTED;
+    }
+  }
+
+  /** Rejects the whole transaction with an error, if this step's branch is taken. */
+  record Fail(ErrorCode code) implements TxnStep {
+    @Override
+    public Kind kind() {
+      return Kind.FAIL;
+    }
+  }
+
+  /** The lifetime that it gives its key; that of a permanent key if it sets none. */
+  default Lifetime newLifetime() {
+    if (this instanceof Update update) {
+      return Objects.requireNonNullElse(update.lifetime(), Lifetime.FOREVER);
+    }
+    return this instanceof Put put ? put.lifetime() : Lifetime.FOREVER;
+  }
+
+  /** Whether it can change a key itself. */
+  default boolean writes() {
+    return adds() || kind() == Kind.DELETE || kind() == Kind.DELETE_RANGE;
+  }
+
+  /** Whether it can grow the stored data itself. */
   default boolean adds() {
     return switch (kind()) {
-      case PUT, INCREMENT, APPEND -> true;
-      case GET, DELETE, DELETE_RANGE -> false;
+      case PUT, INCREMENT, APPEND, UPDATE -> true;
+      case GET, DELETE, DELETE_RANGE, RANGE, NESTED, FAIL -> false;
     };
   }
 }

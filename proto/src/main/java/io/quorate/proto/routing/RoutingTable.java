@@ -27,6 +27,7 @@ public final class RoutingTable {
   private final long epoch;
   private final boolean hasCutsAndTimes;
   private final boolean hasIngestion;
+  private final boolean hasEtcdApi;
   private final Map<String, HostPort> nodes = new HashMap<>();
   private final Map<String, GroupRoute> groups = new HashMap<>();
   private final Map<Integer, TenantRoute> tenants = new HashMap<>();
@@ -38,6 +39,7 @@ public final class RoutingTable {
     this.epoch = view.getEpoch();
     this.hasCutsAndTimes = FormatLevel.RECOVERY.isActiveIn(view);
     this.hasIngestion = FormatLevel.LARGE_DATA.isActiveIn(view);
+    this.hasEtcdApi = FormatLevel.ETCD_API.isActiveIn(view);
   }
 
   /**
@@ -90,6 +92,11 @@ public final class RoutingTable {
   /** Whether all nodes can apply sorted blocks. */
   public boolean hasIngestion() {
     return hasIngestion;
+  }
+
+  /** Whether all nodes have the format level {@link FormatLevel#ETCD_API}. */
+  public boolean hasEtcdApi() {
+    return hasEtcdApi;
   }
 
   /** The epoch that operations routed by this table carry. */

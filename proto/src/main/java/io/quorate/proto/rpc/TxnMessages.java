@@ -3,6 +3,7 @@ package io.quorate.proto.rpc;
 import com.google.protobuf.ByteString;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Compare;
 import io.quorate.proto.op.Compare.Field;
 import io.quorate.proto.op.Compare.Relation;
@@ -10,6 +11,7 @@ import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.RangeQuery;
 import io.quorate.proto.op.StepResult;
 import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
@@ -18,6 +20,8 @@ import io.quorate.v1.TxnDeleteRange;
 import io.quorate.v1.TxnGetResult;
 import io.quorate.v1.TxnIncrementResult;
 import io.quorate.v1.TxnOperation;
+import io.quorate.v1.TxnRange;
+import io.quorate.v1.TxnRangeResult;
 import io.quorate.v1.TxnRequest;
 import io.quorate.v1.TxnResponse;
 import io.quorate.v1.TxnResult;
@@ -96,6 +100,7 @@ public final class TxnMessages {
               Records.lifetime(message.getPut().getTtlMs(), message.getPut().getLease()));
       case DELETE -> new TxnStep.Delete(key(message.getDelete().getKey()));
       case DELETE_RANGE -> range(message.getDeleteRange());
+      case RANGE -> range(message.getRange());
       case INCREMENT ->
           new TxnStep.Increment(
               key(message.getIncrement().getKey()), message.getIncrement().getBy());
@@ -118,6 +123,23 @@ public final class TxnMessages {
           message.getStart().toByteArray(), message.getEnd().toByteArray());
     }
     return TxnStep.DeleteRange.ofPrefix(message.getPrefix().toByteArray());
+  }
+
+  private static TxnStep range(TxnRange message) {
+    byte[] prefix = Keys.checkBound(message.getPrefix().toByteArray());
+    boolean hasBounds = !message.getStart().isEmpty() || !message.getEnd().isEmpty();
+    if (hasBounds && prefix.length > 0) {
+      throw QuorateException.invalid("a range has a prefix, or start and end, not both");
+    }
+    return new TxnStep.Range(
+        RangeQuery.of(
+            hasBounds ? Keys.checkBound(message.getStart().toByteArray()) : prefix,
+            hasBounds ? Keys.checkBound(message.getEnd().toByteArray()) : KeyPrefix.end(prefix),
+            message.hasLimit() && message.getLimit() >= 0
+                ? message.getLimit()
+                : RangeQuery.NO_LIMIT,
+            message.getKeysOnly(),
+            message.getReverse()));
   }
 
   private static byte[] key(ByteString key) {
@@ -158,6 +180,14 @@ public final class TxnMessages {
         long count = ((StepResult.Deleted) result).count();
         yield message.setDelete(DeletedCount.newBuilder().setCount(count));
       }
+      case ROWS -> {
+        StepResult.Rows rows = (StepResult.Rows) result;
+        TxnRangeResult.Builder range =
+            TxnRangeResult.newBuilder().setCount(rows.count()).setMore(rows.more());
+        rows.entries().forEach(entry -> range.addKvs(Records.message(entry)));
+        yield message.setRange(range);
+      }
+      case NESTED -> throw new IllegalArgumentException("this API has no nested transactions");
       case COUNTED -> {
         StepResult.Counted counted = (StepResult.Counted) result;
         yield message.setIncrement(

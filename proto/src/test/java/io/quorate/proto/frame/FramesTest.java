@@ -152,6 +152,33 @@ class FramesTest {
         List.of(new Outcome.ConditionFailed(42)), new NodeTimes(70_311, 3, 300, 70_000));
   }
 
+  private static ReadFrames.Request tenantReads() {
+    return new ReadFrames.Request(
+        "g1",
+        false,
+        List.of(
+            new ReadOperation.Count(7, 0, 2, 300, KEY, VALUE),
+            new ReadOperation.WithRevision(new ReadOperation.Get(7, 0, 2, 0, false, KEY)),
+            new ReadOperation.TenantState(7, 0, 2, true),
+            new ReadOperation.EndPolls(7, 2, KEY, VALUE)));
+  }
+
+  private static Reply<ReadResult> tenantResults() {
+    return new Reply.Results<>(
+        List.of(
+            new ReadResult.Counted(44, 300, KEY),
+            new ReadResult.AtRevision(41, new ReadResult.Found(ENTRY)),
+            new ReadResult.TenantState(true, 44, 40, 2, 300, 41, List.of(KEY))));
+  }
+
+  private static Reply<Outcome> nested() {
+    StepResult rows = new StepResult.Rows(300, true, List.of(ENTRY));
+    return new Reply.Results<>(
+        List.of(
+            new Outcome.Revised(44),
+            new Outcome.Committed(true, 45, List.of(new StepResult.Nested(false, List.of(rows))))));
+  }
+
   private static <T> Reply<T> failed() {
     return new Reply.Failed<>(ErrorCode.NOT_LEADER, "not the leader", "n2");
   }
@@ -187,6 +214,12 @@ class FramesTest {
     frames.put("read-reply-lease", take(out));
     WriteFrames.writeReply(timed(), out);
     frames.put("write-reply-times", take(out));
+    ReadFrames.writeRequest(tenantReads(), out);
+    frames.put("read-request-tenant", take(out));
+    ReadFrames.writeReply(tenantResults(), out);
+    frames.put("read-reply-tenant", take(out));
+    WriteFrames.writeReply(nested(), out);
+    frames.put("write-reply-nested", take(out));
     return frames;
   }
 
@@ -205,6 +238,9 @@ class FramesTest {
           entry("write-reply-lease", WriteFrames::readReply),
           entry("write-reply-ingest", WriteFrames::readReply),
           entry("write-reply-times", WriteFrames::readReply),
+          entry("write-reply-nested", WriteFrames::readReply),
+          entry("read-request-tenant", bytes -> ReadFrames.readRequest(new ByteReader(bytes))),
+          entry("read-reply-tenant", ReadFrames::readReply),
           entry("read-request-lease", bytes -> ReadFrames.readRequest(new ByteReader(bytes))),
           entry("read-reply-lease", ReadFrames::readReply),
           entry("read-request", bytes -> ReadFrames.readRequest(new ByteReader(bytes))),
@@ -246,6 +282,9 @@ class FramesTest {
             entry("write-reply-lease", leased()),
             entry("write-reply-ingest", ingested()),
             entry("write-reply-times", timed()),
+            entry("write-reply-nested", nested()),
+            entry("read-request-tenant", tenantReads()),
+            entry("read-reply-tenant", tenantResults()),
             entry("read-request-lease", leaseReads()),
             entry("read-reply-lease", leases()),
             entry("read-request", reads()),

@@ -8,6 +8,7 @@ import io.quorate.proto.Vectors;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Compare.Field;
 import io.quorate.proto.op.Compare.Relation;
 import io.quorate.proto.op.Operation.Ingest.Mode;
@@ -23,7 +24,7 @@ class OperationCodecTest {
   /** A transaction that claims 129 steps; one that compares a sixth field. */
   private static final String TOO_MANY_STEPS = "04 07 03 02 00 81 01";
 
-  private static final String NO_FIELD = "04 07 03 02 01 05 00 01 61 01 00 00";
+  private static final String NO_FIELD = "04 07 03 02 01 06 00 01 61 01 00 00";
 
   /** A put with a lifetime that has no end; with a lease of 64 bits. */
   private static final String ENDLESS = "06 07 03 02 00 00 00 01 61 00";
@@ -117,6 +118,32 @@ class OperationCodecTest {
     samples.put("ingest", new Operation.Ingest(7, 3, 2, Mode.OVERWRITE, block));
     samples.put("ingest-absent", new Operation.Ingest(7, 3, 2, Mode.IF_ABSENT, block));
     samples.put("ingest-unchanged", new Operation.Ingest(7, 3, 2, Mode.IF_UNCHANGED, 300, block));
+    TxnStep range =
+        new TxnStep.Range(
+            new RangeQuery(
+                key,
+                value,
+                3,
+                true,
+                RangeQuery.Order.CREATE_REVISION,
+                true,
+                new RangeQuery.Bounds(1, 2),
+                RangeQuery.Bounds.ALL));
+    Compare ofRange =
+        new Compare.OfRange(new Compare.OfNumber(key, Field.VERSION, Relation.GREATER, 1), value);
+    Txn nested =
+        new Txn(List.of(ofRange), List.of(range), List.of(new TxnStep.Fail(ErrorCode.NOT_FOUND)));
+    List<TxnStep> steps =
+        List.of(
+            new TxnStep.Nested(nested),
+            new TxnStep.DeleteRange(key, value, true),
+            new TxnStep.Update(key, value, null),
+            new TxnStep.Update(key, null, Lifetime.ofLease(300)));
+    samples.put(
+        "txn-nested", new Operation.Transact(7, 3, 2, new Txn(List.of(), steps, List.of())));
+    samples.put("track", new Operation.Revise(7, 3, 2, Operation.Revise.Action.TRACK, 0));
+    samples.put("compact", new Operation.Revise(7, 3, 2, Operation.Revise.Action.COMPACT, 300));
+    samples.put("raise", new Operation.Revise(7, 3, 2, Operation.Revise.Action.RAISE, 300));
     return samples;
   }
 

@@ -37,7 +37,7 @@ final class RoleChanges {
     checkArgument(
         CustomRoles.isName(name),
         "a role name must be 1 to 63 characters of a-z, 0-9, - and _, and not a built-in role");
-    checkArgument(request.getGrantsCount() > 0, "a role needs a grant");
+    checkArgument(request.getGrantsCount() > 0 || request.getMayBeEmpty(), "a role needs a grant");
     request.getGrantsList().forEach(RoleChanges::check);
     String key = CatalogKeys.role(tenantId, name);
     RoleRecord present = catalog.get(key, RoleRecord.parser()).orElse(null);
@@ -46,6 +46,9 @@ final class RoleChanges {
     }
     if (present == null && !request.getIsNew()) {
       throw notFound("there is no such role");
+    }
+    if (request.hasReplaces() && !request.getReplaces().equals(present)) {
+      throw conflict("the role was changed by another request; try again");
     }
     RoleRecord next =
         RoleRecord.newBuilder()

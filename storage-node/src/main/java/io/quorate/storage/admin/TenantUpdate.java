@@ -21,7 +21,12 @@ final class TenantUpdate {
     String tenant = request.getName();
     catalog.describe("tenant.update", "tenant/" + tenant).setTenant(tenant);
     TenantRecord present = catalog.tenant(tenant);
-    return catalog.update(present, applied(present, request, clusterWindowMs));
+    TenantRecord next = applied(present, request, clusterWindowMs);
+    return catalog.update(
+        present,
+        request.hasClientCas()
+            ? ClientCaChanges.apply(next, request.getClientCas(), catalog)
+            : next);
   }
 
   /**

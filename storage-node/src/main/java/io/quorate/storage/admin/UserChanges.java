@@ -69,6 +69,10 @@ final class UserChanges {
   static UserRecord update(Identity identity, UpdateUserRequest request) {
     identity.auditAs("user.update", "user/" + request.getUsername());
     UserRecord present = identity.user(request.getUsername());
+    if (request.hasReplaces()
+        && !request.getReplaces().getNamesList().equals(present.getRolesList())) {
+      throw conflict("the user's roles were changed by another request; try again");
+    }
     UserRecord.Builder changed = present.toBuilder();
     if (request.hasRoles()) {
       identity.catalog().detail("roles", String.join(",", request.getRoles().getNamesList()));

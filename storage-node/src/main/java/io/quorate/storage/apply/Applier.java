@@ -38,6 +38,8 @@ final class Applier {
   private final LeaseTable leases;
   private final TenantRemoval removal;
   private final TimeMarkWriter marks;
+  private final TenantRevisions tenants;
+  private final UsageCounts usage;
   private final Checkpoints checkpoints = new Checkpoints();
   private Ownership ownership;
   private long appliedIndex;
@@ -56,7 +58,9 @@ final class Applier {
    */
   Applier(MvccStore store, UsageCounts usage, Consumer<byte[]> changed) {
     this.store = store;
-    this.writer = new KeyWriter(store, usage, changed);
+    this.usage = usage;
+    this.tenants = new TenantRevisions(store);
+    this.writer = new KeyWriter(store, usage, changed.andThen(tenants::changed));
     this.requests = new DeduplicationTable(store, writer);
     this.leases = new LeaseTable(store, writer);
     this.removal = new TenantRemoval(store, writer, leases, requests);
@@ -109,6 +113,15 @@ final class Applier {
     return leases.count();
   }
 
+  long lastRaise() {
+    return tenants.lastRaise();
+  }
+
+  /** A tenant's revision record, as of the last applied entry. For any thread. */
+  TenantRevision tenantRevision(int tenantId) {
+    return tenants.of(tenantId);
+  }
+
   @Nullable Checkpoint lastCheckpoint() {
     return checkpoints.last();
   }
@@ -127,6 +140,7 @@ final class Applier {
     List<CommandResult> results = new ArrayList<>(entry.commands().size());
     for (Command command : entry.commands()) {
       results.add(apply(command));
+      tenants.endCommand(writer, revision);
     }
     if (requests.hasAdded()) {
       requests.write(index, stampMs, ++revision);
@@ -206,6 +220,7 @@ final class Applier {
       case TRANSACT -> transact((Operation.Transact) operation, isIdempotent);
       case INGEST -> ingest((Operation.Ingest) operation);
       case GRANT_LEASE, KEEP_LEASE, REVOKE_LEASE -> lease((Operation.OfLease) operation);
+      case REVISE -> revise((Operation.Revise) operation);
       case IDEMPOTENT -> idempotent((Operation.Idempotent) operation);
     };
   }
@@ -238,6 +253,7 @@ final class Applier {
       case INGEST ->
           ((Operation.Ingest) operation).block().hasValidTtls() ? null : ErrorCode.TTL_INVALID;
       case GRANT_LEASE, KEEP_LEASE, REVOKE_LEASE -> invalid((Operation.OfLease) operation);
+      case REVISE -> null;
       case IDEMPOTENT -> invalid(((Operation.Idempotent) operation).operation());
     };
   }
@@ -262,9 +278,7 @@ final class Applier {
     if (!hasKeys(txn)) {
       return ErrorCode.INVALID_ARGUMENT;
     }
-    boolean isValid =
-        txn.steps()
-            .allMatch(step -> !(step instanceof TxnStep.Put put) || put.lifetime().hasValidTtl());
+    boolean isValid = txn.steps().allMatch(step -> step.newLifetime().hasValidTtl());
     return isValid ? null : ErrorCode.TTL_INVALID;
   }
 
@@ -325,15 +339,27 @@ final class Applier {
 
   private Outcome transact(Operation.Transact operation, boolean isIdempotent) {
     int most = isIdempotent ? Limits.MAX_IDEMPOTENT_READ_BYTES : Limits.MAX_TXN_READ_BYTES;
-    TxnRun.ReadLimits limits = new TxnRun.ReadLimits(most, readBudgetBytes);
-    TxnRun run = new TxnRun(store, writer, leases, operation, revision + 1, stampMs, limits);
-    Outcome outcome = run.evaluate();
+    TxnBudget budget = new TxnBudget(most, readBudgetBytes);
+    TxnRun run =
+        new TxnRun(new TxnOverlay(store, writer, operation), leases, budget, revision + 1, stampMs);
+    Outcome outcome = run.evaluate(tenants.of(operation.tenantId()).current(revision));
+    readBudgetBytes -= budget.visitedBytes();
     if (outcome instanceof Outcome.Committed committed) {
       run.write();
-      revision = committed.revision();
-      readBudgetBytes -= run.readBytes();
+      if (committed.revision() > revision) {
+        revision = committed.revision();
+        tenants.touched(operation.tenantId());
+      }
+      readBudgetBytes -= budget.readBytes();
     }
     return outcome;
+  }
+
+  private Outcome revise(Operation.Revise operation) {
+    boolean isEmpty = usage.of(operation.tenantId()).keys() == 0;
+    TenantRevisions.Applied applied = tenants.apply(writer, operation, isEmpty, revision);
+    revision = applied.revision();
+    return applied.outcome();
   }
 
   private Outcome ingest(Operation.Ingest operation) {
@@ -390,6 +416,7 @@ final class Applier {
   private CommandResult remove(Command.RemoveTenant remove) {
     if (ownership.removal(remove.tenantId()) != Ownership.Removal.DONE) {
       revision++;
+      tenants.remove(writer, remove.tenantId(), revision);
       ownership = removal.step(remove.tenantId(), remove.limit(), ownership, revision);
     }
     return new CommandResult.Removed(
@@ -416,6 +443,7 @@ final class Applier {
       if (isDoubtful) {
         requests.forgetOutcomesAfter(raise.certainUpTo(), revision);
       }
+      tenants.raised(writer, revision);
       compactRevision = revision;
     }
     return CommandResult.DONE;

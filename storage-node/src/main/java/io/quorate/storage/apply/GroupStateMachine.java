@@ -156,6 +156,16 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     return published.handle().usage().of(tenantId);
   }
 
+  /** The revision to which a tenant has last raised this replica since it was opened; 0 if none. */
+  public long lastRaise() {
+    return applier.lastRaise();
+  }
+
+  /** A tenant's revision record in this group, as of the last applied entry. */
+  public TenantRevision tenantRevision(int tenantId) {
+    return applier.tenantRevision(tenantId);
+  }
+
   /** How many leases a tenant has in this group. */
   public int leases(int tenantId) {
     return applier.leases(tenantId);

@@ -118,7 +118,7 @@ final class LeaseTable {
       case GRANT_LEASE -> grant((Operation.GrantLease) operation, stampMs, revision);
       case KEEP_LEASE -> lease == null ? notFound : begin(lease, stampMs, revision);
       case REVOKE_LEASE -> lease == null ? notFound : revoke(lease, revision);
-      case PUT, DELETE, DELETE_RANGE, TRANSACT, INGEST, IDEMPOTENT ->
+      case PUT, DELETE, DELETE_RANGE, TRANSACT, INGEST, REVISE, IDEMPOTENT ->
           throw new IllegalArgumentException("not an operation of a lease: " + operation.kind());
     };
   }

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
  * <p>Tenant 0 holds the group's internal ("own") records. Its shard 0 has the keys of internal
  * transactions (the catalog, in group {@code meta}), shard 1 one record per shard that the group
  * owns or owned, shard 2 the deduplication table, shard 3 the expiration index, shard 4 leases,
- * shard 5 the keys that are attached to leases, shard 6 the time mark, and shard 7 the {@link
- * io.quorate.storage.mvcc.CompactRevisions} of tenants.
+ * shard 5 the keys that are attached to leases, shard 6 the time mark, shard 7 the {@link
+ * io.quorate.storage.mvcc.CompactRevisions} of tenants, and shard 8 their {@link TenantRevision}.
  */
 public final class StoreKeys {
   public static final int PREFIX_BYTES = 6;
@@ -33,6 +33,7 @@ public final class StoreKeys {
   static final int LEASES = 4;
   static final int LEASE_KEYS = 5;
   static final int TIME_MARK = 6;
+  static final int TENANT_REVISIONS = 8;
 
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);

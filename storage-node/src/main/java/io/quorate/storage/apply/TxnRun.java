@@ -7,59 +7,30 @@ import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.StepResult;
+import io.quorate.proto.op.Txn;
 import io.quorate.proto.op.TxnStep;
-import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.Version;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One transaction: its steps are evaluated against an overlay of uncommitted changes, then the
- * overlay is written. So a rejected step leaves nothing behind, and a key that several steps change
- * is written once. On the apply thread.
+ * overlay is written. So a rejected step leaves nothing behind. On the apply thread.
  */
 final class TxnRun {
   private static final byte[] NOTHING = new byte[0];
 
-  private final MvccStore store;
-  private final KeyWriter writer;
+  private final TxnOverlay overlay;
+  private final TxnBudget budget;
+  private final TxnReads reads;
   private final LeaseTable leases;
   private final Operation.Transact operation;
   private final long revision;
   private final long stampMs;
-  private final ReadLimits limits;
-  private final NavigableMap<byte[], Change> changes = new TreeMap<>(Arrays::compareUnsigned);
-  private int readBytes;
   private int rangeDeletions;
-
-  /**
-   * A key's pending version; null for a deletion. The previous version is read only at write time,
-   * since the values of a deleted range may be larger than the heap.
-   */
-  private record Change(@Nullable Version after) {}
-
-  /**
-   * Limits on the bytes that a transaction's gets return.
-   *
-   * @param maxReadBytes the limit for this transaction
-   * @param readBudgetBytes the remaining budget of the whole log entry
-   */
-  record ReadLimits(int maxReadBytes, int readBudgetBytes) {}
-
-  /** Aborts the evaluation; never leaves this class. */
-  private static final class StepRejected extends Exception {
-    private final ErrorCode code;
-
-    StepRejected(ErrorCode code) {
-      super(code.code(), null, false, false);
-      this.code = code;
-    }
-  }
 
   /**
    * Prepares the evaluation of a transaction.
@@ -67,159 +38,144 @@ final class TxnRun {
    * @param revision the revision that its changes will have
    * @param stampMs the group's time
    */
-  TxnRun(
-      MvccStore store,
-      KeyWriter writer,
-      LeaseTable leases,
-      Operation.Transact operation,
-      long revision,
-      long stampMs,
-      ReadLimits limits) {
-    this.store = store;
-    this.writer = writer;
+  TxnRun(TxnOverlay overlay, LeaseTable leases, TxnBudget budget, long revision, long stampMs) {
+    this.overlay = overlay;
+    this.budget = budget;
+    this.reads = new TxnReads(overlay, budget, stampMs);
     this.leases = leases;
-    this.operation = operation;
+    this.operation = overlay.operation();
     this.revision = revision;
     this.stampMs = stampMs;
-    this.limits = limits;
   }
 
-  /** Evaluates all steps without changing the store. */
-  Outcome evaluate() {
+  /**
+   * Evaluates all steps without changing the store.
+   *
+   * @param currentRevision the outcome's revision if nothing changes
+   */
+  Outcome evaluate(long currentRevision) {
     boolean succeeded = true;
-    for (Compare compare : operation.txn().compares()) {
-      succeeded &= holds(compare);
+    List<StepResult> results = new ArrayList<>(2);
+    try {
+      succeeded = holdAll(operation.txn());
+      run(operation.txn().branch(succeeded), results);
+    } catch (StepRejected e) {
+      return new Outcome.StepRefused(succeeded, results.size(), e.code());
     }
-    List<TxnStep> steps = succeeded ? operation.txn().success() : operation.txn().failure();
-    List<StepResult> results = new ArrayList<>(steps.size());
-    for (TxnStep step : steps) {
-      try {
-        results.add(result(step));
-      } catch (StepRejected e) {
-        return new Outcome.StepRefused(succeeded, results.size(), e.code);
-      }
-    }
-    return new Outcome.Committed(succeeded, changes.isEmpty() ? revision - 1 : revision, results);
+    return new Outcome.Committed(
+        succeeded, overlay.isEmpty() ? currentRevision : revision, results);
   }
 
   /** Writes the changes of the evaluated steps. */
   void write() {
-    for (Map.Entry<byte[], Change> entry : changes.entrySet()) {
-      Version before = writer.present(entry.getKey());
-      Version after = entry.getValue().after();
-      if (after != null) {
-        writer.write(entry.getKey(), before, after);
-      } else if (before != null) {
-        writer.delete(entry.getKey(), before, revision);
+    overlay.write(revision);
+  }
+
+  private boolean holdAll(Txn txn) throws StepRejected {
+    for (Compare compare : txn.compares()) {
+      if (!reads.holds(compare)) {
+        return false;
       }
     }
+    return true;
   }
 
-  /** Bytes of keys and values that its gets return. */
-  int readBytes() {
-    return readBytes;
-  }
-
-  private boolean holds(Compare compare) {
-    Version present = writer.present(storeKey(compare.key()));
-    return switch (compare.kind()) {
-      case VALUE ->
-          present != null
-              && compare
-                  .relation()
-                  .holds(
-                      Arrays.compareUnsigned(present.value(), ((Compare.OfValue) compare).value()));
-      case NUMBER -> {
-        Compare.OfNumber of = (Compare.OfNumber) compare;
-        long number = present == null ? 0 : number(present, of.field());
-        yield of.relation().holds(Long.compare(number, of.number()));
-      }
-    };
-  }
-
-  private static long number(Version version, Compare.Field field) {
-    return switch (field) {
-      case VERSION -> version.version();
-      case CREATE_REVISION -> version.createRevision();
-      case MOD_REVISION -> version.modRevision();
-      case LEASE -> version.leaseId();
-    };
+  private void run(List<TxnStep> steps, List<StepResult> results) throws StepRejected {
+    for (TxnStep step : steps) {
+      results.add(result(step));
+    }
   }
 
   private StepResult result(TxnStep step) throws StepRejected {
     return switch (step.kind()) {
-      case GET -> get((TxnStep.Get) step);
+      case GET -> reads.get((TxnStep.Get) step);
+      case RANGE -> reads.range(((TxnStep.Range) step).query());
       case PUT -> put((TxnStep.Put) step);
+      case UPDATE -> update((TxnStep.Update) step);
       case DELETE -> delete((TxnStep.Delete) step);
       case DELETE_RANGE -> deleteRange((TxnStep.DeleteRange) step);
       case INCREMENT -> increment((TxnStep.Increment) step);
       case APPEND -> append((TxnStep.Append) step);
+      case NESTED -> nested(((TxnStep.Nested) step).txn());
+      case FAIL -> throw new StepRejected(((TxnStep.Fail) step).code());
     };
   }
 
-  private StepResult get(TxnStep.Get get) throws StepRejected {
-    Version version = present(storeKey(get.key()));
-    if (version == null) {
-      return new StepResult.Got(null);
+  /** Bounds nested transactions and large deletions. The number of all other steps is small. */
+  private void requireFewLoadedBytes() throws StepRejected {
+    if (overlay.loadedBytes() > Limits.MAX_TXN_LOADED_BYTES) {
+      throw new StepRejected(ErrorCode.RANGE_TOO_LARGE);
     }
-    Version shown = get.withoutValue() ? version.withoutValue() : version;
-    readBytes += get.key().length + shown.value().length;
-    if (readBytes > limits.maxReadBytes()) {
-      throw new StepRejected(ErrorCode.PAYLOAD_TOO_LARGE);
-    } else if (readBytes > limits.readBudgetBytes()) {
-      throw new StepRejected(ErrorCode.OVERLOADED);
-    }
-    return new StepResult.Got(shown.entry(get.key(), stampMs));
   }
 
-  private StepResult put(TxnStep.Put put) throws StepRejected {
-    Lifetime lifetime = put.lifetime();
+  private StepResult nested(Txn txn) throws StepRejected {
+    requireFewLoadedBytes();
+    boolean succeeded = holdAll(txn);
+    List<StepResult> results = new ArrayList<>();
+    run(txn.branch(succeeded), results);
+    return new StepResult.Nested(succeeded, results);
+  }
+
+  private StepResult update(TxnStep.Update update) throws StepRejected {
+    requireLease(update.newLifetime());
+    Version present = overlay.present(overlay.storeKey(update.key()));
+    if (present == null) {
+      throw new StepRejected(ErrorCode.NOT_FOUND);
+    }
+    // A kept value is written again, although the log entry does not hold it.
+    budget.visits(update.value() == null ? present.value().length : 0);
+    byte[] value = Objects.requireNonNullElse(update.value(), present.value());
+    Lifetime lifetime = update.lifetime();
+    return lifetime == null
+        ? written(change(update.key(), present, value))
+        : put(new TxnStep.Put(update.key(), value, lifetime));
+  }
+
+  private void requireLease(Lifetime lifetime) throws StepRejected {
     ErrorCode refusal = leases.refusal(operation.tenantId(), operation.shard(), lifetime);
     if (refusal != null) {
       throw new StepRejected(refusal);
     }
+  }
+
+  private StepResult put(TxnStep.Put put) throws StepRejected {
+    Lifetime lifetime = put.lifetime();
+    requireLease(lifetime);
     long expiresAtMs = lifetime.ttlMs() == 0 ? 0 : stampMs + lifetime.ttlMs();
     return written(put(put.key(), put.value(), expiresAtMs, lifetime.leaseId()));
   }
 
   private StepResult delete(TxnStep.Delete delete) {
-    byte[] storeKey = storeKey(delete.key());
-    if (present(storeKey) == null) {
+    byte[] storeKey = overlay.storeKey(delete.key());
+    if (overlay.present(storeKey) == null) {
       return new StepResult.Deleted(0);
     }
-    change(storeKey, null);
+    overlay.change(storeKey, null);
     return new StepResult.Deleted(1);
   }
 
   private StepResult deleteRange(TxnStep.DeleteRange range) throws StepRejected {
-    byte[] start = storeKey(range.start());
-    byte[] end = StoreKeys.endOf(operation.tenantId(), operation.shard(), range.end());
-    if (Arrays.compareUnsigned(start, end) >= 0) {
-      return new StepResult.Deleted(0);
-    }
     int allowed = Limits.MAX_DELETE_STEP - rangeDeletions;
-    List<byte[]> found = new ArrayList<>();
-    for (Map.Entry<byte[], Change> entry : changes.subMap(start, end).entrySet()) {
-      if (entry.getValue().after() != null) {
-        found.add(entry.getKey());
+    List<byte[]> found =
+        overlay.keys(
+            range.start(), range.end(), range.isLarge() ? budget.keysToFetch() : allowed + 1);
+    if (range.isLarge()) {
+      budget.visits(found, overlay.changedKeys());
+      for (byte[] storeKey : found) {
+        var unused = overlay.before(storeKey);
+        requireFewLoadedBytes();
       }
-    }
-    // Over-fetch: keys in the overlay are already deleted or already found.
-    for (byte[] storeKey : store.latestKeys(start, end, allowed + changes.size() + 1)) {
-      if (!changes.containsKey(storeKey)) {
-        found.add(storeKey);
-      }
-    }
-    if (found.size() > allowed) {
+    } else if (found.size() > allowed) {
       throw new StepRejected(ErrorCode.RANGE_TOO_LARGE);
+    } else {
+      rangeDeletions += found.size();
     }
-    found.forEach(storeKey -> change(storeKey, null));
-    rangeDeletions += found.size();
+    found.forEach(storeKey -> overlay.change(storeKey, null));
     return new StepResult.Deleted(found.size());
   }
 
   private StepResult increment(TxnStep.Increment increment) throws StepRejected {
-    Version present = present(storeKey(increment.key()));
+    Version present = overlay.present(overlay.storeKey(increment.key()));
     long count;
     try {
       count = Math.addExact(present == null ? 0 : Counters.read(present.value()), increment.by());
@@ -233,9 +189,9 @@ final class TxnRun {
   }
 
   private StepResult append(TxnStep.Append append) throws StepRejected {
-    Version present = present(storeKey(append.key()));
+    Version present = overlay.present(overlay.storeKey(append.key()));
     byte[] before = present == null ? NOTHING : present.value();
-    if (before.length + append.suffix().length > Limits.MAX_VALUE_BYTES) {
+    if (before.length + append.suffix().length > Limits.MAX_APPENDED_VALUE_BYTES) {
       throw new StepRejected(ErrorCode.PAYLOAD_TOO_LARGE);
     }
     byte[] value = Arrays.copyOf(before, before.length + append.suffix().length);
@@ -251,31 +207,18 @@ final class TxnRun {
   }
 
   private Version put(byte[] key, byte[] value, long expiresAtMs, long leaseId) {
-    byte[] storeKey = storeKey(key);
-    Version present = present(storeKey);
+    byte[] storeKey = overlay.storeKey(key);
+    Version present = overlay.present(storeKey);
     Version next =
         present != null && present.modRevision() == revision
             ? new Version(
                 revision, present.createRevision(), present.version(), expiresAtMs, leaseId, value)
             : KeyWriter.next(present, expiresAtMs, leaseId, value, revision);
-    change(storeKey, next);
+    overlay.change(storeKey, next);
     return next;
   }
 
   private static StepResult written(Version version) {
     return new StepResult.Written(version.createRevision(), version.version());
-  }
-
-  private @Nullable Version present(byte[] storeKey) {
-    Change change = changes.get(storeKey);
-    return change == null ? writer.present(storeKey) : change.after();
-  }
-
-  private void change(byte[] storeKey, @Nullable Version after) {
-    changes.put(storeKey, new Change(after));
-  }
-
-  private byte[] storeKey(byte[] key) {
-    return StoreKeys.of(operation.tenantId(), operation.shard(), key);
   }
 }

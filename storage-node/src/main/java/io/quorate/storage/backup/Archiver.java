@@ -85,12 +85,20 @@ public final class Archiver {
       return millisSince(archivedNanos);
     }
 
-    /** The number of revisions that wait. Compacted ones don't, which includes a raised range. */
     long backlog() {
-      Position position = group.machine().position();
-      long archived = writer.archived().map(HistoryPoint::getRevision).orElse(firstRevision);
-      return position.revision() - Math.max(archived, position.compactRevision());
+      return Archiver.backlog(
+          group, writer.archived().map(HistoryPoint::getRevision).orElse(firstRevision));
     }
+  }
+
+  /**
+   * The number of revisions that wait. Compacted ones don't, and a raise skips revisions that never
+   * existed.
+   */
+  static long backlog(Group group, long archived) {
+    Position position = group.machine().position();
+    return position.revision()
+        - Math.max(Math.max(archived, position.compactRevision()), group.machine().lastRaise());
   }
 
   /**

@@ -14,9 +14,11 @@ import io.quorate.proto.key.Shards;
 import io.quorate.proto.key.XxHash64;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Limits;
+import io.quorate.proto.op.Operation.Revise.Action;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.backup.WriteBatch.Destination;
+import io.quorate.storage.catalog.CounterFloors;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.group.OwnKeys;
 import io.quorate.storage.group.ShardCursor;
@@ -113,8 +115,43 @@ public final class BackupReader {
     if (work.getOverwrite()) {
       var inPlace = new InPlaceRestore(this, backup, group.groupId(), savedRevision);
       store.run(() -> inPlace.run(ranges));
+      compact(singleShards(catalog).filter(this::isTracked));
       return;
     }
+    boolean isNewTenant = work.getTenant().getShards() > 0 && !work.getTrial();
+    if (isNewTenant) {
+      long floor = CounterFloors.revision(0, System.currentTimeMillis());
+      singleShards(catalog).forEach(shard -> batch.revise(shard, Action.RAISE, floor));
+    }
+    addAll(backup, ranges);
+    if (isNewTenant) {
+      compact(singleShards(catalog));
+    }
+  }
+
+  /**
+   * The restored tenants that can have clients of etcd's API. Their caches outlive a restore. They
+   * reload only if the tenant's revision is above theirs, and their own revision is compacted.
+   */
+  private Stream<Destination> singleShards(CatalogView catalog) {
+    return targets.values().stream()
+        .filter(
+            target -> target.tenant().getShards() == 1 && FormatLevel.ETCD_API.isActiveIn(catalog))
+        .map(
+            target ->
+                new Destination(
+                    target.tenant().getTenantId(), 0, target.routes().get(0).getEpoch()));
+  }
+
+  private boolean isTracked(Destination shard) {
+    return group.machine().tenantRevision(shard.tenantId()).isTracked();
+  }
+
+  private void compact(Stream<Destination> shards) {
+    shards.forEach(shard -> batch.revise(shard, Action.COMPACT, 0));
+  }
+
+  private void addAll(BackupInfo backup, List<KeyRange> ranges) {
     for (BackupInfo.Part part : backup.parts()) {
       if (!part.groupId().equals(CatalogKeys.GROUP)) {
         store.run(() -> add(backup, part, ranges));

@@ -133,6 +133,14 @@ final class WriteBatch {
     added(OPERATION_ROWS, key.length);
   }
 
+  /** Changes a tenant's revisions after all earlier writes, and blocks until that is applied. */
+  void revise(Destination of, Operation.Revise.Action action, long revision) {
+    flush();
+    window.send(
+        List.of(new Operation.Revise(of.tenantId(), of.shard(), of.epoch(), action, revision)), 0);
+    window.drain();
+  }
+
   private static Mode modeOf(Condition condition) {
     return switch (condition.kind()) {
       case ALWAYS -> Mode.OVERWRITE;

@@ -95,14 +95,15 @@ public sealed interface Command {
 
     /**
      * Whether a keyspace can be compacted by itself: a tenant, or the group's records for
-     * deduplication, expiry and leases (kinds 2 to 5). The history of its other records describes
-     * the history of all tenants.
+     * deduplication, expiry and leases (kinds 2 to 5) and for tenants' revisions (kind 8). The
+     * history of its other records describes the history of all tenants.
      */
     public static boolean isAllowedFor(long keyspace) {
       int tenantId = Keyspaces.tenantOf(keyspace);
       return tenantId > 0
           ? keyspace == Keyspaces.ofTenant(tenantId)
-          : keyspace >= Keyspaces.ofOwn(2) && keyspace <= Keyspaces.ofOwn(5);
+          : (keyspace >= Keyspaces.ofOwn(2) && keyspace <= Keyspaces.ofOwn(5))
+              || keyspace == Keyspaces.ofOwn(8);
     }
 
     @Override
@@ -240,7 +241,7 @@ public sealed interface Command {
   record Mutation(byte[] key, boolean delete, byte[] value) {
     public Mutation {
       requireKey(key);
-      if (value.length > (delete ? 0 : Limits.MAX_VALUE_BYTES)) {
+      if (value.length > (delete ? 0 : Limits.MAX_EARLIER_VALUE_BYTES)) {
         throw new IllegalArgumentException("a value of " + value.length + " bytes");
       }
     }

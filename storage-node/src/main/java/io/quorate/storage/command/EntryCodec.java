@@ -159,7 +159,7 @@ public final class EntryCodec {
   private static Command.Mutation mutation(ByteReader in) {
     boolean delete = in.flag();
     byte[] key = in.bytes("key", Limits.MAX_KEY_BYTES);
-    byte[] value = delete ? new byte[0] : in.bytes("value", Limits.MAX_VALUE_BYTES);
+    byte[] value = delete ? new byte[0] : in.bytes("value", Limits.MAX_EARLIER_VALUE_BYTES);
     return new Command.Mutation(key, delete, value);
   }
 }

@@ -18,6 +18,11 @@ public interface Admission {
     return null;
   }
 
+  /** Why not all replicas could apply a write; null: they can. It binds restores too. */
+  default @Nullable ErrorCode refusalOfFormat(Operation operation) {
+    return null;
+  }
+
   /** Why this group, in its current state, rejects a write; null to admit it. */
   default @Nullable ErrorCode refusalOfWrite(
       String groupId, Operation operation, GroupStateMachine machine) {

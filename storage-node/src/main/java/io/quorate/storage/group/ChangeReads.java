@@ -10,6 +10,7 @@ import io.quorate.storage.raft.RaftReplica;
 import io.quorate.storage.watch.ChangePages;
 import io.quorate.storage.watch.Watches;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -42,6 +43,14 @@ record ChangeReads(
     } else {
       enter(asked, done);
     }
+  }
+
+  void endPolls(ReadOperation.EndPolls polls, Consumer<Reply<ReadResult>> done) {
+    ErrorCode refused = reads.refusal();
+    done.accept(
+        refused == null
+            ? Reply.of(new ReadResult.Changed(watches.endPolls(polls), List.of()))
+            : new Reply.Failed<>(refused, refused.title()));
   }
 
   private boolean isAhead(ReadOperation.Changes asked) {

@@ -219,6 +219,10 @@ public final class Group implements AutoCloseable {
   private Function<Operation, @Nullable ErrorCode> refusals(Admission rules) {
     boolean isDiskFull = diskFull.getAsBoolean();
     return operation -> {
+      ErrorCode ofFormat = admission.refusalOfFormat(operation);
+      if (ofFormat != null) {
+        return ofFormat;
+      }
       if (machine.hasApplied(operation)) {
         // A retry only gets its first outcome, even if the first attempt used up a quota.
         return rules.refusalOfRead(operation.tenantId());
@@ -247,6 +251,9 @@ public final class Group implements AutoCloseable {
       } else {
         done.accept(Reply.of(new ReadResult.Refused(refused, "")));
       }
+    } else if (request.operations().size() == 1
+        && request.operations().get(0) instanceof ReadOperation.EndPolls polls) {
+      changeReads.endPolls(polls, done);
     } else {
       reads.read(request, done);
     }

@@ -4,8 +4,12 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.storage.apply.GroupStateMachine;
+import io.quorate.storage.apply.RevisionHistory;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
+import io.quorate.storage.apply.TenantRevision;
+import io.quorate.storage.mvcc.MvccStore.KeyVersion;
+import io.quorate.storage.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.RevisionException;
 import io.quorate.storage.mvcc.Version;
@@ -14,12 +18,14 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Executes reads on the published state. Thread-safe; the caller ensures that the state is fresh.
  */
 final class ReadExecutor {
   private static final int ATTEMPTS = 3;
+  private static final ScanBudget COUNT_STEP = new ScanBudget(1_024, 1 << 20, true, false);
 
   private final GroupStateMachine machine;
   private final GroupLimits limits;
@@ -79,9 +85,7 @@ final class ReadExecutor {
       } catch (RevisionException e) {
         // A concurrent compaction can remove the revision of a read of the latest state, or
         // the time marks that a search was reading.
-        boolean isGone =
-            operation.revision() > 0 && operation.revision() < e.position().compactRevision();
-        if (isGone || attempt == ATTEMPTS) {
+        if (attempt == ATTEMPTS) {
           return e.isCompacted()
               ? compacted(operation.revision(), e.position().compactRevision())
               : ChangePages.inFuture(operation.revision(), e.position());
@@ -91,6 +95,13 @@ final class ReadExecutor {
   }
 
   private ReadResult read(StateView view, ReadOperation operation, int maxBytes) {
+    if (operation instanceof ReadOperation.WithRevision wrapped) {
+      ReadResult result = read(view, wrapped.read(), maxBytes);
+      return result instanceof ReadResult.Refused
+          ? result
+          : new ReadResult.AtRevision(
+              RevisionHistory.of(view, operation.tenantId()).current(), result);
+    }
     Position position = view.position();
     long wanted = operation.revision();
     if (operation instanceof ReadOperation.RevisionAt at) {
@@ -107,21 +118,29 @@ final class ReadExecutor {
     if (Long.compareUnsigned(wanted, position.revision()) > 0) {
       return ChangePages.inFuture(wanted, position);
     }
+    long revision = position.revision();
     if (wanted != 0) {
       // Checked once, before the page starts, so that the moving window cannot cut it off.
+      RevisionHistory history = RevisionHistory.of(view, operation.tenantId());
       long compact = view.compactRevision(operation.tenantId());
       long oldest =
           Math.max(
               compact,
               windows.oldestReadable(view, operation.tenantId(), Math.max(wanted, compact)));
-      if (wanted < oldest) {
-        return compacted(wanted, oldest);
+      revision = history.retained(wanted, oldest);
+      long ownCompact = history.record().compactRevision();
+      if (revision == RevisionHistory.COMPACTED || wanted < ownCompact) {
+        return compacted(wanted, Math.max(oldest, ownCompact));
       }
     }
-    long revision = wanted == 0 ? position.revision() : wanted;
     if (operation instanceof ReadOperation.Get get) {
       return get(view, get, revision);
-    } else if (operation instanceof ReadOperation.Changes) {
+    } else if (operation instanceof ReadOperation.Count count) {
+      return count(view, count, revision);
+    } else if (operation instanceof ReadOperation.TenantState state) {
+      return state(view, state);
+    } else if (operation instanceof ReadOperation.Changes
+        || operation instanceof ReadOperation.EndPolls) {
       return refused(ErrorCode.INVALID_ARGUMENT, "changes are asked for one at a time");
     } else if (operation instanceof ReadOperation.OfLeases leases) {
       return new LeaseReader(view, clock.nowMs(position), maxBytes).read(leases);
@@ -170,6 +189,46 @@ final class ReadExecutor {
     }
     long nowMs = clock.nowMs(view.position());
     return new ScanMerge(view, scan, revision, nowMs, maxBytes, limits.scanTimeMs(), clock).page();
+  }
+
+  private ReadResult count(StateView view, ReadOperation.Count count, long revision) {
+    if (!view.ownership().owns(count.tenantId(), count.shard(), count.epoch())) {
+      return refused(ErrorCode.STALE_EPOCH, "shard " + count.shard());
+    }
+    long endNanos = clock.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limits.scanTimeMs());
+    byte[] start = StoreKeys.of(count.tenantId(), count.shard(), count.start());
+    byte[] end = StoreKeys.endOf(count.tenantId(), count.shard(), count.end());
+    ShardCursor rows = new ShardCursor(view, revision, start, end, COUNT_STEP);
+    long keys = 0;
+    for (KeyVersion row = rows.peek(); row != null; row = rows.peek()) {
+      if (keys > 0 && keys % COUNT_STEP.rows() == 0 && clock.nanoTime() - endNanos > 0) {
+        return new ReadResult.Counted(revision, keys, StoreKeys.keyOf(row.key()));
+      }
+      keys++;
+      rows.advance();
+    }
+    return new ReadResult.Counted(revision, keys, new byte[0]);
+  }
+
+  private ReadResult state(StateView view, ReadOperation.TenantState state) {
+    if (!view.ownership().owns(state.tenantId(), state.shard(), state.epoch())) {
+      return refused(ErrorCode.STALE_EPOCH, "shard " + state.shard());
+    }
+    RevisionHistory history = RevisionHistory.of(view, state.tenantId());
+    TenantRevision record = history.record();
+    TenantRevision oldest =
+        state.withOldest()
+            ? history.beforeHistory().orElse(TenantRevision.NONE)
+            : TenantRevision.NONE;
+    List<byte[]> oldestKeys = oldest.keys();
+    return new ReadResult.TenantState(
+        record.isTracked(),
+        history.current(),
+        record.compactRevision(),
+        record.emptyAt(),
+        machine.usage(state.tenantId()).bytes(),
+        oldestKeys == null ? 0 : oldest.lastChange(),
+        oldestKeys == null ? List.of() : oldestKeys);
   }
 
   private static ReadResult compacted(long revision, long keptSince) {

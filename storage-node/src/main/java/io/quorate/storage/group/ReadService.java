@@ -4,6 +4,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.frame.ReadFrames;
 import io.quorate.proto.frame.Reply;
+import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.storage.apply.GroupStateMachine;
@@ -185,7 +186,8 @@ final class ReadService {
 
     boolean hasPointReadsOnly() {
       for (ReadOperation operation : operations) {
-        if (!(operation instanceof ReadOperation.Get)) {
+        if (!(operation.plain() instanceof ReadOperation.Get
+            || operation instanceof ReadOperation.TenantState)) {
           return false;
         }
       }
@@ -212,8 +214,10 @@ final class ReadService {
     public long cost() {
       long cost = operations.size();
       for (ReadOperation operation : operations) {
-        if (operation instanceof ReadOperation.Scan scan) {
+        if (operation.plain() instanceof ReadOperation.Scan scan) {
           cost += Math.max(0, scan.limit()) / ROWS_PER_GET;
+        } else if (operation.plain() instanceof ReadOperation.Count) {
+          cost += Limits.MAX_SCAN_ROWS / ROWS_PER_GET;
         }
       }
       return cost;

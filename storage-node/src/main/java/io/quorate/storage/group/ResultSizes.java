@@ -7,13 +7,14 @@ import io.quorate.proto.op.ReadResult;
 public final class ResultSizes {
   private ResultSizes() {}
 
-  public static long of(ReadResult result) {
+  public static long of(ReadResult read) {
+    ReadResult result = read.plain();
     long bytes = 0;
     if (result instanceof ReadResult.Found found) {
-      bytes = of(found.entry());
+      bytes = found.entry().bytes();
     } else if (result instanceof ReadResult.Page page) {
       for (Entry entry : page.entries()) {
-        bytes += of(entry);
+        bytes += entry.bytes();
       }
     } else if (result instanceof ReadResult.Changed changed) {
       for (var change : changed.changes()) {
@@ -23,9 +24,5 @@ public final class ResultSizes {
       bytes = found.keys().stream().mapToLong(key -> key.key().length).sum();
     }
     return bytes;
-  }
-
-  private static long of(Entry entry) {
-    return (long) entry.key().length + entry.value().length;
   }
 }

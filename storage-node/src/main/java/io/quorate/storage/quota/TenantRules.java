@@ -3,8 +3,10 @@ package io.quorate.storage.quota;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.OperationLevel;
 import io.quorate.storage.apply.GroupStateMachine;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
@@ -26,8 +28,15 @@ import org.jspecify.annotations.Nullable;
  * without rules costs one map lookup. One thread calls {@link #learn}, any thread the rest.
  */
 public final class TenantRules implements Admission {
+  /**
+   * How far existing keys of a tracked tenant may grow beyond its byte quota, in percent.
+   * Kubernetes makes an object larger before it deletes it.
+   */
+  private static final int GROWTH_PERCENT = 5;
+
   private final UsageLedger ledger;
   private volatile Map<Integer, TenantRecord> tenants = Map.of();
+  private volatile boolean hasEtcdApi;
 
   public TenantRules(UsageLedger ledger) {
     this.ledger = ledger;
@@ -37,6 +46,7 @@ public final class TenantRules implements Admission {
     Map<Integer, TenantRecord> learned = new HashMap<>();
     view.getTenantsList().forEach(tenant -> learned.put(tenant.getTenantId(), tenant));
     tenants = learned;
+    hasEtcdApi = FormatLevel.ETCD_API.isActiveIn(view);
   }
 
   private TenantRecord tenant(int tenantId) {
@@ -52,6 +62,11 @@ public final class TenantRules implements Admission {
   public @Nullable ErrorCode refusalOfRead(int tenantId) {
     TenantRecord tenant = tenant(tenantId);
     return tenant.getSuspended() || tenant.getRemoveAtMs() > 0 ? ErrorCode.TENANT_SUSPENDED : null;
+  }
+
+  @Override
+  public @Nullable ErrorCode refusalOfFormat(Operation operation) {
+    return hasEtcdApi ? null : OperationLevel.refusalBelowEtcdApi(operation);
   }
 
   @Override
@@ -83,7 +98,11 @@ public final class TenantRules implements Admission {
       return null;
     }
     UsageGrowth growth = evaluate(operation, machine, UsageGrowth::of);
-    if (hasAllBytes && growth != UsageGrowth.NONE) {
+    boolean mayGrow =
+        growth == UsageGrowth.BYTES
+            && machine.tenantRevision(tenantId).isTracked()
+            && usage.bytes() - quota.getMaxBytes() < quota.getMaxBytes() / 100 * GROWTH_PERCENT;
+    if (hasAllBytes && growth != UsageGrowth.NONE && !mayGrow) {
       return ErrorCode.STORAGE_QUOTA_EXCEEDED;
     }
     return hasAllKeys && growth == UsageGrowth.KEYS ? ErrorCode.KEY_QUOTA_EXCEEDED : null;

@@ -42,7 +42,7 @@ enum UsageGrowth {
         yield added.keys() > 0 ? KEYS : added.bytes() > 0 ? BYTES : NONE;
       }
       case IDEMPOTENT -> of(((Operation.Idempotent) operation).operation(), present);
-      case DELETE, DELETE_RANGE, GRANT_LEASE, KEEP_LEASE, REVOKE_LEASE -> NONE;
+      case DELETE, DELETE_RANGE, GRANT_LEASE, KEEP_LEASE, REVOKE_LEASE, REVISE -> NONE;
     };
   }
 
@@ -55,7 +55,14 @@ enum UsageGrowth {
       case APPEND -> present.apply(((TxnStep.Append) step).key()) == null ? KEYS : BYTES;
       // An occasional extra digit is no reason to reject an increment.
       case INCREMENT -> present.apply(((TxnStep.Increment) step).key()) == null ? KEYS : NONE;
-      case GET, DELETE, DELETE_RANGE -> NONE;
+      case UPDATE -> {
+        TxnStep.Update update = (TxnStep.Update) step;
+        byte[] value = update.value();
+        Version before = present.apply(update.key());
+        yield value == null || before == null ? NONE : ofPut(before, value);
+      }
+      // The caller visits the steps of a nested transaction too.
+      case GET, DELETE, DELETE_RANGE, RANGE, NESTED, FAIL -> NONE;
     };
   }
 

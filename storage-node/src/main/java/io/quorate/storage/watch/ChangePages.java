@@ -6,6 +6,7 @@ import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
+import io.quorate.storage.apply.RevisionHistory;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.mvcc.MvccStore;
@@ -34,13 +35,26 @@ public final class ChangePages {
     if (refused != null) {
       return refused;
     }
+    RevisionHistory history = RevisionHistory.of(view, request.tenantId());
+    if (history.record().isTracked() && after >= history.current()) {
+      return new ReadResult.Changed(Math.max(after, view.position().revision()), List.of());
+    }
+    // A long poll is up to date, although its revision may be old: nothing in its range changed.
+    long compactedUpTo = history.record().compactRevision() - 1;
+    if (request.waitMs() == 0 && after < compactedUpTo) {
+      return new ReadResult.Compacted(after, compactedUpTo);
+    }
     int previousBytes = request.filter().previousValues() ? Limits.MAX_PREVIOUS_BYTES : 0;
     ChangeBudget budget = new ChangeBudget(Limits.MAX_CHANGES, request.maxBytes(), previousBytes);
     try {
-      ChangePage page = view.changes(ranges(request), after, budget);
+      long retained = history.retained(after, view.compactRevision(request.tenantId()));
+      ChangePage page = view.changes(ranges(request), Math.max(after, retained), budget);
       List<Change> changes = new ArrayList<>(page.changes().size());
       for (MvccStore.Change change : page.changes()) {
         Change shown = change(change, nowMs);
+        if (request.waitMs() == 0 && change.revision() <= history.record().compactRevision()) {
+          shown = withoutPreviousValue(shown);
+        }
         if (request.filter().wants(shown)) {
           changes.add(shown);
         }
@@ -100,6 +114,23 @@ public final class ChangePages {
         entry(key, change.next(), nowMs),
         entry(key, change.previous(), nowMs),
         change.hasPreviousValue());
+  }
+
+  private static Change withoutPreviousValue(Change change) {
+    Entry previous = change.previous();
+    return previous == null
+        ? change
+        : new Change(
+            change.key(),
+            change.revision(),
+            change.put(),
+            new Entry(
+                previous.key(),
+                new byte[0],
+                previous.modRevision(),
+                previous.createRevision(),
+                previous.version()),
+            false);
   }
 
   private static @Nullable Entry entry(byte[] key, @Nullable Version version, long nowMs) {

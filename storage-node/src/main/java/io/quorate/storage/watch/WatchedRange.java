@@ -15,13 +15,15 @@ import java.util.Arrays;
  */
 record WatchedRange(byte[] start, byte[] end, int[] shards) {
   static WatchedRange of(ReadOperation.Changes request) {
-    byte[] tenant = new ByteWriter(4).i32(request.tenantId()).toByteArray();
     int[] shards = request.shards().clone();
     Arrays.sort(shards);
+    return of(request.tenantId(), request.start(), request.end(), shards);
+  }
+
+  static WatchedRange of(int tenantId, byte[] start, byte[] end, int[] shards) {
+    byte[] tenant = new ByteWriter(4).i32(tenantId).toByteArray();
     return new WatchedRange(
-        with(tenant, request.start()),
-        request.end().length == 0 ? KeyPrefix.end(tenant) : with(tenant, request.end()),
-        shards);
+        with(tenant, start), end.length == 0 ? KeyPrefix.end(tenant) : with(tenant, end), shards);
   }
 
   private static byte[] with(byte[] tenant, byte[] key) {

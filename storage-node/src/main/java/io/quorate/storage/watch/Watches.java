@@ -10,6 +10,7 @@ import io.quorate.storage.memory.MemoryAccount;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.reads.ReadTask;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -161,6 +162,24 @@ public final class Watches {
         poll.timeOut(matchedUpTo);
       }
     }
+  }
+
+  /** Times out the polls of exactly one range now, and returns the revision that they report. */
+  public long endPolls(ReadOperation.EndPolls request) {
+    WatchedRange range =
+        WatchedRange.of(request.tenantId(), request.start(), request.end(), new int[0]);
+    List<LongPoll> found = new ArrayList<>();
+    long matched = matchedUpTo;
+    synchronized (index) {
+      index.forEachWith(range.start(), found::add);
+    }
+    for (LongPoll poll : found) {
+      if (Arrays.equals(poll.range.start(), range.start())
+          && Arrays.equals(poll.range.end(), range.end())) {
+        poll.timeOut(matched);
+      }
+    }
+    return matched;
   }
 
   /** Fails all pending polls, because this replica lost leadership or is closed. */

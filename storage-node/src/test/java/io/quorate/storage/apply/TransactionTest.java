@@ -12,6 +12,7 @@ import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.RangeQuery;
 import io.quorate.proto.op.RequestId;
 import io.quorate.proto.op.StepResult;
 import io.quorate.proto.op.Txn;
@@ -25,6 +26,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -212,7 +215,7 @@ class TransactionTest {
         .isEqualTo(new Outcome.StepRefused(true, 1, ErrorCode.NOT_A_COUNTER));
     assertThat(run(increment("max", 1)))
         .isEqualTo(new Outcome.StepRefused(true, 0, ErrorCode.COUNTER_OVERFLOW));
-    String large = "x".repeat(Limits.MAX_VALUE_BYTES);
+    String large = "x".repeat(Limits.MAX_APPENDED_VALUE_BYTES);
     assertThat(run(put("a", large), append("a", "x")))
         .isEqualTo(new Outcome.StepRefused(true, 1, ErrorCode.PAYLOAD_TOO_LARGE));
     Position after = fixture.machine().position();
@@ -264,7 +267,7 @@ class TransactionTest {
 
   @Test
   void readsAreBoundedPerTransactionAndPerEntry() {
-    String large = "x".repeat(Limits.MAX_VALUE_BYTES - 1);
+    String large = "x".repeat((1 << 20) - 1);
     run(put("a", large));
     TxnStep[] five = Collections.nCopies(5, get("a")).toArray(TxnStep[]::new);
     assertThat(run(five)).isEqualTo(new Outcome.StepRefused(true, 4, ErrorCode.PAYLOAD_TOO_LARGE));
@@ -337,5 +340,95 @@ class TransactionTest {
     assertThat(
             run(new Txn(List.of(number("", Field.LEASE, Relation.EQUAL, 0)), List.of(), List.of())))
         .isEqualTo(new Outcome.Refused(ErrorCode.INVALID_ARGUMENT));
+  }
+
+  private static TxnStep read(int limit, boolean descending) {
+    return new TxnStep.Range(RangeQuery.of(new byte[0], new byte[0], limit, false, descending));
+  }
+
+  private static TxnStep nested(Compare compare, TxnStep success, TxnStep failure) {
+    return new TxnStep.Nested(new Txn(List.of(compare), List.of(success), List.of(failure)));
+  }
+
+  @Test
+  void aRangeSeesEarlierStepsAndCountsBeyondItsLimit() {
+    run(put("a", "1"), put("b", "2"), put("c", "3"));
+
+    StepResult.Rows rows =
+        (StepResult.Rows)
+            results(put("d", "4"), new TxnStep.Delete(bytes("c")), read(2, true)).get(2);
+
+    assertThat(rows.entries()).extracting(Entry::key).containsExactly(bytes("d"), bytes("b"));
+    assertThat(rows.count()).isEqualTo(3);
+    assertThat(rows.more()).isTrue();
+  }
+
+  @Test
+  void aNestedComparisonSeesTheStateBeforeTheTransaction() {
+    run(
+        put("a", "1"),
+        nested(
+            number("a", Field.VERSION, Relation.EQUAL, 0), put("saw", "nothing"), put("saw", "a")));
+
+    assertThat(value("saw")).isEqualTo("nothing");
+  }
+
+  @Test
+  void aComparisonOfARangeMustHoldForEachKey() {
+    run(put("a", "1"), put("b", "1"));
+    run(put("b", "2"));
+    Compare first = number("a", Field.VERSION, Relation.EQUAL, 1);
+
+    assertThat(holds(new Compare.OfRange(first, bytes("b")))).isTrue();
+    assertThat(holds(new Compare.OfRange(first, bytes("c")))).isFalse();
+  }
+
+  @Test
+  void aFailureInANestedStepChangesNothing() {
+    TxnStep update = new TxnStep.Update(bytes("absent"), null, null);
+
+    Outcome outcome =
+        run(put("a", "1"), nested(number("a", Field.VERSION, Relation.EQUAL, 0), update, get("a")));
+
+    assertThat(outcome).isEqualTo(new Outcome.StepRefused(true, 1, ErrorCode.NOT_FOUND));
+    assertThat(value("a")).isEqualTo("absent");
+  }
+
+  @Test
+  void rangesVisitABoundedNumberOfKeys() {
+    for (int block = 0; block < Limits.MAX_TXN_RANGE_KEYS / 125; block++) {
+      int first = block * 125;
+      run(
+          IntStream.range(first, first + 125)
+              .mapToObj(i -> put("k" + i, ""))
+              .toArray(TxnStep[]::new));
+    }
+    TxnStep deleteAll = new TxnStep.DeleteRange(bytes("k"), new byte[0], true);
+
+    assertThat(run(read(0, false), deleteAll))
+        .isEqualTo(new Outcome.StepRefused(true, 1, ErrorCode.RANGE_TOO_LARGE));
+    TxnStep[] repeated =
+        Stream.concat(Stream.of(deleteAll), Stream.generate(() -> read(0, false)).limit(100))
+            .toArray(TxnStep[]::new);
+    assertThat(run(repeated))
+        .isInstanceOfSatisfying(
+            Outcome.StepRefused.class,
+            refused -> assertThat(refused.code()).isEqualTo(ErrorCode.RANGE_TOO_LARGE));
+    assertThat(results(deleteAll))
+        .containsExactly(new StepResult.Deleted(Limits.MAX_TXN_RANGE_KEYS));
+  }
+
+  @Test
+  void nestedTransactionsLoadABoundedNumberOfBytes() {
+    run(put("large", "v".repeat(1 << 20)));
+    Txn comparing =
+        new Txn(
+            Collections.nCopies(65, number("large", Field.VERSION, Relation.EQUAL, 1)),
+            List.of(),
+            List.of());
+    TxnStep nested = new TxnStep.Nested(comparing);
+
+    assertThat(run(nested, nested, nested))
+        .isEqualTo(new Outcome.StepRefused(true, 2, ErrorCode.RANGE_TOO_LARGE));
   }
 }

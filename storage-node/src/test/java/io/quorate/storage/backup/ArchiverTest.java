@@ -128,6 +128,20 @@ class ArchiverTest {
         .contains(nowMs + DAY_MS);
   }
 
+  /** A large backlog would release the history of all tenants in the group. */
+  @Test
+  void aTenantsRaiseIsNoBacklog() {
+    try (Group group = GroupHarness.group(directory.resolve("group"), () -> false)) {
+      Operation raise =
+          new Operation.Revise(
+              GroupHarness.TENANT, 0, GroupHarness.EPOCH, Operation.Revise.Action.RAISE, 1L << 50);
+      var unused = group.propose(new Command.Data(raise)).toCompletableFuture().join();
+      put(group);
+
+      assertThat(Archiver.backlog(group, 0)).isOne();
+    }
+  }
+
   private static void put(Group group) {
     byte[] key = {'k'};
     Operation put =

@@ -87,7 +87,7 @@ final class ExpiryCalls {
                 : new Operation.GrantLease(tenantId, shard, 0, leaseId, ttlMs());
     call(
         "lease",
-        (gateway, deadline) -> gateway.dispatcher().lease(client.origin(), operation, deadline),
+        (gateway, deadline) -> gateway.dispatcher().write(client.origin(), operation, deadline),
         answer -> {});
   }
 

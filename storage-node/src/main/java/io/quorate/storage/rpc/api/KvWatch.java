@@ -38,6 +38,12 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
   /** For each group, whether a read of its changes is in flight. */
   private boolean[] polling = {};
 
+  /**
+   * For each group, whether the watch's start was checked. Only a read that does not wait sees the
+   * tenant's compaction.
+   */
+  private boolean[] isChecked = {};
+
   private Positions at = new Positions(List.of(), new long[0]);
 
   /** The number of groups whose current revision is still unknown, in a watch that starts now. */
@@ -57,6 +63,7 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
     keys = watched;
     groups = groups(watched.start(), watched.end(), false);
     polling = new boolean[groups.size()];
+    isChecked = new boolean[groups.size()];
     at = start.positions(groups);
     if (start instanceof WatchStart.Now) {
       opening = groups.size();
@@ -78,7 +85,10 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
     for (int part = 0; keys != null && part < groups.size(); part++) {
       if (!hasEnded() && opening == 0 && !polling[part] && !grpc.response().writeQueueFull()) {
         int[] shards = groups.get(part).shards();
-        poll(part, keys.after(at.at(part), shards, session.epoch(), PAGE_BYTES, WAIT_MS));
+        poll(
+            part,
+            keys.after(
+                at.at(part), shards, session.epoch(), PAGE_BYTES, isChecked[part] ? WAIT_MS : 0));
       }
     }
   }
@@ -100,12 +110,16 @@ final class KvWatch extends KvStream<WatchRequest, WatchResponse> {
     if (result instanceof ReadResult.Changed changed) {
       Positions before = at;
       at = before.with(part, changed.upTo());
+      boolean hasNews = isChecked[part] || !changed.changes().isEmpty();
+      isChecked[part] = true;
       if (opening == 0) {
-        WatchResponses.pack(
-            before,
-            RevisionChanges.split(before, part, changed),
-            at,
-            response -> grpc.response().write(response));
+        if (hasNews) {
+          WatchResponses.pack(
+              before,
+              RevisionChanges.split(before, part, changed),
+              at,
+              response -> grpc.response().write(response));
+        }
         proceed();
       } else if (--opening == 0) {
         begin();

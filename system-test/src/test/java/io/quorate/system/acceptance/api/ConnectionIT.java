@@ -53,7 +53,7 @@ final class ConnectionIT {
     write(head("PUT " + key + " HTTP/1.1", "Transfer-Encoding: chunked"));
     String chunk = "10000\r\n" + "x".repeat(0x10000) + "\r\n";
     try {
-      for (int i = 0; i < 20; i++) {
+      for (int i = 0; i < 30; i++) {
         write(chunk);
       }
       write("0\r\n\r\n");

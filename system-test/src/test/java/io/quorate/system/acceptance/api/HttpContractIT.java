@@ -3,6 +3,7 @@ package io.quorate.system.acceptance.api;
 import static io.quorate.system.acceptance.api.ProblemAssertions.expectProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.proto.op.Limits;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.SharedCluster;
@@ -123,7 +124,9 @@ final class HttpContractIT {
     assertThat(http.send("PUT", prefix + "big", largest).status()).isEqualTo(201);
     assertThat(http.send("GET", prefix + "big", NONE).body()).isEqualTo(largest);
     expectProblem(
-        http.send("PUT", prefix + "bigger", new byte[(1 << 20) + 1]), 413, "payload_too_large");
+        http.send("PUT", prefix + "bigger", new byte[Limits.MAX_VALUE_BYTES + 1]),
+        413,
+        "payload_too_large");
     int keyBytesSoFar = prefix.length() - "/v1/kv/".length();
     String longest = prefix + "k".repeat(4096 - keyBytesSoFar);
     assertThat(http.send("PUT", longest, utf8("v")).status()).isEqualTo(201);

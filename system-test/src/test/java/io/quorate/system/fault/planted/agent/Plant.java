@@ -40,7 +40,7 @@ public enum Plant {
       new Graft("mvcc.mapdb.MapDbStore", "put", 3, ApplyBugs.TailPut.class)),
   /** A transaction that changes several keys leaves the last one as it was. */
   TORN_TRANSACTION(
-      Server.NODE, new Graft("apply.TxnRun", "write", 0, ApplyBugs.TornTransaction.class)),
+      Server.NODE, new Graft("apply.TxnOverlay", "write", 1, ApplyBugs.TornTransaction.class)),
   /** What was answered under a request id is done again when it comes again. */
   FORGOTTEN_REQUEST(
       Server.NODE,

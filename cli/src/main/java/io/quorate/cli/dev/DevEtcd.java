@@ -1,0 +1,63 @@
+package io.quorate.cli.dev;
+
+import io.quorate.cli.CliException;
+import io.quorate.cli.ExitCode;
+import io.quorate.client.Admin;
+import io.quorate.client.admin.NewTenant;
+import io.quorate.proto.config.HostPort;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The etcd port of a dev cluster, which serves the tenant {@code etcd} without sign-in. */
+record DevEtcd(Configs configs) {
+  static final String TENANT = "etcd";
+
+  /**
+   * Configures the port before the gateway starts.
+   *
+   * @param port null keeps what is configured; 0 picks a free port if necessary
+   */
+  void prepare(@Nullable Integer port, boolean gatewayRuns) throws IOException {
+    Optional<String> known = configs.etcdAddress();
+    if (gatewayRuns) {
+      if (port != null
+          && known
+              .filter(address -> port == 0 || HostPort.parse(address).port() == port)
+              .isEmpty()) {
+        throw new CliException(
+            ExitCode.CONFLICT, "the cluster runs already; stop it to change --etcd");
+      }
+      return;
+    }
+    Ports ports = new Ports();
+    Optional<String> wanted = known;
+    if (port != null) {
+      wanted =
+          Optional.of(
+              port == 0
+                  ? known.map(ports::free).orElseGet(() -> "127.0.0.1:" + ports.getAsInt())
+                  : "127.0.0.1:" + port);
+    }
+    if (wanted.isPresent() && !Ports.isFree(wanted.get())) {
+      throw new CliException(
+          ExitCode.CONFLICT,
+          "gateway can't listen on %s: the port is in use; give another --etcd"
+              .formatted(wanted.get()));
+    }
+    if (port != null) {
+      configs.serveEtcd(wanted.orElseThrow(), TENANT);
+    }
+  }
+
+  /** Creates the tenant unless it exists. Its owner is {@code admin}, as in the other tenants. */
+  static void createTenant(Admin staff, String password) {
+    if (staff.tenants().stream().noneMatch(tenant -> tenant.name().equals(TENANT))) {
+      var unused =
+          staff.createTenant(
+              new NewTenant(
+                  TENANT, 1, List.of(), null, null, new NewTenant.Owner("admin", password)));
+    }
+  }
+}

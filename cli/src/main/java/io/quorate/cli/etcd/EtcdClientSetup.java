@@ -1,0 +1,165 @@
+package io.quorate.cli.etcd;
+
+import io.quorate.cli.CliException;
+import io.quorate.cli.ExitCode;
+import io.quorate.cli.certs.CertificateAuthority;
+import io.quorate.cli.certs.CertificateKind;
+import io.quorate.cli.context.ConnectionOptions.Connection;
+import io.quorate.client.Admin;
+import io.quorate.client.admin.EtcdRequests.ClientCaInfo;
+import io.quorate.client.admin.EtcdRequests.EtcdAccess;
+import io.quorate.client.admin.EtcdRequests.GetEtcdAccess;
+import io.quorate.client.admin.EtcdRequests.SetClientCas;
+import io.quorate.client.admin.UserRequests;
+import io.quorate.client.admin.UserRequests.CreateApiKey;
+import io.quorate.client.admin.UserRequests.CreateUser;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.tls.ClientCa;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives a client of etcd's API a user and a credential, and describes how it connects. The
+ * credential is a client certificate, or an API key if the gateway has no TLS. A user or an
+ * authority that exists is kept, so the setup can be repeated to renew a certificate.
+ *
+ * @param tenant null for the caller's own
+ */
+public record EtcdClientSetup(Connection connection, @Nullable String tenant) {
+  public static final String USER = "etcd-client";
+  private static final Duration LIFETIME = Duration.ofDays(365);
+
+  /** What a client needs to connect. Its members are null where they don't apply. */
+  public record Credentials(
+      String tenant,
+      String user,
+      List<String> endpoints,
+      @Nullable String ca,
+      @Nullable String certificate,
+      @Nullable String privateKey,
+      @Nullable String apiKey) {
+
+    /** The flags of the two programs that most people connect first. */
+    public String text() {
+      String urls = String.join(",", endpoints);
+      if (certificate == null) {
+        return """
+            etcdctl --endpoints=%s --user=%s/%s:%s get / --prefix
+            The API key is shown only now, and expires in a year. kube-apiserver signs in by client
+            certificate, which needs a gateway with TLS.\
+            """
+            .formatted(urls, tenant, user, apiKey);
+      }
+      return """
+          etcdctl --endpoints=%1$s%2$s --cert=%4$s --key=%5$s get / --prefix
+          kube-apiserver --etcd-servers=%1$s%3$s --etcd-certfile=%4$s --etcd-keyfile=%5$s
+          The certificate expires in a year. Renew it with: quorate etcd client %6$s --tenant %7$s --dir %8$s\
+          """
+          .formatted(
+              urls,
+              ca == null ? "" : " --cacert=" + ca,
+              ca == null ? "" : " --etcd-cafile=" + ca,
+              certificate,
+              privateKey,
+              user,
+              tenant,
+              Path.of(certificate).getParent());
+    }
+  }
+
+  /** Reads a tenant's access, and fails unless the gateway has an etcd port. */
+  public EtcdAccess requirePort() {
+    EtcdAccess access = connection.client().admin().call(new GetEtcdAccess(tenant));
+    if (endpoints(access).isEmpty()) {
+      throw new CliException(
+          ExitCode.CONFLICT,
+          "the gateway does not serve etcd's API; set etcd.listen in its configuration, or start `quorate dev` with --etcd PORT");
+    }
+    return access;
+  }
+
+  List<String> endpoints(EtcdAccess access) {
+    if (!access.advertiseUrls().isEmpty() || access.port() == null) {
+      return access.advertiseUrls();
+    }
+    return List.of(
+        (access.tls() ? "https://" : "http://")
+            + connection.client().server().getHost()
+            + ":"
+            + access.port());
+  }
+
+  /**
+   * Sets a client up.
+   *
+   * @param roles of the user, if it must be created
+   * @param directory holds the tenant's authority and its certificates; null for {@code
+   *     TENANT-etcd}
+   */
+  public Credentials run(String user, List<String> roles, @Nullable Path directory)
+      throws IOException {
+    EtcdAccess access = requirePort();
+    if (access.shards() != 1) {
+      throw new CliException(
+          ExitCode.CONFLICT,
+          "etcd's API needs a tenant with one shard, and %s has %s; create one with: quorate tenant create NAME --etcd"
+              .formatted(access.tenant(), access.shards()));
+    } else if (user.equals("ca")) {
+      throw new CliException(
+          ExitCode.USAGE, "the user can't be named ca, since ca.pem is the authority's file");
+    }
+    Admin admin = connection.client().admin();
+    createUser(admin, user, roles);
+    if (!access.tls()) {
+      String key =
+          admin.call(new CreateApiKey("etcd client", user, List.of(), "365d", tenant)).apiKey();
+      return new Credentials(access.tenant(), user, endpoints(access), null, null, null, key);
+    }
+    Path files = Objects.requireNonNullElse(directory, Path.of(access.tenant() + "-etcd"));
+    CertificateAuthority authority =
+        registered(admin, access, new CertificateAuthority(files.toAbsolutePath()));
+    Path certificate =
+        authority.issue(CertificateKind.CLIENT, user, List.of(), List.of(), LIFETIME);
+    return new Credentials(
+        access.tenant(),
+        user,
+        endpoints(access),
+        connection.ca(),
+        certificate.toString(),
+        authority.privateKey(user).toString(),
+        null);
+  }
+
+  private void createUser(Admin admin, String user, List<String> roles) {
+    try {
+      var unused = admin.call(new UserRequests.GetUser(user, tenant));
+    } catch (QuorateException e) {
+      if (e.code() != ErrorCode.NOT_FOUND) {
+        throw e;
+      }
+      var unused = admin.call(new CreateUser(user, roles, null, true, tenant));
+    }
+  }
+
+  private CertificateAuthority registered(
+      Admin admin, EtcdAccess access, CertificateAuthority authority) throws IOException {
+    if (!authority.exists()) {
+      authority.create();
+    }
+    ClientCa signing = ClientCa.parse(Files.readAllBytes(authority.certificateFile())).get(0);
+    if (access.clientCas().stream()
+        .noneMatch(known -> known.fingerprint().equals(signing.fingerprint()))) {
+      String known =
+          access.clientCas().stream().map(ClientCaInfo::pem).collect(Collectors.joining());
+      var unused = admin.call(new SetClientCas(known + signing.pem(), tenant));
+    }
+    return authority;
+  }
+}

@@ -1,0 +1,154 @@
+package io.quorate.cli.etcd;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.cli.CommandGroup;
+import io.quorate.cli.UsageChecks;
+import io.quorate.cli.context.ConnectionOptions.Audience;
+import io.quorate.cli.context.ResultOptions;
+import io.quorate.client.admin.EtcdRequests.ClientCaInfo;
+import io.quorate.client.admin.EtcdRequests.EtcdAccess;
+import io.quorate.client.admin.EtcdRequests.GetEtcdAccess;
+import io.quorate.client.admin.EtcdRequests.SetClientCas;
+import io.quorate.proto.file.TextFile;
+import io.quorate.proto.tls.ClientCa;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code quorate etcd}: sets up a tenant's clients of etcd's API. */
+@Command(
+    name = "etcd",
+    header = "Connect clients of etcd's API to a tenant.",
+    footer = {
+      "  quorate etcd show",
+      "  quorate etcd client kube-apiserver --tenant k8s",
+      "  quorate etcd trust etcd-ca.crt"
+    })
+public final class EtcdCommand extends CommandGroup {
+
+  /** The tenant that a command acts on. */
+  static final class TenantChoice {
+    @Option(
+        names = "--tenant",
+        paramLabel = "NAME",
+        description = "For staff: the tenant (default: the context's).")
+    @Nullable String name;
+
+    EtcdClientSetup setup(ResultOptions options) {
+      return new EtcdClientSetup(
+          options.connect(name == null ? Audience.ANY : Audience.STAFF), name);
+    }
+  }
+
+  @Command(
+      name = "show",
+      header = "Show the etcd endpoints, and the tenant's client CAs.",
+      footer = "  quorate etcd show --tenant k8s")
+  void show(@Mixin ResultOptions options, @Mixin TenantChoice tenant) {
+    EtcdClientSetup setup = tenant.setup(options);
+    options.print(
+        setup.connection().client().admin().call(new GetEtcdAccess(tenant.name)),
+        access -> describe(setup, access));
+  }
+
+  @Command(
+      name = "client",
+      header = "Create or renew the credentials of a client, and print its flags.",
+      description = {
+        "It creates the user if necessary. If the gateway has TLS, it issues a client certificate",
+        "from the authority in DIR, which it creates and registers if necessary. Otherwise it creates",
+        "an API key."
+      },
+      footer = {
+        "  quorate etcd client kube-apiserver --tenant k8s",
+        "  quorate etcd client dns --role reader"
+      })
+  void client(
+      @Mixin ResultOptions options,
+      @Mixin TenantChoice tenant,
+      @Parameters(paramLabel = "USER", description = "The client's user.") String user,
+      @Option(
+              names = "--role",
+              paramLabel = "ROLE",
+              split = ",",
+              defaultValue = "writer",
+              description = "Roles of a new user (default: ${DEFAULT-VALUE}).")
+          List<String> roles,
+      @Option(
+              names = "--dir",
+              paramLabel = "DIR",
+              description =
+                  "Directory of the authority and the certificate (default: ./TENANT-etcd).")
+          @Nullable Path directory)
+      throws IOException {
+    options.print(
+        tenant.setup(options).run(user, roles, directory), EtcdClientSetup.Credentials::text);
+  }
+
+  @Command(
+      name = "trust",
+      header = "Replace the authorities whose certificates sign in to the tenant.",
+      description = {
+        "A certificate's common name must be a user of the tenant. Give the authority that has issued",
+        "it, not one further up its chain. To rotate an authority, trust both for a while."
+      },
+      footer = {
+        "  quorate etcd trust etcd-ca.crt --tenant k8s",
+        "  quorate etcd trust old.pem new.pem",
+        "  quorate etcd trust --none"
+      })
+  void trust(
+      @Mixin ResultOptions options,
+      @Mixin TenantChoice tenant,
+      @Parameters(
+              paramLabel = "FILE",
+              arity = "0..*",
+              description = "PEM files of up to 4 authorities.")
+          @Nullable List<Path> files,
+      @Option(names = "--none", description = "Trust no authority.") boolean none)
+      throws IOException {
+    UsageChecks.check(none == (files == null), "give either files or --none");
+    StringBuilder pem = new StringBuilder();
+    for (Path file : Objects.requireNonNullElse(files, List.<Path>of())) {
+      // A file may hold a private key too, which must not leave this machine.
+      ClientCa.parse(
+              TextFile.read(file)
+                  .replaceAll("(?s)-----BEGIN [A-Z ]*KEY-----.*?KEY-----", "")
+                  .getBytes(UTF_8))
+          .forEach(ca -> pem.append(ca.pem()));
+    }
+    EtcdClientSetup setup = tenant.setup(options);
+    options.print(
+        setup
+            .connection()
+            .client()
+            .admin()
+            .call(new SetClientCas(none ? null : pem.toString(), tenant.name)),
+        access -> describe(setup, access));
+  }
+
+  private static String describe(EtcdClientSetup setup, EtcdAccess access) {
+    List<String> endpoints = setup.endpoints(access);
+    StringBuilder text = new StringBuilder("tenant     " + access.tenant());
+    text.append(
+        access.shards() == 1 ? "" : " (not served: etcd's API needs a tenant with one shard)");
+    text.append("\nendpoints  ")
+        .append(
+            endpoints.isEmpty()
+                ? "none; the gateway has no etcd.listen"
+                : String.join(",", endpoints));
+    for (ClientCaInfo ca : access.clientCas()) {
+      text.append(
+          "\nclient CA  %s, until %s, SHA-256 %s"
+              .formatted(ca.subject(), ca.expiresAt(), ca.fingerprint()));
+    }
+    return text.toString();
+  }
+}

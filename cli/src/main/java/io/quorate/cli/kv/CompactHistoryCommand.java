@@ -1,0 +1,65 @@
+package io.quorate.cli.kv;
+
+import io.quorate.cli.Confirmation;
+import io.quorate.cli.ExitCode;
+import io.quorate.cli.UsageChecks;
+import io.quorate.cli.context.ResultCommand;
+import io.quorate.client.Kv;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code quorate kv compact}: compacts the history of the caller's tenant. */
+@Command(
+    name = "compact",
+    header = "Make the tenant's earlier revisions unreadable.",
+    description = {
+      "Reads, watches and reverts below the revision are then rejected. Other tenants keep their",
+      "history, and backups are not changed."
+    },
+    footer = {"  quorate kv compact", "  quorate kv compact --revision 1200 --yes"})
+public final class CompactHistoryCommand extends ResultCommand {
+  @Mixin Confirmation confirmation = new Confirmation();
+
+  @Option(
+      names = "--revision",
+      paramLabel = "N",
+      description =
+          "The oldest revision to keep, for a tenant in one group (default: the current one).")
+  @Nullable Long revision;
+
+  @Option(
+      names = "--raise",
+      description =
+          "First move the revision above any that clients can have seen in another store.")
+  boolean raise;
+
+  private record Compacted(Map<String, Long> revisions) {}
+
+  @Override
+  public Integer call() {
+    UsageChecks.check(
+        revision == null || (revision > 0 && !raise),
+        "--revision must be positive, and excludes --raise");
+    Kv kv = client().kv();
+    confirmation.ask(
+        shell,
+        "Versions from before %s can't be read any more."
+            .formatted(revision == null ? "now" : "revision " + revision),
+        "compact");
+    Map<String, Long> oldest =
+        raise ? kv.raiseRevision() : kv.compact(Objects.requireNonNullElse(revision, 0L));
+    print(
+        new Compacted(new TreeMap<>(oldest)),
+        done ->
+            done.revisions().entrySet().stream()
+                .map(group -> group.getKey() + " is readable from revision " + group.getValue())
+                .collect(Collectors.joining("\n")));
+    return ExitCode.OK;
+  }
+}

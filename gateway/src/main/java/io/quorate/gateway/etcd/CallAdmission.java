@@ -1,0 +1,178 @@
+package io.quorate.gateway.etcd;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.quorate.etcd.v3.RangeRequest;
+import io.quorate.etcd.v3.TxnRequest;
+import io.quorate.etcd.v3.WatchRequest;
+import io.quorate.gateway.data.DataPlane;
+import io.quorate.gateway.etcd.auth.Callers;
+import io.quorate.gateway.etcd.rpc.CallTransport;
+import io.quorate.gateway.etcd.rpc.Caller;
+import io.quorate.gateway.etcd.rpc.EtcdError;
+import io.quorate.gateway.etcd.rpc.EtcdException;
+import io.quorate.gateway.http.BufferBudget;
+import io.quorate.gateway.metrics.RouteClass;
+import io.quorate.gateway.quota.DelayingAdmission;
+import io.quorate.proto.auth.Principal;
+import io.quorate.proto.key.XxHash64;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.grpc.common.GrpcStatus;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * Takes a call from its headers to its handler: it identifies the caller, and passes each request
+ * through the tenant's rate limits. One per event loop.
+ */
+final class CallAdmission {
+  /**
+   * How long a request waits for the rate limits if its client has set no deadline, and at most.
+   */
+  private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private static final ByteString HEALTH = ByteString.copyFromUtf8("health");
+
+  private final DataPlane plane;
+  private final TenantStore store;
+
+  private final Callers callers;
+  private final DelayingAdmission limits;
+  private final BufferBudget requests;
+  private final BufferBudget events;
+
+  /**
+   * Creates the admission of one event loop.
+   *
+   * @param requests the budget of requests that are arriving or being handled
+   * @param events the budget of unread watch events
+   */
+  CallAdmission(
+      DataPlane plane,
+      TenantStore store,
+      Callers callers,
+      DelayingAdmission limits,
+      BufferBudget requests,
+      BufferBudget events) {
+    this.plane = plane;
+    this.store = store;
+
+    this.callers = callers;
+    this.limits = limits;
+    this.requests = requests;
+    this.events = events;
+  }
+
+  <Q extends Message> void serve(CallTransport transport, Endpoint<Q> endpoint) {
+    if (endpoint.shape() == Endpoint.Shape.EXCHANGE) {
+      transport.responses().mapErrors(error -> EtcdError.resumable(error, transport.needsLeader()));
+    }
+    HttpServerRequest request = transport.request();
+    Future<Caller> caller = callers.identify(request);
+    if (caller.isComplete()) {
+      start(transport, endpoint, caller);
+    } else {
+      request.pause();
+      caller.onComplete(
+          known -> {
+            start(transport, endpoint, known);
+            request.resume();
+          });
+    }
+  }
+
+  private <Q extends Message> void start(
+      CallTransport transport, Endpoint<Q> endpoint, AsyncResult<Caller> caller) {
+    if (caller.failed()) {
+      transport.responses().fail(caller.cause());
+    } else if (!transport.responses().isOver()) {
+      try {
+        receive(endpoint, call(transport, caller.result()));
+      } catch (RuntimeException e) {
+        transport.responses().fail(e);
+      }
+    }
+  }
+
+  private EtcdCall call(CallTransport transport, Caller caller) {
+    Principal principal = caller.current();
+    int tenantId = principal.tenantId();
+    store.requireServed(principal);
+    limits.requireConnection(tenantId, transport.request().connection());
+    // Clients reject a server of another cluster, so the id depends on nothing that a restore
+    // changes.
+    long clusterId = XxHash64.hash(principal.tenant().getBytes(UTF_8)) >>> 2;
+    return new EtcdCall(transport, caller, tenantId, clusterId, plane);
+  }
+
+  private <Q extends Message> void receive(Endpoint<Q> endpoint, EtcdCall call) {
+    CallTransport transport = call.transport();
+    int tenantId = call.tenantId();
+    BufferBudget.Share unread =
+        (endpoint.kind() == RouteClass.WATCH ? events : plane.answers()).of(tenantId);
+    boolean isUnary = endpoint.shape() == Endpoint.Shape.UNARY;
+    transport.meter(
+        (written, bytes) -> {
+          limits.transferred(tenantId, 0, bytes);
+          if (!isUnary || bytes > DataPlane.SMALL_RESPONSE_BYTES) {
+            unread.sending(bytes, written);
+          }
+        });
+    if (!isUnary) {
+      transport.allowSilence();
+    }
+    Function<Q, Future<?>> handler = endpoint.handler().apply(call);
+    transport.receive(
+        requests.of(tenantId),
+        endpoint.prototype(),
+        message ->
+            admit(endpoint, call, message).compose(admitted -> handler.apply(message).mapEmpty()),
+        () -> {
+          if (handler instanceof Endpoint.Ending ending) {
+            ending.requestsEnded();
+          } else if (endpoint.shape() != Endpoint.Shape.EXCHANGE) {
+            call.responses()
+                .fail(
+                    new EtcdException(
+                        GrpcStatus.INTERNAL, "grpc: the call has no request message"));
+          }
+        });
+  }
+
+  private Future<?> admit(Endpoint<?> endpoint, EtcdCall call, Message request) {
+    // Parsed operations take many times their bytes, so too many of them must not wait in a queue.
+    if (request instanceof TxnRequest txn) {
+      TxnRules.check(txn);
+    }
+    int tenantId = call.tenantId();
+    boolean isExchange = endpoint.shape() == Endpoint.Shape.EXCHANGE;
+    long waitNanos =
+        isExchange
+            ? MAX_WAIT_NANOS
+            : Math.min(MAX_WAIT_NANOS, call.transport().timeoutNanos(MAX_WAIT_NANOS));
+    Future<?> admitted =
+        limits
+            .admit(
+                tenantId,
+                endpoint.kind(),
+                isUrgent(request, isExchange),
+                plane.nanoTime() + waitNanos,
+                call.responses()::isOver)
+            .onSuccess(now -> limits.transferred(tenantId, request.getSerializedSize(), 0));
+    return endpoint.kind() == RouteClass.AUTH || endpoint.kind() == RouteClass.OTHER
+        ? admitted
+        : admitted.compose(now -> store.track(tenantId).mapEmpty());
+  }
+
+  /** A delay of renewals, progress requests or health checks would make a busy client fail. */
+  private static boolean isUrgent(Message request, boolean isExchange) {
+    if (request instanceof RangeRequest range) {
+      return range.getRangeEnd().isEmpty() && range.getKey().endsWith(HEALTH);
+    }
+    return isExchange && !(request instanceof WatchRequest watch && watch.hasCreateRequest());
+  }
+}

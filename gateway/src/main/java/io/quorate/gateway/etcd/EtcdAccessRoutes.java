@@ -1,0 +1,98 @@
+package io.quorate.gateway.etcd;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.protobuf.ByteString;
+import io.quorate.client.admin.EtcdRequests.ClientCaInfo;
+import io.quorate.client.admin.EtcdRequests.EtcdAccess;
+import io.quorate.client.admin.EtcdRequests.GetEtcdAccess;
+import io.quorate.client.admin.EtcdRequests.SetClientCas;
+import io.quorate.gateway.admin.ActionRoutes;
+import io.quorate.gateway.audit.AuditTrail;
+import io.quorate.gateway.auth.Access;
+import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.gateway.http.RouteModule;
+import io.quorate.gateway.routing.CatalogSource;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.ClientCas;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.internal.v1.UpdateTenantRequest;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.tls.ClientCa;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.ext.web.Router;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * {@code /admin/v1/etcd}: the etcd port's address and a tenant's client CAs. One per event loop.
+ *
+ * @param config empty if this gateway has no etcd port
+ */
+public record EtcdAccessRoutes(
+    Vertx vertx,
+    Access access,
+    CatalogSource catalogs,
+    CatalogClient client,
+    Optional<EtcdConfig> config,
+    boolean tls)
+    implements RouteModule {
+
+  @Override
+  public void mount(Router router) {
+    ActionRoutes routes = new ActionRoutes(router, access, new AuditTrail(vertx, client), () -> {});
+    routes.serve(
+        GetEtcdAccess.class,
+        call ->
+            Future.succeededFuture(
+                describe(catalogs.tenantOf(call.caller(), call.request().tenant()))));
+    routes.serve(SetClientCas.class, this::setClientCas);
+  }
+
+  private Future<EtcdAccess> setClientCas(ActionRoutes.Call<SetClientCas> call) {
+    TenantRecord tenant = catalogs.tenantOf(call.caller(), call.request().tenant());
+    if (!FormatLevel.ETCD_API.isActiveIn(catalogs.current())) {
+      throw ErrorCode.CONFLICT.error("client CAs need all storage nodes to be upgraded");
+    }
+    String pem = call.request().pem();
+    List<ByteString> certificates =
+        pem == null
+            ? List.of()
+            : ClientCa.parse(pem.getBytes(UTF_8)).stream().map(ClientCa::der).distinct().toList();
+    UpdateTenantRequest.Builder update =
+        UpdateTenantRequest.newBuilder()
+            .setName(tenant.getName())
+            .setClientCas(
+                ClientCas.newBuilder()
+                    .setTenantId(tenant.getTenantId())
+                    .addAllCertificates(certificates));
+    return client
+        .change(call.actor(), CatalogChange.newBuilder().setUpdateTenant(update))
+        .map(changed -> describe(changed.getTenant()));
+  }
+
+  private EtcdAccess describe(TenantRecord tenant) {
+    return new EtcdAccess(
+        tenant.getName(),
+        tenant.getShards(),
+        config.map(etcd -> etcd.listen().port()).orElse(null),
+        tls,
+        config.map(EtcdConfig::advertiseUrls).orElse(List.of()),
+        tenant.getClientCasList().stream()
+            .map(ClientCa::of)
+            .map(EtcdAccessRoutes::describe)
+            .toList());
+  }
+
+  private static ClientCaInfo describe(ClientCa ca) {
+    X509Certificate certificate = ca.certificate();
+    return new ClientCaInfo(
+        certificate.getSubjectX500Principal().getName(),
+        ca.fingerprint(),
+        certificate.getNotAfter().toInstant().toString(),
+        ca.pem());
+  }
+}

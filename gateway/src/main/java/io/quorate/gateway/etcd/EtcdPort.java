@@ -1,0 +1,216 @@
+package io.quorate.gateway.etcd;
+
+import io.opentelemetry.api.trace.Span;
+import io.quorate.etcd.v3.AuthenticateRequest;
+import io.quorate.gateway.auth.SecretSignIn;
+import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.gateway.data.DataPlane;
+import io.quorate.gateway.etcd.auth.Callers;
+import io.quorate.gateway.etcd.auth.TenantIndex;
+import io.quorate.gateway.etcd.rpc.CallTransport;
+import io.quorate.gateway.etcd.rpc.Caller;
+import io.quorate.gateway.etcd.rpc.EtcdError;
+import io.quorate.gateway.etcd.rpc.EtcdException;
+import io.quorate.gateway.etcd.rpc.Responses;
+import io.quorate.gateway.http.BufferBudget;
+import io.quorate.gateway.http.Exchange;
+import io.quorate.gateway.kv.TxnRoute;
+import io.quorate.gateway.lease.LeaseOperations;
+import io.quorate.gateway.metrics.GatewayMetrics;
+import io.quorate.gateway.metrics.RouteClass;
+import io.quorate.gateway.problem.CorrelationId;
+import io.quorate.gateway.quota.DelayingAdmission;
+import io.quorate.gateway.routing.CatalogSource;
+import io.quorate.gateway.trace.Traces;
+import io.quorate.gateway.watch.WatchHub;
+import io.quorate.proto.audit.RangeDeletionJournal;
+import io.quorate.proto.rpc.GrpcRequests;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.json.JsonObject;
+import io.vertx.grpc.common.GrpcStatus;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Routes the requests of the etcd port: gRPC, the JSON gateway, {@code /version} and {@code
+ * /health}. One per event loop.
+ */
+public final class EtcdPort implements Handler<HttpServerRequest> {
+  private static final String AUTHENTICATE = "/etcdserverpb.Auth/Authenticate";
+
+  /** Patroni and APISIX choose one of these by the version; older clients use the others. */
+  private static final Pattern JSON_ROOT = Pattern.compile("/v3(?:beta|alpha)?/(.*)");
+
+  /**
+   * The budget of one request to sign in, which may use half of it. A shared one could be filled
+   * anonymously.
+   */
+  private static final int SIGN_IN_BYTES = 16 << 10;
+
+  private final Parts parts;
+  private final TenantStore store;
+  private final Callers callers;
+  private final UserService users;
+  private final CallAdmission admission;
+
+  private final Map<String, Endpoint<?>> byGrpcPath = new HashMap<>();
+  private final Map<String, Endpoint<?>> byJsonPath = new HashMap<>();
+  private final Set<Responses> streams = new HashSet<>();
+
+  /**
+   * What the port shares with the native API on its event loop.
+   *
+   * @param requests the buffer budget of request bodies
+   * @param isReady whether the gateway is ready
+   */
+  public record Parts(
+      DataPlane plane,
+      TxnRoute transactions,
+      LeaseOperations leases,
+      WatchHub watches,
+      RangeDeletionJournal journal,
+      BufferBudget requests,
+      DelayingAdmission limits,
+      CatalogSource catalogs,
+      CatalogClient catalog,
+      SecretSignIn signIn,
+      GatewayMetrics metrics,
+      Traces traces,
+      BooleanSupplier isReady) {}
+
+  public EtcdPort(EtcdConfig config, Parts parts, Clock clock) {
+    DataPlane plane = parts.plane();
+    TenantIndex tenants = new TenantIndex(parts.catalogs());
+    this.parts = parts;
+    this.store = new TenantStore(plane);
+    this.callers =
+        new Callers(tenants, parts.catalog(), parts.metrics(), config.anonymousTenant(), clock);
+    this.users = new UserService(parts.catalog(), parts.signIn(), callers);
+    this.admission =
+        new CallAdmission(
+            plane, store, callers, parts.limits(), parts.requests(), parts.watches().budget());
+    Ranges ranges = new Ranges(store, plane);
+    KeyService kv = new KeyService(store, ranges, plane, parts.transactions(), parts.journal());
+    LeaseService leases = new LeaseService(store, parts.leases(), plane);
+    List<Endpoint<?>> all = new ArrayList<>();
+    kv.bind(all);
+    leases.bind(all);
+    new WatchStream.Shared(store, parts.watches(), parts.limits(), config.progressMs()).bind(all);
+    new QueueService(kv, ranges, leases, parts.watches()).bind(all);
+    new ClusterService(store, tenants, config).bind(all);
+    users.bind(all);
+    new RoleService(parts.catalog(), users).bind(all);
+    for (Endpoint<?> endpoint : all) {
+      byGrpcPath.put(endpoint.grpcPath(), endpoint);
+      endpoint.jsonPaths().forEach(path -> byJsonPath.put(path, endpoint));
+    }
+  }
+
+  @Override
+  public void handle(HttpServerRequest request) {
+    Exchange exchange = new Exchange(request, CorrelationId.next());
+    String path = Objects.requireNonNullElse(request.path(), "");
+    if (GrpcRequests.isCall(request)) {
+      if (GrpcRequests.rejectsCompressed(request)) {
+        exchange.dropBody();
+      } else {
+        serve(exchange, byGrpcPath.get(path), path.equals(AUTHENTICATE));
+      }
+    } else if (request.method().equals(HttpMethod.GET) && path.equals("/version")) {
+      exchange.json(
+          new JsonObject()
+              .put("etcdserver", ClusterService.VERSION)
+              .put("etcdcluster", ClusterService.CLUSTER_VERSION));
+    } else if (request.method().equals(HttpMethod.GET) && path.equals("/health")) {
+      health(exchange);
+    } else {
+      Matcher route = JSON_ROOT.matcher(path);
+      String name =
+          route.matches() && request.method().equals(HttpMethod.POST) ? route.group(1) : "";
+      serve(exchange, byJsonPath.get(name), name.equals("auth/authenticate"));
+    }
+  }
+
+  private void serve(Exchange exchange, @Nullable Endpoint<?> endpoint, boolean isSignIn) {
+    boolean isStream = endpoint != null && !endpoint.shape().hasOneResponse();
+    CallTransport transport =
+        new CallTransport(exchange, isStream, parts.plane().dispatcher().timer());
+    Responses responses = transport.responses();
+    measure(transport, endpoint == null ? RouteClass.AUTH : endpoint.kind());
+    if (isSignIn) {
+      transport.receive(
+          new BufferBudget(SIGN_IN_BYTES).of(0),
+          AuthenticateRequest.getDefaultInstance(),
+          request -> users.authenticate(transport, request).onSuccess(responses::end),
+          () -> responses.fail(EtcdError.USER_EMPTY.exception()));
+    } else if (endpoint == null) {
+      GrpcStatus status = responses.takesParts() ? GrpcStatus.UNIMPLEMENTED : GrpcStatus.NOT_FOUND;
+      responses.fail(
+          EtcdException.own(status, "this port serves etcd's v3 API, which has no such method"));
+    } else {
+      if (endpoint.shape() != Endpoint.Shape.UNARY) {
+        streams.add(responses);
+        responses.whenOver(() -> streams.remove(responses));
+      }
+      admission.serve(transport, endpoint);
+    }
+  }
+
+  private void measure(CallTransport transport, RouteClass kind) {
+    long begunNanos = System.nanoTime();
+    Span span = parts.traces().begin(transport.request(), kind);
+    Responses responses = transport.responses();
+    responses.whenOver(
+        () -> {
+          parts.metrics().request(kind, responses.status(), System.nanoTime() - begunNanos);
+          if (span != null) {
+            Traces.end(span, responses.status());
+          }
+        });
+  }
+
+  /** Reads from the caller's group. Without a caller, only the gateway's readiness is known. */
+  private void health(Exchange exchange) {
+    Future<?> checked =
+        !parts.isReady().getAsBoolean()
+            ? Future.failedFuture(
+                EtcdException.own(GrpcStatus.UNAVAILABLE, "the gateway is not ready"))
+            : callers
+                .identify(exchange.request())
+                .map(Caller::current)
+                .transform(
+                    caller ->
+                        caller.failed()
+                            ? Future.succeededFuture()
+                            : store.recentRevision(caller.result().tenantId()));
+    checked.onComplete(
+        result -> {
+          if (exchange.open()) {
+            exchange.response().setStatusCode(result.succeeded() ? 200 : 503);
+            String reason = result.succeeded() ? "" : EtcdError.of(result.cause()).text();
+            exchange.json(
+                new JsonObject()
+                    .put("health", Boolean.toString(result.succeeded()))
+                    .put("reason", reason));
+          }
+        });
+  }
+
+  /** Ends the streams and the waits for locks, which would block a shutdown. */
+  public void close() {
+    List.copyOf(streams).forEach(stream -> stream.fail(EtcdError.STOPPED.exception()));
+  }
+}

@@ -1,0 +1,200 @@
+package io.quorate.gateway.etcd;
+
+import io.quorate.etcd.v3.WatchCreateRequest;
+import io.quorate.etcd.v3.WatchResponse;
+import io.quorate.gateway.etcd.rpc.EtcdError;
+import io.quorate.gateway.watch.OpenWatch;
+import io.quorate.gateway.watch.WatchPage;
+import io.quorate.gateway.watch.WatchSink;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.op.Change;
+import io.quorate.proto.op.Limits;
+import io.quorate.proto.watch.Positions;
+import io.quorate.proto.watch.RevisionChanges;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One watch of a stream: it passes the changes of a native watch on as etcd's responses. On its
+ * event loop only.
+ */
+final class EtcdWatch implements WatchSink {
+  private final EtcdCall call;
+  private final PastChanges past;
+  private final long id;
+  private final WatchCreateRequest request;
+  private final Consumer<Throwable> whenEnded;
+  private Runnable leaveHub = () -> {};
+  private @Nullable OpenWatch open;
+
+  /** Completes when all changes that the hub has passed are sent. */
+  private Future<?> sent = Future.succeededFuture();
+
+  /** The highest revision that the client was told, and would resume after. */
+  private long reported;
+
+  private boolean hasSentEvents;
+  private boolean isClosed;
+
+  /**
+   * Creates a watch that is not yet open.
+   *
+   * @param whenEnded called with the reason if the hub ends it, after its last events
+   */
+  EtcdWatch(
+      EtcdCall call,
+      PastChanges past,
+      long id,
+      WatchCreateRequest request,
+      Consumer<Throwable> whenEnded) {
+    this.call = call;
+    this.past = past;
+    this.id = id;
+    this.request = request;
+    this.whenEnded = whenEnded;
+  }
+
+  void opened(OpenWatch watch) {
+    open = watch;
+  }
+
+  /** Sends no more responses. Idempotent. */
+  void close() {
+    isClosed = true;
+    leaveHub.run();
+  }
+
+  /** The revision up to which all events were sent; 0 while that is not known. */
+  long sentUpTo() {
+    return open == null || !sent.isComplete() ? 0 : open.position().at(0);
+  }
+
+  /** Makes {@link #sentUpTo} catch up with the group soon. */
+  Future<?> advance() {
+    return open == null ? Future.succeededFuture() : open.advance();
+  }
+
+  /** Whether a progress notification at a revision would make its client resume too early. */
+  boolean startsAfter(long revision) {
+    return request.getStartRevision() > revision;
+  }
+
+  /**
+   * Sends a progress notification if they were requested, and no event was sent since the last
+   * call.
+   */
+  void notifyIfIdle(long tenantRevision) {
+    long revision = Math.min(sentUpTo(), Math.max(tenantRevision, reported));
+    if (request.getProgressNotify()
+        && !hasSentEvents
+        && revision >= Math.max(1, reported)
+        && !startsAfter(revision)) {
+      reported = revision;
+      var unused = call.responses().send(head(revision));
+    }
+    hasSentEvents = false;
+  }
+
+  long reported() {
+    return reported;
+  }
+
+  void reported(long revision) {
+    reported = Math.max(reported, revision);
+  }
+
+  private WatchResponse head(long revision) {
+    return WatchResponse.newBuilder().setHeader(call.header(revision)).setWatchId(id).build();
+  }
+
+  @Override
+  public void begin(Positions at, Runnable whenGone) {
+    leaveHub = whenGone;
+    if (isClosed) {
+      whenGone.run();
+    }
+  }
+
+  @Override
+  public void changes(WatchPage page) {
+    List<RevisionChanges> revisions = page.transactions();
+    if (sent.isComplete()
+        && !request.getFragment()
+        && !startsAfter(revisions.get(0).revision())
+        && !lacksPrevious(revisions)) {
+      WatchResponse head = sending(revisions.get(revisions.size() - 1).revision());
+      var unused = call.responses().send(head, page.etcdEvents(WatchEvents::serialized));
+      return;
+    }
+    List<Change> changes =
+        revisions.stream()
+            .filter(one -> !startsAfter(one.revision()))
+            .flatMap(one -> one.changes().stream())
+            .toList();
+    sent =
+        sent.compose(
+                before ->
+                    lacksPrevious(revisions)
+                        ? past.withPreviousValues(call.tenantId(), changes)
+                        : Future.succeededFuture(changes))
+            .onSuccess(this::send)
+            // The client resumes after the last event that it has received.
+            .onFailure(failure -> call.responses().fail(EtcdError.TIMEOUT.exception()));
+  }
+
+  private boolean lacksPrevious(List<RevisionChanges> revisions) {
+    return request.getPrevKv()
+        && revisions.stream()
+            .anyMatch(one -> one.changes().stream().anyMatch(WatchEvents::lacksPrevious));
+  }
+
+  void send(List<Change> changes) {
+    if (!changes.isEmpty() && !isClosed) {
+      WatchResponse head = sending(changes.get(changes.size() - 1).revision());
+      WatchEvents.responses(
+              head, changes, request.getFragment() ? Limits.MAX_VALUE_BYTES : Long.MAX_VALUE)
+          .forEach(call.responses()::send);
+    }
+  }
+
+  private WatchResponse sending(long revision) {
+    reported = revision;
+    hasSentEvents = true;
+    return head(revision);
+  }
+
+  /** The hub's positions are the group's revisions, so the stream sends the progress itself. */
+  @Override
+  public void progress(Positions at) {}
+
+  @Override
+  public void end(QuorateException why, Positions at) {
+    fail(why);
+  }
+
+  /** Ends the watch after its pending events, unless it is closed. */
+  void fail(Throwable why) {
+    sent.onSuccess(
+        all -> {
+          if (!isClosed) {
+            whenEnded.accept(why);
+          }
+        });
+  }
+
+  /** Other watches share the stream, which disconnects a client that does not read by itself. */
+  @Override
+  public void cut() {}
+
+  @Override
+  public boolean isFull() {
+    return !sent.isComplete() || call.responses().isFull();
+  }
+
+  @Override
+  public void whenDrained(Runnable task) {
+    sent.onSuccess(all -> call.responses().whenDrained(task));
+  }
+}

@@ -1,0 +1,152 @@
+package io.quorate.gateway.etcd;
+
+import io.quorate.gateway.etcd.rpc.EtcdError;
+import io.quorate.gateway.etcd.rpc.Responses;
+import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.Limits;
+import io.quorate.proto.op.RangeQuery;
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.op.StepResult;
+import io.vertx.core.Future;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+
+/**
+ * Reads the first rows of a range page by page, all at the revision of the first page, and then
+ * counts the rest. On its event loop only.
+ */
+final class RangePages {
+  private static final int PAGE_BYTES = 2 << 20;
+  private static final int[] SHARD = {0};
+
+  private final TenantStore store;
+  private final int tenantId;
+  private final RangeQuery query;
+  private final long requested;
+  private byte[] start;
+  private byte[] end;
+  private long revision;
+  private long tenantRevision;
+  private long rows;
+  private boolean isExhausted;
+
+  /**
+   * Prepares the reads.
+   *
+   * @param query in key order and without filters
+   * @param revision 0 for the current one
+   */
+  RangePages(TenantStore store, int tenantId, RangeQuery query, long revision) {
+    this.store = store;
+    this.tenantId = tenantId;
+    this.query = query;
+    this.requested = revision;
+    this.revision = revision;
+    this.start = query.start();
+    this.end = query.end();
+  }
+
+  /** Reads the same rows again, after at least one page. */
+  RangePages again() {
+    RangePages again = new RangePages(store, tenantId, query, requested);
+    again.revision = revision;
+    return again;
+  }
+
+  /** The tenant's revision when the first page was read. */
+  long tenantRevision() {
+    return tenantRevision;
+  }
+
+  /**
+   * Passes each page to a sink, and reads the next one when the sink's result completes.
+   *
+   * @param responses the reads end when this is over
+   */
+  Future<Void> forEach(Responses responses, Function<List<Entry>, Future<?>> sink) {
+    return Loops.whileTrue(
+        () -> {
+          if (hasAllRows()) {
+            return Future.succeededFuture(false);
+          }
+          return responses.isOver()
+              ? EtcdError.STOPPED.failure()
+              : next().compose(page -> sink.apply(page).map(true));
+        });
+  }
+
+  /** Whether the last page was read. */
+  boolean hasAllRows() {
+    return isExhausted || rows >= query.limit();
+  }
+
+  private Future<List<Entry>> next() {
+    int limit = (int) Math.min(query.limit() - rows, Limits.MAX_SCAN_ROWS);
+    return read(epoch ->
+            new ReadOperation.Scan(
+                tenantId,
+                SHARD,
+                epoch,
+                revision,
+                start,
+                end,
+                limit,
+                PAGE_BYTES,
+                query.keysOnly(),
+                query.descending()))
+        .map(result -> received((ReadResult.Page) result));
+  }
+
+  private Future<ReadResult> read(LongFunction<ReadOperation> read) {
+    return store
+        .readKeys(tenantId, requested, read)
+        .map(
+            found -> {
+              tenantRevision = tenantRevision == 0 ? found.tenantRevision() : tenantRevision;
+              return found.result();
+            });
+  }
+
+  private List<Entry> received(ReadResult.Page page) {
+    List<Entry> entries = page.entries();
+    revision = revision == 0 ? page.revision() : revision;
+    rows += entries.size();
+    isExhausted = !page.more();
+    if (page.more()) {
+      byte[] last = entries.get(entries.size() - 1).key();
+      if (query.descending()) {
+        end = last;
+      } else {
+        start = Arrays.copyOf(last, last.length + 1);
+      }
+    }
+    return entries;
+  }
+
+  /** Counts the whole range after its rows were read. The result has no rows. */
+  Future<StepResult.Rows> count(Responses responses) {
+    long returned = rows;
+    return Loops.whileTrue(
+            () -> {
+              if (isExhausted) {
+                return Future.succeededFuture(false);
+              }
+              return responses.isOver()
+                  ? EtcdError.STOPPED.failure()
+                  : read(epoch -> new ReadOperation.Count(tenantId, 0, epoch, revision, start, end))
+                      .map(result -> counted((ReadResult.Counted) result));
+            })
+        .map(done -> new StepResult.Rows(rows, query.limit() > 0 && rows > returned, List.of()));
+  }
+
+  private boolean counted(ReadResult.Counted part) {
+    revision = revision == 0 ? part.revision() : revision;
+    rows += part.count();
+    start = part.next();
+    isExhausted = start.length == 0;
+    return true;
+  }
+}

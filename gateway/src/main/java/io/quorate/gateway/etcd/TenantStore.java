@@ -1,0 +1,233 @@
+package io.quorate.gateway.etcd;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.quorate.gateway.batch.Dispatcher;
+import io.quorate.gateway.batch.WriteOrigin;
+import io.quorate.gateway.data.DataPlane;
+import io.quorate.gateway.etcd.rpc.EtcdException;
+import io.quorate.gateway.problem.Problems;
+import io.quorate.proto.auth.Principal;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.Operation;
+import io.quorate.proto.op.Operation.Revise.Action;
+import io.quorate.proto.op.Outcome;
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadResult;
+import io.quorate.proto.op.Refusals;
+import io.quorate.proto.routing.RoutingTable;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.grpc.common.GrpcStatus;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The shard of each tenant at the etcd port, and the tenant's revision. Requests that a group
+ * rejects for the moment are retried until their deadline, since etcd's clients don't repeat
+ * writes. One per event loop.
+ */
+final class TenantStore {
+  private static final int MAX_TENANTS = 20_000;
+
+  /** How old a tenant's revision may be in a progress notification that nobody has requested. */
+  private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final DataPlane plane;
+  private final Dispatcher dispatcher;
+  private final Cache<Integer, Tenant> tenants =
+      Caffeine.newBuilder().maximumSize(MAX_TENANTS).executor(Runnable::run).build();
+
+  private static final class Tenant {
+    @Nullable Future<?> tracked;
+    long emptyAt;
+    @Nullable Future<Long> recent;
+    long recentNanos;
+  }
+
+  TenantStore(DataPlane plane) {
+    this.plane = plane;
+    this.dispatcher = plane.dispatcher();
+  }
+
+  private Tenant tenant(int tenantId) {
+    return tenants.get(tenantId, first -> new Tenant());
+  }
+
+  /**
+   * Checks that the etcd port serves a tenant.
+   *
+   * @throws EtcdException if it does not
+   */
+  void requireServed(Principal caller) {
+    RoutingTable table = dispatcher.routing().table();
+    if (caller.isStaff() || table.tenant(caller.tenantId()).shards() != 1) {
+      throw EtcdException.own(
+          GrpcStatus.FAILED_PRECONDITION,
+          "etcd's API needs a tenant with one shard, which %s is not; create one with: quorate tenant create NAME --etcd"
+              .formatted(caller.tenant()));
+    }
+    if (!table.hasEtcdApi()) {
+      throw EtcdException.own(
+          GrpcStatus.UNAVAILABLE, "etcd's API needs all storage nodes to be upgraded");
+    }
+  }
+
+  /** Completes when the tenant's group tracks its revision; at once after the first time. */
+  Future<?> track(int tenantId) {
+    Tenant tenant = tenant(tenantId);
+    Future<?> tracked = tenant.tracked;
+    if (tracked == null || tracked.failed()) {
+      tracked =
+          state(tenantId, false)
+              .compose(
+                  state ->
+                      state.isTracked()
+                          ? Future.succeededFuture(state)
+                          : revise(tenantId, Action.TRACK, 0)
+                              .compose(begun -> state(tenantId, false)));
+      tenant.tracked = tracked;
+    }
+    return tracked;
+  }
+
+  /** Reads a tenant's revisions and size, linearizably. */
+  Future<ReadResult.TenantState> state(int tenantId, boolean withOldest) {
+    return read(
+            ReadResult.TenantState.class,
+            tenantId,
+            epoch -> new ReadOperation.TenantState(tenantId, 0, epoch, withOldest))
+        .onSuccess(
+            state -> {
+              Tenant tenant = tenant(tenantId);
+              tenant.emptyAt = state.emptyAt();
+              if (!state.isTracked() && tenant.tracked != null && tenant.tracked.isComplete()) {
+                tenant.tracked = null; // A recovery has lost the record.
+              }
+            });
+  }
+
+  /** Reads the revision of a tenant's last change, linearizably. */
+  Future<Long> revision(int tenantId) {
+    return state(tenantId, false).map(ReadResult.TenantState::revision);
+  }
+
+  /** As {@link #revision}, but the callers of one second share a read. */
+  Future<Long> recentRevision(int tenantId) {
+    Tenant tenant = tenant(tenantId);
+    Future<Long> recent = tenant.recent;
+    if (recent == null
+        || (recent.isComplete() && plane.nanoTime() - tenant.recentNanos > RECENT_NANOS)) {
+      recent = revision(tenantId);
+      tenant.recent = recent;
+      tenant.recentNanos = plane.nanoTime();
+    }
+    return recent;
+  }
+
+  /**
+   * Translates a revision that a client has requested. Revision 1 is the empty state of a new etcd,
+   * whereas a tenant begins at whatever revision its group has reached.
+   *
+   * @return 0 for the current revision
+   */
+  long requested(int tenantId, long revision) {
+    return revision == 1 ? Math.max(1, tenant(tenantId).emptyAt) : Math.max(0, revision);
+  }
+
+  /**
+   * As {@link #requested} for the start of a watch, where 2 means all changes after the empty
+   * state.
+   */
+  long watchStart(int tenantId, long revision) {
+    return revision == 2
+        ? Math.max(2, tenant(tenantId).emptyAt + 1)
+        : requested(tenantId, revision);
+  }
+
+  /** Reads keys, and fails if the read's revision is above the tenant's. */
+  Future<ReadResult.AtRevision> readKeys(
+      int tenantId, long requested, LongFunction<ReadOperation> read) {
+    return read(
+            ReadResult.AtRevision.class,
+            tenantId,
+            epoch -> new ReadOperation.WithRevision(read.apply(epoch)))
+        .map(
+            result -> {
+              if (requested > result.tenantRevision()) {
+                throw ErrorCode.REVISION_IN_FUTURE.error(
+                    "the tenant has not reached revision " + requested);
+              }
+              return result;
+            });
+  }
+
+  /** Reads one key at a revision, or at the current one for 0. */
+  Future<ReadResult.AtRevision> get(int tenantId, byte[] key, long revision, boolean withoutValue) {
+    return readKeys(
+        tenantId,
+        revision,
+        epoch -> new ReadOperation.Get(tenantId, 0, epoch, revision, withoutValue, key));
+  }
+
+  /** The record that a {@link #get} has found; null if the key was absent. */
+  static @Nullable Entry entryOf(ReadResult.AtRevision got) {
+    return got.result() instanceof ReadResult.Found found ? found.entry() : null;
+  }
+
+  <R extends ReadResult> Future<R> read(
+      Class<R> success, int tenantId, LongFunction<ReadOperation> read) {
+    return retried(
+        deadline ->
+            dispatcher
+                .read(tenantId, 0, read, deadline)
+                .map(result -> Refusals.expect(success, result)));
+  }
+
+  <R extends Outcome> Future<R> write(Class<R> success, Operation operation) {
+    WriteOrigin origin = WriteOrigin.of(operation.tenantId());
+    return retried(
+        deadline ->
+            dispatcher
+                .write(origin, operation, deadline)
+                .map(outcome -> Refusals.expect(success, outcome)));
+  }
+
+  /** Returns the tenant's revision after the change. */
+  Future<Long> revise(int tenantId, Action action, long revision) {
+    return write(Outcome.Revised.class, new Operation.Revise(tenantId, 0, 0, action, revision))
+        .map(Outcome.Revised::revision);
+  }
+
+  /** Makes attempts, each with the same deadline, while they are rejected without effect. */
+  <T> Future<T> retried(LongFunction<Future<T>> attempt) {
+    return retried(attempt, plane.deadline(), 0);
+  }
+
+  private <T> Future<T> retried(LongFunction<Future<T>> attempt, long deadlineNanos, int failures) {
+    return attempt
+        .apply(deadlineNanos)
+        .recover(
+            failure -> {
+              ErrorCode code = Problems.codeOf(failure);
+              int pauseMs = dispatcher.timer().backoffMs(failures);
+              if (code == ErrorCode.STALE_EPOCH) {
+                dispatcher.routing().suspectStale();
+              }
+              if (!code.retryable()
+                  || deadlineNanos - plane.nanoTime() < TimeUnit.MILLISECONDS.toNanos(pauseMs)) {
+                return Future.failedFuture(failure);
+              }
+              return after(pauseMs)
+                  .compose(paused -> retried(attempt, deadlineNanos, failures + 1));
+            });
+  }
+
+  Future<Void> after(long delayMs) {
+    Promise<Void> passed = Promise.promise();
+    dispatcher.timer().schedule(delayMs, passed::complete);
+    return passed.future();
+  }
+}

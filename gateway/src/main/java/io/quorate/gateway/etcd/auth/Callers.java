@@ -1,0 +1,187 @@
+package io.quorate.gateway.etcd.auth;
+
+import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.gateway.etcd.rpc.Caller;
+import io.quorate.gateway.etcd.rpc.EtcdError;
+import io.quorate.gateway.etcd.rpc.EtcdException;
+import io.quorate.gateway.metrics.GatewayMetrics;
+import io.quorate.internal.v1.Actor;
+import io.quorate.internal.v1.AuditEvent;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.audit.KeyEvents;
+import io.quorate.proto.auth.Principal;
+import io.quorate.proto.auth.Role;
+import io.quorate.proto.auth.TokenVerifier;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.rpc.GrpcRequests;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.HostAndPort;
+import io.vertx.grpc.common.GrpcStatus;
+import java.security.cert.X509Certificate;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Identifies the callers at the etcd port. A token counts first, as in etcd, and then a client
+ * certificate. A request with neither is served only if a tenant is configured for that. One per
+ * event loop.
+ */
+public final class Callers {
+  private static final Logger log = LoggerFactory.getLogger(Callers.class);
+
+  private static final String BEARER = "Bearer ";
+  private static final String ANONYMOUS = "anonymous";
+  private static final Pattern LOOPBACK =
+      Pattern.compile("localhost|127(\\.[0-9]{1,3}){3}|\\[?::1]?");
+
+  private final TenantIndex tenants;
+  private final TokenVerifier verifier;
+  private final CatalogClient catalog;
+  private final ClientCertificates certificates;
+  private final UserCache users;
+  private final Optional<String> anonymousTenant;
+
+  private @Nullable Principal anonymous;
+
+  /**
+   * Creates the sign-in of one event loop.
+   *
+   * @param anonymousTenant the tenant of requests without credentials
+   */
+  public Callers(
+      TenantIndex tenants,
+      CatalogClient catalog,
+      GatewayMetrics metrics,
+      Optional<String> anonymousTenant,
+      Clock clock) {
+    this.tenants = tenants;
+    this.catalog = catalog;
+    this.anonymousTenant = anonymousTenant;
+
+    this.verifier = new TokenVerifier(tenants::view, () -> clock.millis() / 1_000, metrics::token);
+    this.certificates = new ClientCertificates(tenants, clock);
+    this.users = new UserCache(catalog, tenants, verifier);
+  }
+
+  /** Identifies a request's caller; the result is complete at once unless a user must be read. */
+  public Future<Caller> identify(HttpServerRequest request) {
+    try {
+      String token = request.getHeader("token");
+      token = token == null ? request.getHeader(HttpHeaders.AUTHORIZATION) : token;
+      if (token != null && !token.isEmpty()) {
+        boolean hasScheme = token.regionMatches(true, 0, BEARER, 0, BEARER.length());
+        return Future.succeededFuture(byToken(hasScheme ? token : BEARER + token));
+      }
+      // A page of any site can make a browser send a request, with its certificate or to loopback.
+      if (request.headers().contains(HttpHeaders.ORIGIN)) {
+        throw EtcdException.own(
+            GrpcStatus.PERMISSION_DENIED, "a request from a browser needs a token");
+      }
+      Optional<X509Certificate> certificate = certificates.of(request.connection());
+      return certificate.isPresent()
+          ? byCertificate(certificate.get(), request)
+          : Future.succeededFuture(anonymous(request));
+    } catch (QuorateException | EtcdException e) {
+      return Future.failedFuture(e);
+    }
+  }
+
+  /**
+   * The tenant of a user name without one: that of the connection's certificate, or the open one.
+   */
+  public Optional<String> impliedTenant(HttpServerRequest request) {
+    return certificates
+        .of(request.connection())
+        .flatMap(certificate -> tenants.find(holder(certificate, request).tenantId()))
+        .map(TenantRecord::getName)
+        .or(() -> anonymousTenant);
+  }
+
+  /** Whether requests without credentials are served for this tenant. */
+  public boolean isOpen(String tenant) {
+    return anonymousTenant.filter(tenant::equals).isPresent();
+  }
+
+  private Caller byToken(String header) {
+    var unused = verifier.verify(header);
+    // A stream outlives its token, and must end when that has expired or is revoked.
+    return () -> verifier.verify(header);
+  }
+
+  private Future<Caller> byCertificate(X509Certificate certificate, HttpServerRequest request) {
+    ClientCertificates.Holder holder = holder(certificate, request);
+    UserCache.User user = users.of(holder.tenantId(), holder.username());
+    Caller caller =
+        () -> {
+          var unused = user.refresh();
+          if (!certificates.isValid(holder)) {
+            throw ErrorCode.UNAUTHENTICATED.error("the client certificate is no longer valid");
+          }
+          return user.principal()
+              .orElseThrow(
+                  () -> ErrorCode.PERMISSION_DENIED.error("the certificate's user does not exist"));
+        };
+    return user.refresh().map(caller);
+  }
+
+  private ClientCertificates.Holder holder(X509Certificate certificate, HttpServerRequest request) {
+    return certificates.verify(certificate, holder -> audit(holder, certificate, request));
+  }
+
+  private void audit(
+      ClientCertificates.Holder holder, X509Certificate certificate, HttpServerRequest request) {
+    String tenant = tenants.find(holder.tenantId()).map(TenantRecord::getName).orElse("");
+    Actor actor =
+        KeyEvents.actor(
+            verifier.principal(holder.tenantId(), tenant, holder.username(), List.of()),
+            request.remoteAddress());
+    AuditEvent event =
+        KeyEvents.of(actor, "certificate.use", "user/" + holder.username())
+            .setResult("ok")
+            .addDetails(KeyEvents.detail("serial", certificate.getSerialNumber().toString(16)))
+            .build();
+    catalog
+        .record(List.of(event))
+        .onFailure(
+            failure ->
+                log.warn(
+                    "use of a certificate not written to the audit log tenant={} error={}",
+                    tenant,
+                    failure.getMessage()));
+  }
+
+  private Caller anonymous(HttpServerRequest request) {
+    String name = anonymousTenant.orElseThrow(EtcdError.USER_EMPTY::exception);
+    // A site's name can be made to resolve to loopback, and its pages could then read the
+    // responses.
+    HostAndPort authority = request.authority();
+    if (!GrpcRequests.isCall(request)
+        && (authority == null || !LOOPBACK.matcher(authority.host()).matches())) {
+      throw EtcdError.USER_EMPTY.exception();
+    }
+    TenantRecord tenant =
+        tenants
+            .find(name)
+            .filter(found -> found.getShards() > 0)
+            .orElseThrow(
+                () ->
+                    EtcdException.own(
+                        GrpcStatus.UNAVAILABLE,
+                        "tenant " + name + " of etcd.anonymous_tenant does not exist"));
+    Principal known = anonymous;
+    Principal owner =
+        known != null && known.tenantId() == tenant.getTenantId()
+            ? known
+            : verifier.principal(tenant.getTenantId(), name, ANONYMOUS, List.of(Role.OWNER.id()));
+    anonymous = owner;
+    return () -> owner;
+  }
+}

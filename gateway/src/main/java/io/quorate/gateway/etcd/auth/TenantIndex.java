@@ -1,0 +1,90 @@
+package io.quorate.gateway.etcd.auth;
+
+import com.google.protobuf.ByteString;
+import io.quorate.gateway.routing.CatalogSource;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.tls.ClientCa;
+import java.security.cert.X509Certificate;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The tenants of the newest catalog, by id, name and client CA. One per event loop. */
+public final class TenantIndex {
+  private final CatalogSource catalogs;
+  private CatalogView view = CatalogView.getDefaultInstance();
+  private Map<Integer, TenantRecord> byId = Map.of();
+  private Map<String, TenantRecord> byName = Map.of();
+  private Map<ByteString, Authority> authorities = Map.of();
+
+  /** A client CA, and the tenant that its certificates sign in to. */
+  record Authority(ClientCa ca, int tenantId) {}
+
+  public TenantIndex(CatalogSource catalogs) {
+    this.catalogs = catalogs;
+  }
+
+  /** The newest catalog, as the same object until it changes. */
+  @SuppressWarnings("ReferenceEquality")
+  public CatalogView view() {
+    CatalogView newest = catalogs.current();
+    if (newest != view) {
+      if (!newest.getTenantsList().equals(view.getTenantsList())) {
+        index(newest.getTenantsList());
+      }
+      view = newest;
+    }
+    return view;
+  }
+
+  private void index(List<TenantRecord> tenants) {
+    Map<ByteString, Authority> parsed = authorities;
+    byId = new HashMap<>();
+    byName = new HashMap<>();
+    authorities = new HashMap<>();
+    for (TenantRecord tenant : tenants) {
+      byId.put(tenant.getTenantId(), tenant);
+      byName.put(tenant.getName(), tenant);
+      for (ByteString der : tenant.getClientCasList()) {
+        Authority known = parsed.get(der);
+        boolean isSame = known != null && known.tenantId() == tenant.getTenantId();
+        authorities.put(
+            der,
+            known != null && isSame
+                ? known
+                : new Authority(ClientCa.of(der), tenant.getTenantId()));
+      }
+    }
+  }
+
+  public Optional<TenantRecord> find(int tenantId) {
+    var unused = view();
+    return Optional.ofNullable(byId.get(tenantId));
+  }
+
+  Optional<TenantRecord> find(String name) {
+    var unused = view();
+    return Optional.ofNullable(byName.get(name));
+  }
+
+  /** The authorities with the name of a certificate's issuer. Many tenants may use one name. */
+  List<Authority> named(X509Certificate client) {
+    var unused = view();
+    return authorities.values().stream()
+        .filter(
+            authority ->
+                authority
+                    .ca()
+                    .certificate()
+                    .getSubjectX500Principal()
+                    .equals(client.getIssuerX500Principal()))
+        .toList();
+  }
+
+  /** Whether an authority is still registered for its tenant. */
+  boolean has(ByteString der, int tenantId) {
+    return find(tenantId).filter(tenant -> tenant.getClientCasList().contains(der)).isPresent();
+  }
+}

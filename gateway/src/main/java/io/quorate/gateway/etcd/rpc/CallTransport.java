@@ -1,0 +1,110 @@
+package io.quorate.gateway.etcd.rpc;
+
+import com.google.protobuf.Message;
+import io.quorate.gateway.batch.LoopTimer;
+import io.quorate.gateway.catalog.RequestOrigin;
+import io.quorate.gateway.http.BufferBudget;
+import io.quorate.gateway.http.Exchange;
+import io.quorate.proto.rpc.GrpcRequests;
+import io.vertx.core.Future;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.net.SocketAddress;
+import io.vertx.core.net.impl.ConnectionBase;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * One call's two directions over gRPC or JSON, before its caller is known. On its event loop only.
+ */
+public final class CallTransport {
+  private static final Pattern TIMEOUT = Pattern.compile("([0-9]{1,8})([HMSmun])");
+
+  /** The name of Vert.x's idle timeout in a connection's pipeline. */
+  private static final String IDLE_HANDLER = "idle";
+
+  private final Exchange exchange;
+  private final Wire wire;
+  private final Responses responses;
+
+  /**
+   * Chooses the framing by the request's media type.
+   *
+   * @param isStream whether the response can have several messages
+   */
+  public CallTransport(Exchange exchange, boolean isStream, LoopTimer timer) {
+    this.exchange = exchange;
+    this.wire = GrpcRequests.isCall(exchange.request()) ? new GrpcWire() : new JsonWire(isStream);
+    this.responses = new Responses(exchange, wire, timer);
+  }
+
+  public HttpServerRequest request() {
+    return exchange.request();
+  }
+
+  public RequestOrigin origin() {
+    SocketAddress remote = request().remoteAddress();
+    String address = remote == null ? null : remote.hostAddress();
+    return new RequestOrigin(address == null ? "" : address, exchange.requestId());
+  }
+
+  public Responses responses() {
+    return responses;
+  }
+
+  /** Sets what is told of each write of the response, with its size. */
+  public void meter(ObjIntConsumer<Future<Void>> meter) {
+    responses.meter(meter);
+  }
+
+  /** Reads the messages; see {@link Requests}. */
+  public <Q extends Message> void receive(
+      BufferBudget.Share room, Q prototype, Function<Q, Future<?>> handler, Runnable whenEnded) {
+    new Requests<>(request(), wire, responses, room, prototype, handler, whenEnded).start();
+    if ("100-continue".equalsIgnoreCase(request().getHeader(HttpHeaders.EXPECT))) {
+      exchange.response().writeContinue();
+    }
+  }
+
+  /** Whether the client wants its stream to fail while there is no leader. */
+  public boolean needsLeader() {
+    return "true".equals(request().getHeader("hasleader"));
+  }
+
+  /** The timeout that the client has set, or else the given one. */
+  public long timeoutNanos(long otherwiseNanos) {
+    String header = request().getHeader("grpc-timeout");
+    Matcher timeout = header == null ? null : TIMEOUT.matcher(header);
+    if (timeout == null || !timeout.matches()) {
+      return otherwiseNanos;
+    }
+    TimeUnit unit =
+        switch (timeout.group(2)) {
+          case "H" -> TimeUnit.HOURS;
+          case "M" -> TimeUnit.MINUTES;
+          case "S" -> TimeUnit.SECONDS;
+          case "m" -> TimeUnit.MILLISECONDS;
+          case "u" -> TimeUnit.MICROSECONDS;
+          default -> TimeUnit.NANOSECONDS;
+        };
+    return unit.toNanos(Long.parseLong(timeout.group(1)));
+  }
+
+  /**
+   * Lets the response be silent for any time. HTTP/2 has pings for that. An HTTP/1 connection loses
+   * its idle timeout instead, and so is closed after this response.
+   */
+  public void allowSilence() {
+    if (request().version() != HttpVersion.HTTP_2
+        && request().connection() instanceof ConnectionBase connection
+        && connection.channelHandlerContext().pipeline().get(IDLE_HANDLER) != null) {
+      connection.channelHandlerContext().pipeline().remove(IDLE_HANDLER);
+      exchange.response().putHeader(HttpHeaders.CONNECTION, "close");
+      responses.whenOver(connection::close);
+    }
+  }
+}

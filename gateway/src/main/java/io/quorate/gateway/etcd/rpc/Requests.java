@@ -1,0 +1,123 @@
+package io.quorate.gateway.etcd.rpc;
+
+import com.google.protobuf.Message;
+import io.quorate.gateway.http.BufferBudget;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerRequest;
+import java.util.function.Function;
+
+/**
+ * The request side of one call. It passes on one message at a time, and reads no further until that
+ * is handled. A message's bytes are charged to a budget from their arrival until then. On its event
+ * loop only.
+ */
+final class Requests<Q extends Message> {
+  private final HttpServerRequest request;
+  private final Wire wire;
+  private final Responses responses;
+  private final BufferBudget.Share room;
+  private final Q prototype;
+  private final Function<Q, Future<?>> handler;
+  private final Runnable whenEnded;
+  private long chargedBytes;
+  private boolean isHandling;
+  private boolean isPaused;
+  private boolean hasEnded;
+
+  /**
+   * Creates the reader.
+   *
+   * @param handler its failure fails the call
+   * @param whenEnded runs when the client has sent its last message, and that is handled
+   */
+  Requests(
+      HttpServerRequest request,
+      Wire wire,
+      Responses responses,
+      BufferBudget.Share room,
+      Q prototype,
+      Function<Q, Future<?>> handler,
+      Runnable whenEnded) {
+    this.request = request;
+    this.wire = wire;
+    this.responses = responses;
+    this.room = room;
+    this.prototype = prototype;
+    this.handler = handler;
+    this.whenEnded = whenEnded;
+  }
+
+  void start() {
+    responses.whenOver(() -> release(chargedBytes));
+    request.exceptionHandler(failure -> responses.over());
+    request.handler(this::arrived);
+    request.endHandler(
+        end -> {
+          hasEnded = true;
+          handleNext();
+        });
+  }
+
+  private void arrived(Buffer bytes) {
+    if (responses.isOver()) {
+      return;
+    }
+    if (!room.reserve(bytes.length())) {
+      responses.fail(EtcdError.TOO_MANY_REQUESTS.exception());
+      return;
+    }
+    chargedBytes += bytes.length();
+    wire.append(bytes);
+    if (!isHandling) {
+      handleNext();
+    } else if (bytes.length() > 0) {
+      isPaused = true;
+      request.pause();
+    }
+  }
+
+  private void handleNext() {
+    try {
+      while (!isHandling && !responses.isOver()) {
+        release(chargedBytes - wire.pendingBytes());
+        Q message = wire.next(prototype, hasEnded);
+        if (message == null) {
+          awaitMore();
+          return;
+        }
+        handle(message);
+      }
+    } catch (RuntimeException e) {
+      responses.fail(e);
+    }
+  }
+
+  private void handle(Q message) {
+    Future<?> handled = handler.apply(message);
+    if (handled.succeeded()) {
+      return;
+    }
+    isHandling = true;
+    handled.onComplete(
+        done -> {
+          isHandling = false;
+          handleNext();
+        },
+        responses::fail);
+  }
+
+  private void awaitMore() {
+    if (hasEnded) {
+      whenEnded.run();
+    } else if (isPaused) {
+      isPaused = false;
+      request.resume();
+    }
+  }
+
+  private void release(long bytes) {
+    chargedBytes -= bytes;
+    room.release(bytes);
+  }
+}

@@ -1,0 +1,79 @@
+package io.quorate.proto.frame;
+
+import io.quorate.proto.bytes.ByteReader;
+import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.proto.key.Shards;
+import io.quorate.proto.op.Limits;
+import io.quorate.proto.op.ReadOperation;
+import io.quorate.proto.op.ReadResult;
+
+/** Encoding of counts and of the reads of a tenant's revisions, within {@link ReadFrames}. */
+final class TenantFrames {
+  private TenantFrames() {}
+
+  static void write(ReadOperation.Count count, ByteWriter out) {
+    out.varint(count.tenantId()).varint(count.shard()).varint(count.epoch());
+    out.varint(count.revision()).bytes(count.start()).bytes(count.end());
+  }
+
+  static ReadOperation count(ByteReader in) {
+    return new ReadOperation.Count(
+        tenant(in), shard(in), in.varint(), in.varint(), bound(in), bound(in));
+  }
+
+  static void write(ReadOperation.TenantState state, ByteWriter out) {
+    out.varint(state.tenantId())
+        .varint(state.shard())
+        .varint(state.epoch())
+        .u8(state.withOldest() ? 1 : 0);
+  }
+
+  static ReadOperation state(ByteReader in) {
+    return new ReadOperation.TenantState(tenant(in), shard(in), in.varint(), in.flag());
+  }
+
+  static void write(ReadOperation.EndPolls polls, ByteWriter out) {
+    out.varint(polls.tenantId()).varint(polls.epoch()).bytes(polls.start()).bytes(polls.end());
+  }
+
+  static ReadOperation endPolls(ByteReader in) {
+    return new ReadOperation.EndPolls(tenant(in), in.varint(), bound(in), bound(in));
+  }
+
+  static void write(ReadResult.Counted counted, ByteWriter out) {
+    out.varint(counted.revision()).varint(counted.count()).bytes(counted.next());
+  }
+
+  static ReadResult counted(ByteReader in) {
+    return new ReadResult.Counted(in.varint(), in.varint(), bound(in));
+  }
+
+  static void write(ReadResult.TenantState state, ByteWriter out) {
+    out.u8(state.isTracked() ? 1 : 0).varint(state.revision()).varint(state.compactRevision());
+    out.varint(state.emptyAt()).varint(state.bytes()).varint(state.oldest());
+    out.list(state.oldestKeys(), (key, keys) -> keys.bytes(key));
+  }
+
+  static ReadResult stateFound(ByteReader in) {
+    return new ReadResult.TenantState(
+        in.flag(),
+        in.varint(),
+        in.varint(),
+        in.varint(),
+        in.varint(),
+        in.varint(),
+        in.list("keys", Limits.MAX_SCAN_ROWS, TenantFrames::bound));
+  }
+
+  private static int tenant(ByteReader in) {
+    return in.boundedVarint("tenant", Integer.MAX_VALUE);
+  }
+
+  private static int shard(ByteReader in) {
+    return in.boundedVarint("shard", Shards.MAX_SHARDS - 1);
+  }
+
+  private static byte[] bound(ByteReader in) {
+    return in.bytes("key", Limits.MAX_KEY_BYTES + 1);
+  }
+}

@@ -1,0 +1,65 @@
+package io.quorate.proto.op;
+
+import io.quorate.proto.error.ErrorCode;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recognizes the operations that need the format level {@code ETCD_API}. A replica of an earlier
+ * release would stop at them, so they must not reach a log before that level is active. Pure.
+ */
+public final class OperationLevel {
+  private OperationLevel() {}
+
+  /** Why a cluster below that level rejects an operation; null if it can apply it. */
+  public static @Nullable ErrorCode refusalBelowEtcdApi(Operation operation) {
+    return switch (operation.kind()) {
+      case PUT -> ofValue(((Operation.Put) operation).value().length);
+      case INGEST -> ofBlock(((Operation.Ingest) operation).block());
+      case TRANSACT -> {
+        Txn txn = ((Operation.Transact) operation).txn();
+        yield Stream.concat(
+                txn.compares().stream().map(OperationLevel::ofCompare),
+                txn.steps().map(OperationLevel::ofStep))
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
+      }
+      case REVISE -> ErrorCode.OPERATION_UNKNOWN;
+      case IDEMPOTENT -> refusalBelowEtcdApi(((Operation.Idempotent) operation).operation());
+      case DELETE, DELETE_RANGE, GRANT_LEASE, KEEP_LEASE, REVOKE_LEASE -> null;
+    };
+  }
+
+  private static @Nullable ErrorCode ofCompare(Compare compare) {
+    return switch (compare.kind()) {
+      case VALUE -> ofValue(((Compare.OfValue) compare).value().length);
+      case NUMBER -> null;
+      case RANGE -> ErrorCode.OPERATION_UNKNOWN;
+    };
+  }
+
+  private static @Nullable ErrorCode ofStep(TxnStep step) {
+    return switch (step.kind()) {
+      case PUT -> ofValue(((TxnStep.Put) step).value().length);
+      case APPEND -> ofValue(((TxnStep.Append) step).suffix().length);
+      case DELETE_RANGE ->
+          ((TxnStep.DeleteRange) step).isLarge() ? ErrorCode.OPERATION_UNKNOWN : null;
+      case RANGE, UPDATE, NESTED, FAIL -> ErrorCode.OPERATION_UNKNOWN;
+      case GET, DELETE, INCREMENT -> null;
+    };
+  }
+
+  private static @Nullable ErrorCode ofBlock(SortedBlock block) {
+    int largest = 0;
+    for (SortedBlock.Cursor row = block.cursor(); row.next(); ) {
+      largest = Math.max(largest, row.valueLength());
+    }
+    return ofValue(largest);
+  }
+
+  private static @Nullable ErrorCode ofValue(int bytes) {
+    return bytes > Limits.MAX_EARLIER_VALUE_BYTES ? ErrorCode.PAYLOAD_TOO_LARGE : null;
+  }
+}
