@@ -7,6 +7,7 @@ import { plainAction } from './commands.js';
 import { count, dateTime } from './format.js';
 import { Page } from './page.js';
 import { skeleton, table } from './parts.js';
+import './etcd.js';
 
 /**
  * @typedef {{username: string, roles: string[], disabled: boolean, service_account: boolean, created_at: string | null}} User
@@ -174,6 +175,7 @@ class Access extends Page {
           ['Actions', (one) => (isChanging && !one.current ? html`<button class="small" aria-label="Sign out ${one.username}" @click=${() => this.open(plainAction(`Sign out ${one.username}`,
             'This session ends within five seconds.', 'DELETE', this.path(`sessions?user=${encodeURIComponent(one.username)}&session=${one.id}`), `session revoke ${one.username} ${one.id}${this.of()}`))}>Sign out…</button>` : nothing), 'actions'],
         ], this.sessions)}</section>
+      ${this.tenant === 'system' ? nothing : html`<q-etcd .session=${this.session} .tenant=${this.tenant}></q-etcd>`}
       ${this.dialog()}`;
   }
 }

@@ -23,7 +23,7 @@ import { asApiError } from './session.js';
  *   at: string | null, prefix: string | null, replaced_keys_upper_bound: boolean}} RestorePlan
  * @typedef {{path: string, body: (members: Record<string, any>, typed: string) => object | null}} Preview the request for the
  *   plan of what the form says now; null while the form lacks something
- * @typedef {{label: string, member: string, value?: string, hint?: string, kind?: 'text' | 'number' | 'list' | 'password' | 'check',
+ * @typedef {{label: string, member: string, value?: string, hint?: string, kind?: 'text' | 'lines' | 'number' | 'list' | 'password' | 'check',
  *   required?: boolean, choices?: string[][]}} Field a member of the body, left out when it is empty; a path such as
  *   `quota.max_bytes` is one of an object; choices are pairs of a value and its words
  */
@@ -31,6 +31,7 @@ import { asApiError } from './session.js';
 /** A plan counts keys, so it is requested only after a pause in typing. */
 const PREVIEW_DELAY_MS = 300;
 
+/** @type {Record<string, string>} */
 const TYPES = { text: 'text', list: 'text', number: 'number', password: 'password', check: 'checkbox' };
 
 /** Emits `done` with the answer in its detail, or `outdated` with the problem when a condition has failed, and `closed`. */
@@ -167,7 +168,7 @@ class ChangeDialog extends LitElement {
           <input name="word" autocomplete="off" autocapitalize="none" spellcheck="false" .value=${this.typed}
             @input=${(/** @type {Event & {currentTarget: HTMLInputElement}} */ event) => (this.typed = event.currentTarget.value)}>
         </label>` : nothing}
-        ${(fields ?? []).map((field) => field.choices ? select(field, field.choices) : html`<label>${field.label}
+        ${(fields ?? []).map((field) => field.choices ? select(field, field.choices) : field.kind === 'lines' ? lines(field) : html`<label>${field.label}
           <input name=${field.member} type=${TYPES[field.kind ?? 'text']} min="0" step="1"
             autocomplete=${field.kind === 'password' ? 'new-password' : 'off'} autocapitalize="none" spellcheck="false"
             .defaultValue=${field.value ?? (field.kind === 'check' ? 'true' : '')} placeholder=${field.hint ?? nothing}
@@ -202,6 +203,11 @@ function select(field, choices) {
     <select name=${field.member}>
       ${choices.map(([value, words]) => html`<option value=${value} ?selected=${value === (field.value ?? '')}>${words}</option>`)}
     </select></label>`;
+}
+
+/** @param {Field} field */
+function lines(field) {
+  return html`<label>${field.label}<textarea name=${field.member} rows="8" spellcheck="false" ?required=${field.required}></textarea></label>`;
 }
 
 /** @param {RestorePlan} plan */

@@ -53,7 +53,9 @@ class Tenants extends Page {
         { label: 'First user (an owner)', member: 'owner.username' },
         { label: 'Password of that user', member: 'owner.password', kind: 'password' },
         { label: 'Bytes that it may store', member: 'quota.max_bytes', hint: 'No limit', kind: 'number' },
+        { label: "One shard, for etcd's API", member: 'etcd', kind: 'check' },
       ],
+      shape: ({ etcd, ...members }) => (etcd ? { ...members, shards: 1 } : members),
     }));
   }
 

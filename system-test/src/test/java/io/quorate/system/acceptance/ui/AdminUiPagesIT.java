@@ -8,6 +8,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
+import io.quorate.cli.certs.CertificateAuthority;
 import io.quorate.client.Batch;
 import io.quorate.client.BatchResult;
 import io.quorate.client.QuorateClient;
@@ -17,6 +18,8 @@ import io.quorate.system.harness.LongTest;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.system.workload.TenantContents;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.AfterAll;
@@ -25,6 +28,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -299,6 +303,31 @@ final class AdminUiPagesIT {
     screen.button("Suspend…").click();
     screen.button("Suspend shop").click();
     screen.waitForText("Suspended");
+  }
+
+  @Test
+  void aTenantForEtcdTrustsAnAuthority(@TempDir Path directory) throws IOException {
+    CertificateAuthority authority = new CertificateAuthority(directory);
+    authority.create();
+    open(ColorScheme.LIGHT, Screen.WIDE, "system", "/ui/tenants");
+    screen.button("Create a tenant…").click();
+    fill("Name", "k8s");
+    screen.page.getByLabel("One shard, for etcd's API").check();
+    screen.button("Create a tenant").click();
+    screen.page.getByRole(AriaRole.LINK, named("k8s")).click();
+
+    screen.button("Trust an authority…").click();
+    fill(
+        "Its certificate in PEM form, without the private key",
+        Files.readString(authority.certificateFile()));
+    screen.button("Trust an authority").click();
+
+    screen.page.locator("q-etcd tbody tr").waitFor();
+    assertThat(screen.axe()).isEmpty();
+    screen.shoot("flow-etcd");
+    screen.page.locator("q-etcd tbody button").click();
+    screen.button("Remove the authority").click();
+    screen.waitForText("Remove the authority: done.");
   }
 
   private void fill(String label, String text) {

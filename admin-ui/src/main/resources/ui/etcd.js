@@ -1,0 +1,102 @@
+// @ts-check
+// How clients of etcd's API reach a tenant, and the authorities whose certificates sign in to it.
+
+import { html, nothing } from './vendor/lit/index.js';
+import { request } from './api.js';
+import { plainAction } from './commands.js';
+import { dateTime } from './format.js';
+import { Page } from './page.js';
+import { copyButton, table } from './parts.js';
+
+/**
+ * @typedef {{subject: string, fingerprint: string, expires_at: string, pem: string}} ClientCa
+ * @typedef {{tenant: string, shards: number, port: number | null, tls: boolean, advertise_urls: string[], client_cas: ClientCa[]}} EtcdAccess
+ */
+
+class Etcd extends Page {
+  static properties = { ...Page.properties, tenant: { attribute: false }, access: { state: true } };
+
+  constructor() {
+    super();
+    /** Of staff, who name it; owners have one. */
+    this.tenant = '';
+    /** @type {EtcdAccess | null} */
+    this.access = null;
+  }
+
+  /** @param {Map<string, unknown>} changed */
+  willUpdate(changed) {
+    if (!changed.has('tenant') && this.hasUpdated) return;
+    this.access = null;
+    this.action = null;
+    this.load();
+  }
+
+  path(suffix = '') {
+    return `/admin/v1/etcd${suffix}${this.tenant ? `?tenant=${encodeURIComponent(this.tenant)}` : ''}`;
+  }
+
+  /** The end of a CLI command of staff. */
+  of() {
+    return this.tenant ? ` --tenant ${this.tenant}` : '';
+  }
+
+  async load() {
+    const { tenant } = this;
+    await this.attempt(async () => {
+      const access = await request('GET', this.path());
+      if (tenant === this.tenant) this.access = access;
+    });
+  }
+
+  /** @param {ClientCa[]} present */
+  trust(present) {
+    this.open(plainAction('Trust an authority', 'A certificate that it has issued signs in as the user that its common name names.', 'PUT', this.path('/client-cas'),
+      `etcd trust FILE...${this.of()}`, {
+        body: {},
+        fields: [{ label: 'Its certificate in PEM form, without the private key', member: 'pem', kind: 'lines', required: true }],
+        shape: ({ pem }) => ({ pem: present.map((ca) => ca.pem).join('') + (pem ?? '') }),
+      }));
+  }
+
+  /** @param {ClientCa} removed @param {ClientCa[]} present */
+  distrust(removed, present) {
+    const pem = present.filter((ca) => ca !== removed).map((ca) => ca.pem).join('');
+    this.open(plainAction('Remove the authority', `Clients with a certificate from ${removed.subject} lose their access at once.`, 'PUT', this.path('/client-cas'),
+      `etcd trust ${pem ? 'FILE...' : '--none'}${this.of()}`, { body: pem ? { pem } : {} }));
+  }
+
+  /** Names and command lines. Private keys stay with their owner, so the CLI issues certificates. @param {EtcdAccess} access */
+  commands({ tenant, port, tls, advertise_urls: advertised }) {
+    const urls = advertised.join(',') || `${tls ? 'https' : 'http'}://${location.hostname}:${port}`;
+    const files = `${tenant}-etcd/etcd-client`;
+    return tls ? [
+      ['Certificate', `quorate etcd client etcd-client${this.of()}`],
+      ['etcdctl', `etcdctl --endpoints=${urls} --cacert=CA_FILE --cert=${files}.pem --key=${files}.key get / --prefix`],
+      ['Kubernetes', `kube-apiserver --etcd-servers=${urls} --etcd-cafile=CA_FILE --etcd-certfile=${files}.pem --etcd-keyfile=${files}.key`],
+    ] : [['etcdctl', `etcdctl --endpoints=${urls} --user=${tenant}/USER get / --prefix`]];
+  }
+
+  render() {
+    const { access } = this;
+    if (!access || access.shards !== 1) return this.problem ? this.notices() : nothing;
+    const isChanging = !this.session.isReadOnly();
+    const cas = access.client_cas;
+    return html`<section>
+      <div class="section-head"><h2 id="etcd">Access by etcd's API</h2>
+        ${isChanging ? html`<button @click=${() => this.trust(cas)}>Trust an authority…</button>` : nothing}</div>
+      ${this.notices()}
+      ${access.port === null ? html`<p class="empty">This gateway does not serve etcd's API. An operator turns it on with <code>etcd.listen</code>.</p>`
+        : html`${this.commands(access).map(([name, line]) => html`<div class="command"><span>${name}</span><code>${line}</code>${copyButton(`${name} command`, line)}</div>`)}
+          <p>${access.tls ? "CA_FILE holds the authority of the gateway's certificate." : 'Kubernetes signs in by client certificate, which needs a gateway with TLS.'}</p>`}
+      ${cas.length === 0 ? nothing : table('etcd', [
+        ['Authority', (ca) => ca.subject],
+        ['Expires', (ca) => dateTime(ca.expires_at)],
+        ['SHA-256', (ca) => html`<code title=${ca.fingerprint}>${ca.fingerprint.slice(0, 16)}…</code>`],
+        ['Actions', (ca) => (isChanging ? html`<button class="small" aria-label="Remove ${ca.subject}" @click=${() => this.distrust(ca, cas)}>Remove…</button>` : nothing), 'actions'],
+      ], cas)}
+    </section>${this.dialog()}`;
+  }
+}
+
+customElements.define('q-etcd', Etcd);
