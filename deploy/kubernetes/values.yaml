@@ -36,6 +36,8 @@ nodes:
 gateways:
   replicas: 2
   service: {type: ClusterIP, port: 8443, annotations: {}}
+  # Whether the service has a port for etcd's API too: docs/ETCD.md
+  etcd: {enabled: false, port: 2379}
   # 128 MB for each event loop: see config.
   jvm: "-Xmx256m"
   resources: {requests: {cpu: "1", memory: 512Mi}}

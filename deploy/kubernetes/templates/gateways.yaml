@@ -1,4 +1,6 @@
 {{- $name := printf "%s-gateway" .Release.Name -}}
+{{- /* An upgrade with --reuse-values lacks the defaults of this chart. */ -}}
+{{- $etcd := .Values.gateways.etcd | default dict -}}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -22,6 +24,9 @@ data:
       "tls" $tls
       "upstream_tls" $upstream
       "limits" (dict "shutdown_wait_ms" 10000) }}
+    {{- if $etcd.enabled }}
+    {{- $_ := set $config "etcd" (dict "listen" "0.0.0.0:2379") }}
+    {{- end }}
     {{- toYaml (mergeOverwrite $config .Values.gateways.config) | nindent 4 }}
 ---
 apiVersion: v1
@@ -38,6 +43,9 @@ spec:
     app.kubernetes.io/component: gateway
   ports:
     - {name: https, port: {{ .Values.gateways.service.port }}, targetPort: https}
+    {{- if $etcd.enabled }}
+    - {name: etcd, port: {{ $etcd.port | default 2379 }}, targetPort: etcd}
+    {{- end }}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -86,6 +94,9 @@ spec:
           ports:
             - {name: https, containerPort: 8443}
             - {name: metrics, containerPort: 8201}
+            {{- if $etcd.enabled }}
+            - {name: etcd, containerPort: 2379}
+            {{- end }}
           volumeMounts:
             - {name: config, mountPath: /etc/quorate}
             - {name: keys, mountPath: /etc/quorate-keys, readOnly: true}
@@ -133,6 +144,9 @@ spec:
   policyTypes: [Ingress]
   ingress:
     - ports: [{port: https}]
+    {{- if $etcd.enabled }}
+    - ports: [{port: etcd}]
+    {{- end }}
     - from:
         - namespaceSelector:
             matchLabels: {{- toYaml .Values.networkPolicy.monitoring | nindent 14 }}

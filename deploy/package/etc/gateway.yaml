@@ -5,3 +5,5 @@ nodes: ["10.0.0.1:7101", "10.0.0.2:7101", "10.0.0.3:7101"]
 # For clients, and for storage nodes.
 tls: {certificate: gateway.pem, private_key: gateway.key}
 upstream_tls: {certificate: gateway.pem, private_key: gateway.key, ca: ca.pem}
+# For clients of etcd's API: docs/ETCD.md
+# etcd: {listen: "10.0.0.1:2379"}
