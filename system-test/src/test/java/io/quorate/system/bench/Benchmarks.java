@@ -9,6 +9,7 @@ import picocli.CommandLine;
     description = "Run a benchmark. The results are in docs/BENCHMARKS.md.",
     subcommands = {
       EtcdBench.class,
+      EtcdApiBench.class,
       LargeBench.class,
       CommitBench.class,
       CpuBench.class,

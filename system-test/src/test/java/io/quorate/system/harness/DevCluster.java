@@ -101,6 +101,13 @@ public final class DevCluster implements AutoCloseable {
   /** The same in a directory that was prepared. */
   public static DevCluster start(String name, Options options, Preparation preparation)
       throws IOException, InterruptedException {
+    return start(name, options, preparation, List.of());
+  }
+
+  /** The same with further options of {@code quorate dev}. */
+  public static DevCluster start(
+      String name, Options options, Preparation preparation, List<String> more)
+      throws IOException, InterruptedException {
     Path data = Distribution.find().workDirectory(name);
     Distribution.deleteTree(data);
     preparation.prepare(data);
@@ -119,6 +126,7 @@ public final class DevCluster implements AutoCloseable {
       if (options.tls()) {
         wishes.add("--tls");
       }
+      wishes.addAll(more);
       cluster.launch(wishes);
       return cluster;
     } catch (IOException | InterruptedException | RuntimeException | Error e) {

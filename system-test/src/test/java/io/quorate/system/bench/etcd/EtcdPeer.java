@@ -21,16 +21,23 @@ import java.util.stream.IntStream;
 
 /** Three members of etcd on loopback, to compare with on the same machine in the same run. */
 public final class EtcdPeer implements AutoCloseable {
-  private static final int MEMBERS = 3;
+
   private static final int FIRST_PORT = 23790;
 
   private final Path directory;
+  private final int size;
   private final Map<String, Process> members = new ConcurrentSkipListMap<>();
   private final Thread reaper =
       new Thread(() -> members.values().forEach(Process::destroyForcibly), "etcd-reaper");
 
   /** Returns when the members have a leader. They end at the latest with this JVM. */
   public EtcdPeer(Path directory) throws IOException, InterruptedException {
+    this(directory, 3);
+  }
+
+  /** The same with another number of members. */
+  public EtcdPeer(Path directory, int size) throws IOException, InterruptedException {
+    this.size = size;
     this.directory = Files.createDirectories(directory);
     Runtime.getRuntime().addShutdownHook(reaper);
     try {
@@ -45,10 +52,10 @@ public final class EtcdPeer implements AutoCloseable {
   /** Starts all members on the data that they have, and does not wait for them. */
   public void start() throws IOException {
     StringBuilder cluster = new StringBuilder();
-    for (int i = 0; i < MEMBERS; i++) {
+    for (int i = 0; i < size; i++) {
       cluster.append(i == 0 ? "" : ",").append("e").append(i).append('=').append(peerUrl(i));
     }
-    for (int i = 0; i < MEMBERS; i++) {
+    for (int i = 0; i < size; i++) {
       members.put("e" + i, member(i, directory, cluster.toString()));
     }
   }
@@ -100,7 +107,7 @@ public final class EtcdPeer implements AutoCloseable {
   }
 
   public List<URI> clientUrls() {
-    return IntStream.range(0, MEMBERS).mapToObj(i -> URI.create(clientUrl(i))).toList();
+    return IntStream.range(0, size).mapToObj(i -> URI.create(clientUrl(i))).toList();
   }
 
   /** The leader's client address: the shortest way, as one would configure it for speed. */

@@ -7,8 +7,10 @@ import io.quorate.system.bench.CpuMeter;
 import io.quorate.system.bench.EtcdSide;
 import io.quorate.system.bench.Figures;
 import io.quorate.system.bench.QuorateSide;
+import io.quorate.system.bench.Side;
 import io.quorate.system.harness.ResultTable;
 import java.io.IOException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,11 +43,24 @@ public final class FanOut {
   private record Round(Histogram latencies, LoadResult puts, long serverCpuMicros) {}
 
   public FanOut(boolean isQuick) {
-    this.rounds = isQuick ? 1 : 3;
     // Five processes compile what has become hot, on two cores, and that takes them this long:
     // after 45 seconds it was still half of what the storage nodes did, and most of the p99.
-    this.warmUp = Duration.ofSeconds(isQuick ? 5 : 150);
-    this.measured = Duration.ofSeconds(isQuick ? 5 : 20);
+    this(
+        isQuick ? 1 : 3,
+        Duration.ofSeconds(isQuick ? 5 : 150),
+        Duration.ofSeconds(isQuick ? 5 : 20));
+  }
+
+  public FanOut(int rounds, Duration warmUp, Duration measured) {
+    this.rounds = rounds;
+    this.warmUp = warmUp;
+    this.measured = measured;
+  }
+
+  /** Adds the row of a system that serves etcd's API at this URL, and returns the table. */
+  public ResultTable measureEtcdApi(Side side, URI url) throws IOException, InterruptedException {
+    measure(WatchTarget.etcd(side, url));
+    return table;
   }
 
   public ResultTable run() throws IOException, InterruptedException {
@@ -58,7 +73,7 @@ public final class FanOut {
       measure(WatchTarget.grpc(side));
     }
     try (EtcdSide side = new EtcdSide("watch-etcd")) {
-      measure(WatchTarget.etcd(side));
+      measure(WatchTarget.etcd(side, side.leader()));
     }
     return table;
   }

@@ -1,7 +1,6 @@
 package io.quorate.system.bench.watch;
 
 import io.netty.channel.EventLoop;
-import io.quorate.system.bench.EtcdSide;
 import io.quorate.system.bench.QuorateSide;
 import io.quorate.system.bench.Side;
 import java.net.URI;
@@ -72,15 +71,15 @@ record WatchTarget(
         name, side, side.cluster().url(), "/quorate.v1.Kv/Put", side::authorization, swarm);
   }
 
-  static WatchTarget etcd(EtcdSide side) {
+  static WatchTarget etcd(Side side, URI url) {
     return new WatchTarget(
-        "etcd, gRPC",
+        side.name() + ", gRPC",
         side,
-        side.leader(),
+        url,
         "/etcdserverpb.KV/Put",
         () -> "",
         (loop, count, prefix, arrivals) ->
             new Http2Watchers(
-                loop, side.leader(), WatchCall.etcdPrefix(prefix), count, CONNECTIONS, arrivals));
+                loop, url, WatchCall.etcdPrefix(prefix), count, CONNECTIONS, arrivals));
   }
 }

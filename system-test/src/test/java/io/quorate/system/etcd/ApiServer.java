@@ -1,0 +1,135 @@
+package io.quorate.system.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.system.harness.Await;
+import io.quorate.system.harness.Command;
+import io.quorate.system.harness.http.Json;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A kube-apiserver on loopback that stores its objects in a tenant of its own. */
+final class ApiServer implements AutoCloseable {
+  private static final String CONFIG_MAPS = "/api/v1/namespaces/kube-system/configmaps";
+
+  private final String token = UUID.randomUUID().toString();
+  private final Path ca;
+  private final int port;
+  private final Process process;
+
+  /** Creates the tenant, and starts the server without waiting for it. */
+  ApiServer(EtcdCluster etcd, String tenant, List<URI> endpoints) throws IOException {
+    Path directory = etcd.cluster().data().resolve("kube-" + tenant);
+    etcd.createTenant(tenant);
+    etcd.staff("etcd client kube --tenant " + tenant + " --dir " + directory).orFail();
+    this.ca = etcd.ca();
+    this.port = freePort();
+    // The gateway's certificate names the loopback address, so this server uses it too.
+    Path certificate = ca.resolveSibling("gateway.pem");
+    Path key = ca.resolveSibling("gateway.key");
+    this.process =
+        new ProcessBuilder(
+                "kube-apiserver",
+                "--etcd-servers="
+                    + endpoints.stream().map(URI::toString).collect(Collectors.joining(",")),
+                "--etcd-cafile=" + ca,
+                "--etcd-certfile=" + directory.resolve("kube.pem"),
+                "--etcd-keyfile=" + directory.resolve("kube.key"),
+                "--bind-address=127.0.0.1",
+                "--advertise-address=127.0.0.1",
+                "--secure-port=" + port,
+                "--endpoint-reconciler-type=none",
+                "--tls-cert-file=" + certificate,
+                "--tls-private-key-file=" + key,
+                "--token-auth-file="
+                    + Files.writeString(
+                        directory.resolve("tokens.csv"), token + ",test,test,system:masters\n"),
+                "--authorization-mode=RBAC",
+                "--service-account-issuer=https://127.0.0.1",
+                "--service-account-key-file=" + certificate,
+                "--service-account-signing-key-file=" + key,
+                "--service-cluster-ip-range=192.0.2.0/24")
+            .redirectErrorStream(true)
+            .redirectOutput(directory.resolve("apiserver.txt").toFile())
+            .start();
+  }
+
+  static int freePort() throws IOException {
+    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      return socket.getLocalPort();
+    }
+  }
+
+  void awaitReady() throws InterruptedException {
+    var unused =
+        Await.until(
+            "the API server is ready",
+            Duration.ofMinutes(4),
+            () -> curl("/readyz").out(),
+            "ok"::equals);
+  }
+
+  /** Creates a config map; false if the server reports an error other than that it exists. */
+  boolean create(String name) throws IOException, InterruptedException {
+    String response =
+        curl(
+                CONFIG_MAPS,
+                "-H",
+                "Content-Type: application/json",
+                "-d",
+                "{\"metadata\":{\"name\":\"" + name + "\"}}")
+            .out();
+    return response.contains("\"uid\"") || response.contains("AlreadyExists");
+  }
+
+  void delete(String name) throws IOException, InterruptedException {
+    assertThat(curl(CONFIG_MAPS + "/" + name, "-X", "DELETE").out()).contains("Success");
+  }
+
+  /**
+   * The names of the config maps in the server's watch cache, which only events and reloads fill.
+   */
+  List<String> cachedNames() throws IOException, InterruptedException {
+    List<String> names = new ArrayList<>();
+    for (JsonNode item :
+        Json.parse(curl(CONFIG_MAPS + "?resourceVersion=0").orFail().out()).path("items")) {
+      names.add(item.at("/metadata/name").asText());
+    }
+    return names;
+  }
+
+  private Command.Ended curl(String path, String... options)
+      throws IOException, InterruptedException {
+    Stream<String> fixed =
+        Stream.of(
+            "curl",
+            "-s",
+            "--noproxy",
+            "*",
+            "--max-time",
+            "50",
+            "--cacert",
+            ca.toString(),
+            "-H",
+            "Authorization: Bearer " + token,
+            "https://127.0.0.1:" + port + path);
+    return Command.run(Stream.concat(fixed, Stream.of(options)).toList(), Map.of(), Await.PATIENCE);
+  }
+
+  @Override
+  public void close() {
+    process.destroyForcibly().onExit().join();
+  }
+}

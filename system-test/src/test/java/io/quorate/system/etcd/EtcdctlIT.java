@@ -1,0 +1,136 @@
+package io.quorate.system.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.system.harness.Await;
+import io.quorate.system.harness.Command;
+import io.quorate.system.harness.Programs;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** etcd's own client on a cluster with TLS, with each way to sign in. */
+class EtcdctlIT {
+
+  @TempDir static Path directory;
+  private static EtcdCluster etcd;
+
+  @BeforeAll
+  static void start() throws Exception {
+    Programs.assume("etcdctl");
+    etcd = EtcdCluster.start("etcdctl", 1, true);
+  }
+
+  @AfterAll
+  static void stop() {
+    if (etcd != null) {
+      etcd.close();
+    }
+  }
+
+  /** Runs a line of the shell, in which etcdctl has the endpoint and these variables. */
+  private static String shell(Map<String, String> signIn, String line) throws Exception {
+    Map<String, String> environment = new HashMap<>(signIn);
+    environment.putAll(
+        Map.of(
+            "ETCDCTL_ENDPOINTS",
+            etcd.url().toString(),
+            "ETCDCTL_CACERT",
+            etcd.ca().toString(),
+            "ETCDCTL_COMMAND_TIMEOUT",
+            "60s",
+            "ETCDCTL_DIAL_TIMEOUT",
+            "60s"));
+    return Command.run(List.of("sh", "-c", "{ " + line + "; } 2>&1"), environment, Await.PATIENCE)
+        .out();
+  }
+
+  private static String open(String line) throws Exception {
+    return shell(Map.of(), line);
+  }
+
+  @Test
+  void keysTransactionsAndWatches() throws Exception {
+    assertThat(
+            open(
+                "etcdctl put k/1 one && etcdctl put k/2 two && etcdctl get k/ --prefix --order DESCEND"))
+        .isEqualTo("OK\nOK\nk/2\ntwo\nk/1\none\n");
+    assertThat(open("printf 'value(\"k/1\") = \"one\"\\n\\ndel k/1\\n\\n\\n' | etcdctl txn"))
+        .isEqualTo("SUCCESS\n\n1\n");
+    // The command after the dashes runs for each event, and ends the watch at the deletion.
+    assertThat(
+            open(
+                "etcdctl watch k/1 --rev 1 -- sh -c 'case $ETCD_WATCH_EVENT_TYPE in *DELETE*) kill $PPID;; esac'"))
+        .startsWith("PUT\nk/1\none\nDELETE\nk/1\n");
+  }
+
+  @Test
+  void leasesAndLocks() throws Exception {
+    String lease = open("etcdctl lease grant 600").split(" ", -1)[1];
+
+    assertThat(
+            open(
+                "etcdctl put leased v --lease %1$s && etcdctl lease keep-alive --once %1$s && etcdctl lease timetolive --keys %1$s && etcdctl lease revoke %1$s && etcdctl get leased"
+                    .formatted(lease)))
+        .containsSubsequence("keepalived with TTL(600)", "attached keys([leased])")
+        .endsWith("revoked\n");
+    assertThat(open("etcdctl lock mutex echo held")).isEqualTo("held\n");
+  }
+
+  @Test
+  void statusAndMembers() throws Exception {
+    assertThat(open("etcdctl endpoint status && etcdctl endpoint health && etcdctl member list"))
+        .containsSubsequence("3.7.4", "true", "is healthy", "started", etcd.url().toString());
+    assertThat(open("etcdctl member remove 1")).contains("Unimplemented", "quorate cluster");
+  }
+
+  @Test
+  void aUserGetsTheKeysOfItsRole() throws Exception {
+    assertThat(
+            open(
+                "etcdctl role add app && etcdctl role grant-permission app --prefix readwrite app/ && etcdctl user add 'bob:"
+                    + EtcdCluster.PASSWORD
+                    + "' && etcdctl user grant-role bob app && etcdctl role get app"))
+        .contains("[app/, app0) (prefix app/)");
+    Map<String, String> bob = Map.of("ETCDCTL_USER", "etcd/bob:" + EtcdCluster.PASSWORD);
+
+    assertThat(shell(bob, "etcdctl put app/1 v; etcdctl put other v"))
+        .startsWith("OK\n")
+        .contains("etcdserver: permission denied");
+    assertThat(shell(Map.of("ETCDCTL_USER", "etcd/bob:wrong"), "etcdctl get app/1"))
+        .contains("authentication failed, invalid user ID or password");
+    assertThat(open("etcdctl role delete app && etcdctl user get bob")).endsWith("Roles:\n");
+  }
+
+  @Test
+  void aCertificateSignsInToTheTenantOfItsAuthorityOnly() throws Exception {
+    for (String tenant : List.of("one", "two")) {
+      etcd.staff("tenant create " + tenant + " --shards 1").orFail();
+      etcd.staff("etcd client app --tenant " + tenant + " --dir " + directory.resolve(tenant))
+          .orFail();
+    }
+
+    assertThat(shell(certificate("one"), "etcdctl put whose one && etcdctl get whose"))
+        .isEqualTo("OK\nwhose\none\n");
+    assertThat(shell(certificate("two"), "etcdctl get whose")).isEmpty();
+    assertThat(etcd.staff("etcd trust " + directory.resolve("one/ca.pem") + " --tenant two").err())
+        .contains("another tenant has registered this client CA");
+
+    etcd.staff("etcd trust --none --tenant one").orFail();
+    assertThat(shell(certificate("one"), "etcdctl get whose"))
+        .contains("no tenant has registered its issuer");
+  }
+
+  private static Map<String, String> certificate(String tenant) {
+    return Map.of(
+        "ETCDCTL_CERT",
+        directory.resolve(tenant + "/app.pem").toString(),
+        "ETCDCTL_KEY",
+        directory.resolve(tenant + "/app.key").toString());
+  }
+}

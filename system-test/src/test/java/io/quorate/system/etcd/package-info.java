@@ -1,0 +1,2 @@
+/** Tests of etcd's API: with real clients, and against etcd itself. */
+package io.quorate.system.etcd;
