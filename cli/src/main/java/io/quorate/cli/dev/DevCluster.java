@@ -35,6 +35,10 @@ import org.jspecify.annotations.Nullable;
 final class DevCluster {
   private static final Duration LOCK_PATIENCE = Duration.ofSeconds(90);
   private static final Duration STOP_PATIENCE = Duration.ofSeconds(10);
+
+  /** The first requests to a new cluster run code that is not compiled yet. */
+  private static final Duration SETUP_PATIENCE = Duration.ofSeconds(60);
+
   private static final long CHECK_INTERVAL_MS = 500;
   private static final long CANCEL_MS = 200;
 
@@ -135,7 +139,8 @@ final class DevCluster {
   }
 
   private Admin staff(Topology topology) throws IOException {
-    QuorateClient.Builder client = QuorateClient.builder(URI.create(topology.url()));
+    QuorateClient.Builder client =
+        QuorateClient.builder(URI.create(topology.url())).timeout(SETUP_PATIENCE);
     if (topology.tls()) {
       client.ca(layout.certificates().certificateFile());
     }
