@@ -134,7 +134,7 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
     }
     int bytes = 0;
     for (Entry entry : page.entries()) {
-      bytes += entry.key().length + entry.value().length;
+      bytes += entry.bytes();
     }
     return bytes;
   }

@@ -3,6 +3,7 @@ package io.quorate.gateway.catalog;
 import io.quorate.gateway.problem.CorrelationId;
 import io.quorate.internal.v1.Actor;
 import io.quorate.proto.auth.Principal;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.ext.web.RoutingContext;
 
@@ -14,9 +15,13 @@ import io.vertx.ext.web.RoutingContext;
 public record RequestOrigin(String address, String requestId) {
 
   public static RequestOrigin of(RoutingContext context) {
-    SocketAddress remote = context.request().remoteAddress();
+    return of(context.request(), CorrelationId.of(context));
+  }
+
+  public static RequestOrigin of(HttpServerRequest request, String requestId) {
+    SocketAddress remote = request.remoteAddress();
     String address = remote == null ? null : remote.hostAddress();
-    return new RequestOrigin(address == null ? "" : address, CorrelationId.of(context));
+    return new RequestOrigin(address == null ? "" : address, requestId);
   }
 
   /** The audit log's actor for an authenticated caller. */

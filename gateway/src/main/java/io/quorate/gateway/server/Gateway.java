@@ -128,10 +128,6 @@ public final class Gateway {
     return edges.isEmpty() ? 0 : edges.get(0).port();
   }
 
-  public int etcdPort() {
-    return edges.isEmpty() ? 0 : edges.get(0).etcdPort();
-  }
-
   public int metricsPort() {
     return operatorServer.actualPort();
   }

@@ -65,7 +65,7 @@ final class GatewayVerticle extends VerticleBase {
   private final Shared shared;
   private final boolean dividesRates;
   private @Nullable HttpServer server;
-  private @Nullable HttpServer etcdServer;
+
   private Supplier<Future<?>> closeEtcd = Future::succeededFuture;
   private Supplier<Future<?>> shutdown = Future::succeededFuture;
 
@@ -178,7 +178,7 @@ final class GatewayVerticle extends VerticleBase {
               }
             },
             admission);
-    etcdServer = listening;
+
     closeEtcd =
         () -> {
           Future<?> closed = listening.shutdown(SHUTDOWN_SECONDS, TimeUnit.SECONDS);
@@ -237,12 +237,6 @@ final class GatewayVerticle extends VerticleBase {
   /** The port that was bound. */
   int port() {
     HttpServer opened = server;
-    return opened == null ? 0 : opened.actualPort();
-  }
-
-  /** The port of etcd's API that was bound; 0 if there is none. */
-  int etcdPort() {
-    HttpServer opened = etcdServer;
     return opened == null ? 0 : opened.actualPort();
   }
 

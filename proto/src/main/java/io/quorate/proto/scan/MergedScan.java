@@ -72,7 +72,7 @@ public final class MergedScan {
       }
       Entry row = first.take();
       rows.add(row);
-      bytes += row.key().length + row.value().length;
+      bytes += row.bytes();
     }
     return bytes;
   }

@@ -57,7 +57,7 @@ record ScanMerge(
       }
       Entry entry = entryOf(row);
       entries.add(entry);
-      bytes += (long) entry.key().length + entry.value().length;
+      bytes += entry.bytes();
       cursor.advance();
       if (isFull(entries.size(), bytes, startedNanos)) {
         more = !cursors.isEmpty() || cursor.peek() != null;

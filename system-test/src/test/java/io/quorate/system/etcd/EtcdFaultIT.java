@@ -121,6 +121,7 @@ final class EtcdFaultIT {
     for (FaultKind kind : KINDS) {
       Fault fault = kind.in(context);
       System.out.println(kind.label() + ": " + fault.inject());
+      // This is the fault's duration; the waits for recovery follow.
       Thread.sleep(kind.duration(random).toMillis());
       System.out.println("healed " + fault.heal());
       cluster.health().awaitServing();

@@ -111,7 +111,6 @@ public final class Callers {
   }
 
   private Caller byToken(String header) {
-    var unused = verifier.verify(header);
     // A stream outlives its token, and must end when that has expired or is revoked.
     return () -> verifier.verify(header);
   }

@@ -100,7 +100,7 @@ final class ClientCertificates {
         firstUse.accept(holder);
         return holder;
       }
-      // Whoever has seen a certificate can derive a second key that verifies its signature.
+      // Prevents key substitution: an attacker can derive another key that verifies a signature.
       reason = holders.isEmpty() ? reason : "authorities of several tenants verify it";
       rejected.put(certificate, reason);
     }

@@ -27,7 +27,7 @@ public final class TenantIndex {
   }
 
   /** The newest catalog, as the same object until it changes. */
-  @SuppressWarnings("ReferenceEquality")
+  @SuppressWarnings("ReferenceEquality") // a view is the same object until it changes
   public CatalogView view() {
     CatalogView newest = catalogs.current();
     if (newest != view) {
@@ -49,12 +49,10 @@ public final class TenantIndex {
       byName.put(tenant.getName(), tenant);
       for (ByteString der : tenant.getClientCasList()) {
         Authority known = parsed.get(der);
-        boolean isSame = known != null && known.tenantId() == tenant.getTenantId();
+
         authorities.put(
             der,
-            known != null && isSame
-                ? known
-                : new Authority(ClientCa.of(der), tenant.getTenantId()));
+            new Authority(known == null ? ClientCa.of(der) : known.ca(), tenant.getTenantId()));
       }
     }
   }

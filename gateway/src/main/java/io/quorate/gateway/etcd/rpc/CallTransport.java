@@ -10,7 +10,6 @@ import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -47,16 +46,14 @@ public final class CallTransport {
   }
 
   public RequestOrigin origin() {
-    SocketAddress remote = request().remoteAddress();
-    String address = remote == null ? null : remote.hostAddress();
-    return new RequestOrigin(address == null ? "" : address, exchange.requestId());
+    return RequestOrigin.of(request(), exchange.requestId());
   }
 
   public Responses responses() {
     return responses;
   }
 
-  /** Sets what is told of each write of the response, with its size. */
+  /** Sets the listener that gets the future and the size of each write of the response. */
   public void meter(ObjIntConsumer<Future<Void>> meter) {
     responses.meter(meter);
   }

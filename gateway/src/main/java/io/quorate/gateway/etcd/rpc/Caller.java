@@ -2,7 +2,10 @@ package io.quorate.gateway.etcd.rpc;
 
 import io.quorate.proto.auth.Principal;
 
-/** Who has made a call. A stream outlives tokens and roles, so it asks again from time to time. */
+/**
+ * The authenticated client of a call. Tokens and roles can change during a stream, so each use
+ * authenticates it again.
+ */
 @FunctionalInterface
 public interface Caller {
   /**

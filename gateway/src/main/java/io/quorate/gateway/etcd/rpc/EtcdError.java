@@ -57,8 +57,8 @@ public enum EtcdError {
   }
 
   /**
-   * The form of a temporary error after which clients open their stream again. Go's client gives
-   * all its watches up after {@code no leader}, and after any status other than UNAVAILABLE.
+   * The form of a temporary error after which clients open their stream again. Go's client closes
+   * all its watches after {@code no leader}, and after any status other than UNAVAILABLE.
    *
    * @param needsLeader whether the client has requested {@code no leader}
    */
@@ -90,7 +90,7 @@ public enum EtcdError {
       case OUTCOME_UNKNOWN, DEADLINE_EXCEEDED -> TIMEOUT.exception();
       case UNAUTHENTICATED, TOKEN_EXPIRED -> INVALID_TOKEN.exception();
       case PERMISSION_DENIED -> PERMISSION_DENIED.exception();
-      // Clients give a watch up for good after any other status, and these errors pass.
+      // These errors are temporary, and clients retry a watch only after UNAVAILABLE.
       case TENANT_SUSPENDED, TOO_MANY_CONNECTIONS ->
           EtcdException.own(GrpcStatus.UNAVAILABLE, error.detail());
       default -> EtcdException.own(GrpcStatus.valueOf(error.code().grpcStatus()), error.detail());

@@ -49,7 +49,7 @@ public final class Responses {
     response.exceptionHandler(failure -> over());
   }
 
-  /** Sets what is told of each write, with its size. */
+  /** Sets the listener that gets the future and the size of each write. */
   void meter(ObjIntConsumer<Future<Void>> newMeter) {
     meter = newMeter;
   }
