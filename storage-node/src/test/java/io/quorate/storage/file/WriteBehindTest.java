@@ -1,17 +1,18 @@
 package io.quorate.storage.file;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
 
 final class WriteBehindTest {
-  private static final int MAX_WAITING_STEPS = 2;
-
-  private long nowMs;
-  private final List<Integer> synced = new ArrayList<>();
-  private final WriteBehind writer = new WriteBehind(MAX_WAITING_STEPS, () -> nowMs);
+  private final BlockingQueue<Integer> synced = new LinkedBlockingQueue<>();
+  private final WriteBehind writer = new WriteBehind(2);
 
   private void add(int... steps) {
     for (int step : steps) {
@@ -20,30 +21,29 @@ final class WriteBehindTest {
   }
 
   @Test
-  void eachStepIsSyncedAfterItsOwnDelay() {
+  void aSlowDiskLeavesTheOldestStepsToTheKernel() throws InterruptedException {
+    Semaphore disk = new Semaphore(0);
+    writer.add(
+        () -> {
+          synced.add(1);
+          disk.acquireUninterruptibly();
+        });
+    assertThat(synced.poll(30, SECONDS)).isEqualTo(1);
+
+    add(2, 3, 4, 5);
+    disk.release();
+
+    assertThat(synced.poll(30, SECONDS)).isEqualTo(4);
+    assertThat(synced.poll(30, SECONDS)).isEqualTo(5);
+  }
+
+  @Test
+  void aFailedStepDoesNotStopTheNext() throws InterruptedException {
+    writer.add(
+        () -> {
+          throw new UncheckedIOException(new IOException("No space left on device"));
+        });
     add(1);
-    nowMs = WriteBehind.DELAY_MS - 1;
-    add(2);
-    writer.syncDueSteps();
-    assertThat(synced).isEmpty();
-
-    nowMs++;
-    writer.syncDueSteps();
-    assertThat(synced).containsExactly(1);
-  }
-
-  @Test
-  void theOldestStepsAreSyncedEarlyWhenTooManyWait() {
-    add(1, 2, 3, 4);
-    writer.syncDueSteps();
-    assertThat(synced).containsExactly(1, 2);
-  }
-
-  @Test
-  void aSlowDiskLeavesTheOldestStepsToTheKernel() {
-    add(1, 2, 3, 4, 5, 6);
-    nowMs = WriteBehind.DELAY_MS;
-    writer.syncDueSteps();
-    assertThat(synced).containsExactly(3, 4, 5, 6);
+    assertThat(synced.poll(30, SECONDS)).isEqualTo(1);
   }
 }
