@@ -25,6 +25,12 @@ public final class CpuMeter {
     }
   }
 
+  /** Waits until nodes whose writes have just ended have saved them, and are idle. */
+  public static void awaitIncrements(Map<String, Long> pids) throws InterruptedException {
+    Thread.sleep(Rounds.INCREMENT_DELAY.toMillis());
+    awaitIdle(pids);
+  }
+
   /** Waits until processes have finished their background work. */
   static void awaitIdle(Map<String, Long> pids) throws InterruptedException {
     var unused =

@@ -18,9 +18,20 @@ public record JvmMemory(long residentBytes, long heapBytes) {
   private static final Duration COMMAND = Duration.ofSeconds(30);
   private static final Pattern USED = Pattern.compile("generation\\s.*used (\\d+)K");
 
+  /** Only every fourth full collection of the serial collector leaves no dead objects behind. */
+  private static final int COLLECTIONS = 4;
+
   /** Right after a full collection. */
   public static JvmMemory of(long pid) throws IOException, InterruptedException {
-    var unused = jcmd(pid, "GC.run");
+    long heapBytes = Long.MAX_VALUE;
+    for (int i = 0; i < COLLECTIONS; i++) {
+      var unused = jcmd(pid, "GC.run");
+      heapBytes = Math.min(heapBytes, usedBytes(pid));
+    }
+    return new JvmMemory(ProcessUsage.residentBytes(pid), heapBytes);
+  }
+
+  private static long usedBytes(long pid) throws IOException, InterruptedException {
     Matcher used = USED.matcher(jcmd(pid, "GC.heap_info"));
     long heapBytes = 0;
     while (used.find()) {
@@ -29,7 +40,7 @@ public record JvmMemory(long residentBytes, long heapBytes) {
     if (heapBytes == 0) {
       throw new IOException("no generations in the heap of " + pid);
     }
-    return new JvmMemory(ProcessUsage.residentBytes(pid), heapBytes);
+    return heapBytes;
   }
 
   private static String jcmd(long pid, String command) throws IOException, InterruptedException {

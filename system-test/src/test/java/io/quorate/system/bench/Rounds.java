@@ -21,7 +21,7 @@ final class Rounds {
   private static final int LARGE_VALUE_FACTOR = 3;
 
   /** Quorate writes an increment once its writes have paused for nearly this long. */
-  private static final Duration INCREMENT_DELAY =
+  static final Duration INCREMENT_DELAY =
       Duration.ofMillis(IncrementSchedule.IDLE_MS).plusSeconds(1);
 
   @Option(names = "--rounds", paramLabel = "N", description = "Rounds (${DEFAULT-VALUE}).")

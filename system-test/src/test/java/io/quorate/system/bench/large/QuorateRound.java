@@ -184,6 +184,8 @@ public final class QuorateRound {
   }
 
   private void measureHeaps() throws IOException, InterruptedException {
+    // An increment that is being written has buffers, whose size does not depend on the data.
+    CpuMeter.awaitIncrements(QuorateSide.pids(cluster));
     StringBuilder line = new StringBuilder("    heaps in MB:");
     for (String node : cluster.nodeIds()) {
       long bytes = JvmMemory.of(cluster.node(node).pid()).heapBytes();
