@@ -23,6 +23,7 @@ import io.quorate.etcd.v3.ProclaimRequest;
 import io.quorate.etcd.v3.RangeRequest;
 import io.quorate.etcd.v3.RangeResponse;
 import io.quorate.etcd.v3.RangeStreamResponse;
+import io.quorate.etcd.v3.WatchCancelRequest;
 import io.quorate.etcd.v3.WatchCreateRequest;
 import io.quorate.etcd.v3.WatchRequest;
 import io.quorate.etcd.v3.WatchResponse;
@@ -286,6 +287,42 @@ class EtcdApiIT {
 
       assertThat(stream.next().getCreated()).isTrue();
       assertThat(stream.next().getEvents(0).getKv().getModRevision()).isEqualTo(first);
+    }
+  }
+
+  @Test
+  void aWatchEndsWhenItsTokenIsRevoked() throws IOException {
+    try (EtcdClient client = tenant("revoked");
+        var stream = client.watches()) {
+      stream.send(create("a", watch -> watch));
+      assertThat(stream.next().getCreated()).isTrue();
+
+      etcd.staff("session revoke ann --tenant revoked").orFail();
+
+      assertThatThrownBy(stream::next).hasMessageStartingWith("UNAVAILABLE");
+    }
+  }
+
+  @Test
+  void progressIsNeverBelowTheRevisionAtWhichAWatchWasCreated() throws Exception {
+    try (EtcdClient client = tenant("progress");
+        var stream = client.watches()) {
+      stream.send(create("a", watch -> watch));
+      assertThat(stream.next().getCreated()).isTrue();
+      // Periodic notifications share a revision that may be a second old.
+      for (int round = 0; round < 4; round++) {
+        long written = client.put("elsewhere", "x");
+        stream.send(create("a", watch -> watch.setProgressNotify(true)));
+        long id = stream.next().getWatchId();
+
+        assertThat(stream.next().getHeader().getRevision()).isEqualTo(written);
+
+        stream.send(
+            WatchRequest.newBuilder()
+                .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id)));
+        var unused =
+            Await.until("the watch is cancelled", stream::next, WatchResponse::getCanceled);
+      }
     }
   }
 

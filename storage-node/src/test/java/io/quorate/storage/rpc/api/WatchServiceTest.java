@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.quorate.internal.v1.ShardRangeRecord;
+import io.quorate.proto.op.Operation;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.storage.command.Command;
 import io.quorate.storage.node.NodeCalls.Refused;
 import io.quorate.v1.PutRequest;
 import io.quorate.v1.WatchRequest;
@@ -91,6 +94,32 @@ class WatchServiceTest extends SingleNodeTest {
     assertThat(shown(first)).doesNotHaveDuplicates();
     assertThat(shown(rest)).doesNotContainAnyElementsOf(shown(responses));
     assertThat(all).containsAll(shown(responses));
+  }
+
+  @Test
+  void aWatchDoesNotResumeBeforeItsTenantsCompaction() {
+    WatchRequest.Builder request = WatchRequest.newBuilder().setKey(bytes("secret"));
+    String token = watch(request, txn -> true).get(0).getResumeToken();
+    put("secret", "old");
+    put("secret", "new");
+    for (ShardRangeRecord route : catalog.getRoutesList()) {
+      Operation compact =
+          new Operation.Revise(
+              route.getTenantId(),
+              route.getFirstShard(),
+              catalog.getEpoch(),
+              Operation.Revise.Action.COMPACT,
+              0);
+      var unused =
+          cluster
+              .group("n1", route.getGroupId())
+              .orElseThrow()
+              .propose(new Command.Data(compact))
+              .toCompletableFuture()
+              .join();
+    }
+
+    assertRefused(request.setResumeToken(token), "revision_compacted");
   }
 
   private static ByteString bytes(String text) {

@@ -38,6 +38,7 @@ final class ChartTest {
                 Map.entry("nodes.serviceAccount.annotations.role", "backups"),
                 Map.entry("nodes.nodeSelector.disk", "local"),
                 Map.entry("nodes.tolerations[0].key", "storage"),
+                Map.entry("gateways.etcd.enabled", true),
                 Map.entry("gateways.replicas", 4),
                 Map.entry("gateways.tlsSecret", "kv-example"),
                 Map.entry("gateways.service.type", "LoadBalancer"),
@@ -133,6 +134,25 @@ final class ChartTest {
     Chart chart = Chart.render(Map.of("nodes.serviceAccount.name", "existing"));
     assertThat(nodePod(chart).path("serviceAccountName").asText()).isEqualTo("existing");
     assertThat(chart.objects()).hasSameSizeAs(Chart.render(Map.of()).objects());
+  }
+
+  @Test
+  void theEtcdPortReachesFromTheServiceToTheGateway() {
+    Chart chart = Chart.render(Map.of("gateways.etcd.enabled", true, "gateways.etcd.port", 12_379));
+
+    assertThat(tree(chart, "Service", "quorate-gateway").at("/spec/ports/1").toString())
+        .contains("\"port\":12379", "\"targetPort\":\"etcd\"");
+    assertThat(
+            tree(chart, "Deployment", "quorate-gateway")
+                .at("/spec/template/spec/containers/0/ports"))
+        .anyMatch(
+            port ->
+                port.path("name").asText().equals("etcd")
+                    && port.path("containerPort").asInt() == 2379);
+    assertThat(tree(chart, "NetworkPolicy", "quorate-gateway").findValuesAsText("port"))
+        .contains("etcd");
+    assertThat(tree(chart, "ConfigMap", "quorate-gateway").at("/data/gateway.yaml").asText())
+        .contains("etcd:\n  listen: 0.0.0.0:2379");
   }
 
   private static JsonNode nodePod(Chart chart) {
