@@ -1,6 +1,6 @@
 scope: test
 name: @NAME@
-etcd3: {hosts: ["127.0.0.1:@ETCD@"]}
+etcd3: {hosts: ["127.0.0.1:@ETCD@"], username: etcd/patroni, password: @PASSWORD@}
 restapi: {listen: "127.0.0.1:@REST@", connect_address: "127.0.0.1:@REST@"}
 bootstrap:
   dcs: {ttl: 20, loop_wait: 2, retry_timeout: 5}

@@ -52,7 +52,7 @@ class Etcd extends Page {
   /** @param {ClientCa[]} present */
   trust(present) {
     this.open(plainAction('Trust an authority', 'A certificate that it has issued signs in as the user that its common name names.', 'PUT', this.path('/client-cas'),
-      `etcd trust FILE...${this.of()}`, {
+      `etcd trust --add FILE${this.of()}`, {
         body: {},
         fields: [{ label: 'Its certificate in PEM form, without the private key', member: 'pem', kind: 'lines', required: true }],
         shape: ({ pem }) => ({ pem: present.map((ca) => ca.pem).join('') + (pem ?? '') }),

@@ -139,7 +139,12 @@ public record EtcdClientSetup(Connection connection, @Nullable String tenant) {
 
   private void createUser(Admin admin, String user, List<String> roles) {
     try {
-      var unused = admin.call(new UserRequests.GetUser(user, tenant));
+      if (admin.call(new UserRequests.GetUser(user, tenant)).disabled()) {
+        throw new CliException(
+            ExitCode.CONFLICT,
+            "user %s is disabled; enable it first with `quorate user enable`, or choose another name"
+                .formatted(user));
+      }
     } catch (QuorateException e) {
       if (e.code() != ErrorCode.NOT_FOUND) {
         throw e;
@@ -148,18 +153,32 @@ public record EtcdClientSetup(Connection connection, @Nullable String tenant) {
     }
   }
 
+  /** Creates and registers an authority, or checks that the tenant still trusts an existing one. */
   private CertificateAuthority registered(
       Admin admin, EtcdAccess access, CertificateAuthority authority) throws IOException {
-    if (!authority.exists()) {
+    boolean isNew = !authority.exists();
+    if (isNew) {
       authority.create();
     }
     ClientCa signing = ClientCa.parse(Files.readAllBytes(authority.certificateFile())).get(0);
-    if (access.clientCas().stream()
+    if (isNew) {
+      var unused = admin.call(new SetClientCas(trustedPem(access) + signing.pem(), tenant));
+    } else if (access.clientCas().stream()
         .noneMatch(known -> known.fingerprint().equals(signing.fingerprint()))) {
-      String known =
-          access.clientCas().stream().map(ClientCaInfo::pem).collect(Collectors.joining());
-      var unused = admin.call(new SetClientCas(known + signing.pem(), tenant));
+      // The authority may have been removed to lock its certificates out.
+      throw new CliException(
+          ExitCode.CONFLICT,
+          "tenant %s does not trust the authority in %s. Give another --dir for a new authority, or let all certificates of this one sign in with: quorate etcd trust --add %s%s"
+              .formatted(
+                  access.tenant(),
+                  authority.directory(),
+                  authority.certificateFile(),
+                  tenant == null ? "" : " --tenant " + tenant));
     }
     return authority;
+  }
+
+  static String trustedPem(EtcdAccess access) {
+    return access.clientCas().stream().map(ClientCaInfo::pem).collect(Collectors.joining());
   }
 }

@@ -3,9 +3,11 @@ package io.quorate.cli.etcd;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.cli.CommandGroup;
+import io.quorate.cli.Confirmation;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ConnectionOptions.Audience;
 import io.quorate.cli.context.ResultOptions;
+import io.quorate.client.Admin;
 import io.quorate.client.admin.EtcdRequests.ClientCaInfo;
 import io.quorate.client.admin.EtcdRequests.EtcdAccess;
 import io.quorate.client.admin.EtcdRequests.GetEtcdAccess;
@@ -14,8 +16,10 @@ import io.quorate.proto.file.TextFile;
 import io.quorate.proto.tls.ClientCa;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,7 +33,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  quorate etcd show",
       "  quorate etcd client kube-apiserver --tenant k8s",
-      "  quorate etcd trust etcd-ca.crt"
+      "  quorate etcd trust --add etcd-ca.crt"
     })
 public final class EtcdCommand extends CommandGroup {
 
@@ -63,8 +67,8 @@ public final class EtcdCommand extends CommandGroup {
       header = "Create or renew the credentials of a client, and print its flags.",
       description = {
         "It creates the user if necessary. If the gateway has TLS, it issues a client certificate",
-        "from the authority in DIR, which it creates and registers if necessary. Otherwise it creates",
-        "an API key."
+        "from the authority in DIR. If DIR has none, it creates and registers one. Without TLS, it",
+        "creates an API key."
       },
       footer = {
         "  quorate etcd client kube-apiserver --tenant k8s",
@@ -94,14 +98,15 @@ public final class EtcdCommand extends CommandGroup {
 
   @Command(
       name = "trust",
-      header = "Replace the authorities whose certificates sign in to the tenant.",
+      header = "Add or replace the authorities whose certificates sign in to the tenant.",
       description = {
         "A certificate's common name must be a user of the tenant. Give the authority that has issued",
-        "it, not one further up its chain. To rotate an authority, trust both for a while."
+        "it, not one further up its chain. Without --add, the files replace all authorities, and the",
+        "command asks before it removes one. To rotate an authority, trust both for a while."
       },
       footer = {
-        "  quorate etcd trust etcd-ca.crt --tenant k8s",
-        "  quorate etcd trust old.pem new.pem",
+        "  quorate etcd trust --add etcd-ca.crt --tenant k8s",
+        "  quorate etcd trust new.pem --yes",
         "  quorate etcd trust --none"
       })
   void trust(
@@ -112,25 +117,46 @@ public final class EtcdCommand extends CommandGroup {
               arity = "0..*",
               description = "PEM files of up to 4 authorities.")
           @Nullable List<Path> files,
-      @Option(names = "--none", description = "Trust no authority.") boolean none)
+      @Option(names = "--add", description = "Keep the authorities that are trusted now.")
+          boolean add,
+      @Option(names = "--none", description = "Trust no authority.") boolean none,
+      @Mixin Confirmation confirmation)
       throws IOException {
     UsageChecks.check(none == (files == null), "give either files or --none");
-    StringBuilder pem = new StringBuilder();
+    UsageChecks.check(!(none && add), "--add needs files, not --none");
+    List<ClientCa> given = new ArrayList<>();
     for (Path file : Objects.requireNonNullElse(files, List.<Path>of())) {
       // A file may hold a private key too, which must not leave this machine.
-      ClientCa.parse(
+      given.addAll(
+          ClientCa.parse(
               TextFile.read(file)
                   .replaceAll("(?s)-----BEGIN [A-Z ]*KEY-----.*?KEY-----", "")
-                  .getBytes(UTF_8))
-          .forEach(ca -> pem.append(ca.pem()));
+                  .getBytes(UTF_8)));
     }
     EtcdClientSetup setup = tenant.setup(options);
+    Admin admin = setup.connection().client().admin();
+    EtcdAccess before = admin.call(new GetEtcdAccess(tenant.name));
+    List<String> removed =
+        before.clientCas().stream()
+            .filter(
+                known ->
+                    !add
+                        && given.stream()
+                            .noneMatch(ca -> ca.fingerprint().equals(known.fingerprint())))
+            .map(ClientCaInfo::subject)
+            .toList();
+    if (!removed.isEmpty()) {
+      confirmation.ask(
+          shell,
+          "This locks out all certificates from %s.%s"
+              .formatted(String.join(" and ", removed), none ? "" : " To keep them, give --add."),
+          before.tenant());
+    }
+    String pem =
+        (add ? EtcdClientSetup.trustedPem(before) : "")
+            + given.stream().map(ClientCa::pem).collect(Collectors.joining());
     options.print(
-        setup
-            .connection()
-            .client()
-            .admin()
-            .call(new SetClientCas(none ? null : pem.toString(), tenant.name)),
+        admin.call(new SetClientCas(none ? null : pem, tenant.name)),
         access -> describe(setup, access));
   }
 

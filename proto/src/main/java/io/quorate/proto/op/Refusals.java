@@ -10,7 +10,7 @@ public final class Refusals {
 
   public static QuorateException of(Outcome outcome) {
     if (outcome instanceof Outcome.Refused refused) {
-      return refused.code().error(refused.code().title());
+      return refused.code().error(detail(refused.code()));
     }
     if (outcome instanceof Outcome.ConditionFailed failed) {
       return new PreconditionFailedException(
@@ -23,6 +23,14 @@ public final class Refusals {
       return refused.error();
     }
     return unexpected(outcome);
+  }
+
+  private static String detail(ErrorCode code) {
+    return switch (code) {
+      case STORAGE_QUOTA_EXCEEDED, KEY_QUOTA_EXCEEDED ->
+          code.title() + "; delete keys, or ask an operator to raise the tenant's quota";
+      default -> code.title();
+    };
   }
 
   public static QuorateException of(ReadResult result) {

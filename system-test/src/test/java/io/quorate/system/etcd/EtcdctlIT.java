@@ -118,12 +118,26 @@ class EtcdctlIT {
     assertThat(shell(certificate("one"), "etcdctl put whose one && etcdctl get whose"))
         .isEqualTo("OK\nwhose\none\n");
     assertThat(shell(certificate("two"), "etcdctl get whose")).isEmpty();
-    assertThat(etcd.staff("etcd trust " + directory.resolve("one/ca.pem") + " --tenant two").err())
+    assertThat(
+            etcd.staff("etcd trust --add " + directory.resolve("one/ca.pem") + " --tenant two")
+                .err())
         .contains("another tenant has registered this client CA");
 
-    etcd.staff("etcd trust --none --tenant one").orFail();
+    assertThat(etcd.staff("etcd trust --none --tenant one").err())
+        .contains("locks out all certificates from", "--yes");
+    etcd.staff("etcd trust --none --yes --tenant one").orFail();
+    assertThat(etcd.staff("etcd client other --tenant one --dir " + directory.resolve("one")).err())
+        .contains("does not trust the authority");
     assertThat(shell(certificate("one"), "etcdctl get whose"))
         .contains("no tenant has registered its issuer");
+
+    etcd.staff("etcd client app --tenant one --dir " + directory.resolve("new")).orFail();
+    etcd.staff("etcd trust --add " + directory.resolve("one/ca.pem") + " --tenant one").orFail();
+    assertThat(shell(certificate("new"), "etcdctl get whose")).isEqualTo("whose\none\n");
+
+    etcd.staff("user disable app --tenant two").orFail();
+    assertThat(etcd.staff("etcd client app --tenant two --dir " + directory.resolve("two")).err())
+        .contains("user app is disabled");
   }
 
   private static Map<String, String> certificate(String tenant) {
