@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.conf.ConfigurationEntry;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import io.quorate.storage.raft.log.GroupLog;
@@ -34,6 +35,8 @@ final class JRaftLogStorage implements LogStorage {
 
   /** The apply thread, while it passes over entries that the state already has. */
   private volatile @Nullable Thread skipping;
+
+  private volatile @Nullable RuntimeException applyFailure;
 
   /**
    * Reads the group's configurations from the log. This may fail, so it is not done in init: a
@@ -123,6 +126,29 @@ final class JRaftLogStorage implements LogStorage {
       withoutData.setId(new LogId(index, term));
       return withoutData;
     }
+    try {
+      return read(index);
+    } catch (RuntimeException e) {
+      if (!ReplicaStateMachine.isApplyThread()) {
+        throw e;
+      }
+      // An exception that JRaft does not expect there makes it drop its next tasks, also that of
+      // its shutdown, which then never ends.
+      applyFailure = e;
+      if (LastTerm.isWantedByCaller()) {
+        onDamage.accept(e);
+        return null;
+      }
+      throw new LogEntryCorruptedException(e.getMessage(), e);
+    }
+  }
+
+  /** Why the apply thread could not read an entry; null if that has not happened. */
+  @Nullable RuntimeException applyFailure() {
+    return applyFailure;
+  }
+
+  private @Nullable LogEntry read(long index) {
     byte[] stored = log.get(index);
     if (stored == null) {
       return null;

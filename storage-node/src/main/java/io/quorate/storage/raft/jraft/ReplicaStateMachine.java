@@ -20,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -224,7 +225,7 @@ final class ReplicaStateMachine extends StateMachineAdapter {
     fail(
         e.getType() == ErrorType.ERROR_TYPE_SNAPSHOT
             ? new UncheckedIOException(new IOException(e.getMessage(), e))
-            : e);
+            : Objects.requireNonNullElse(log.applyFailure(), e));
   }
 
   private void fail(Throwable e) {
@@ -241,6 +242,11 @@ final class ReplicaStateMachine extends StateMachineAdapter {
   /** Always runs {@code done}: a snapshot that never completes blocks all later ones. */
   @Override
   public void onSnapshotSave(SnapshotWriter writer, Closure done) {
+    if (log.applyFailure() != null) {
+      // JRaft may not know the term of the last applied entry.
+      done.run(new Status(FAILED, "the log can't be read"));
+      return;
+    }
     Path directory = Path.of(writer.getPath());
     long index = writer.getCurrentMeta().getLastIncludedIndex();
     long term = writer.getCurrentMeta().getLastIncludedTerm();

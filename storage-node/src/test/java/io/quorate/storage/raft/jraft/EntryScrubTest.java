@@ -3,12 +3,16 @@ package io.quorate.storage.raft.jraft;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.storage.Await;
 import io.quorate.storage.file.DurableFiles;
+import io.quorate.storage.raft.RaftReplica;
 import io.quorate.storage.raft.jraft.TestCluster.TestNode;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -60,6 +64,41 @@ class EntryScrubTest {
       assertThat(machine.entries()).hasSize(4).containsAll(entries).endsWith("a new entry");
       assertThat(node.engine.scrubEntries(G, bytes -> {})).isTrue();
     }
+  }
+
+  /**
+   * JRaft drops its shutdown task if an exception escapes from the application of earlier commits.
+   */
+  @Test
+  void aFollowerThatMeetsADamagedEntryFailsAndCanBeClosed() throws Exception {
+    // Not closed by try, which would hang if the test fails.
+    TestCluster cluster =
+        new TestCluster(directory, 3, List.of(G), TestOptions.withElectionTimeoutMs(2_000));
+    long damaged = cluster.write(G, ENTRY);
+    cluster.write(G, "a later entry");
+    TestNode node = cluster.follower(G);
+    Await.until(() -> node.machines.get(G).appliedIndex() > damaged);
+    node.replicas.remove(G).close();
+    damageEntry(node);
+    ToyMachine machine = new ToyMachine();
+    RaftReplica replica;
+
+    // The apply thread waits for this lock to record the damage, so further commits queue up.
+    synchronized (node.engine.log()) {
+      replica = node.open(G, machine);
+      node.replicas.put(G, replica);
+      for (int i = 0; i < 5; i++) {
+        // A message with a large entry always carries the commit index.
+        long index = cluster.write(G, "x".repeat(64 << 10));
+        Await.until(() -> replica.status().logLastIndex() >= index);
+      }
+    }
+
+    Await.until(() -> machine.failure() != null);
+    assertThat(machine.failure())
+        .isInstanceOf(UncheckedIOException.class)
+        .hasMessageContaining("is damaged");
+    assertThat(CompletableFuture.runAsync(cluster::close)).succeedsWithin(Duration.ofSeconds(20));
   }
 
   private void damageEntry(TestNode node) throws IOException {
