@@ -19,7 +19,9 @@ import java.util.function.LongFunction;
  * counts the rest. On its event loop only.
  */
 final class RangePages {
-  private static final int PAGE_BYTES = 2 << 20;
+  /** The rows of larger pages outlive young collections, at the node and here. */
+  private static final int PAGE_BYTES = 512 << 10;
+
   private static final int[] SHARD = {0};
 
   private final TenantStore store;

@@ -1,5 +1,6 @@
 package io.quorate.gateway.etcd;
 
+import io.netty.buffer.Unpooled;
 import io.quorate.etcd.v3.RangeRequest;
 import io.quorate.etcd.v3.RangeResponse;
 import io.quorate.etcd.v3.RangeStreamResponse;
@@ -13,6 +14,7 @@ import io.quorate.proto.op.RangeSelection;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.StepResult;
 import io.vertx.core.Future;
+import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -184,7 +186,10 @@ record Ranges(TenantStore store, DataPlane plane) {
   private final class AnySize {
     private final EtcdCall call;
     private final RangePages pages;
-    private RangeResponse.@Nullable Builder buffered = RangeResponse.newBuilder();
+
+    /** The serialized pages, which cost the garbage collector less than their rows would. */
+    private @Nullable List<byte[]> buffered = new ArrayList<>();
+
     private long bytes;
 
     AnySize(EtcdCall call, RangePages pages) {
@@ -206,8 +211,10 @@ record Ranges(TenantStore store, DataPlane plane) {
         throw EtcdException.own(
             GrpcStatus.RESOURCE_EXHAUSTED, "the response exceeds 2 GiB; read the range in pages");
       }
-      if (buffered != null && bytes <= MAX_BUFFERED_BYTES && call.tryHold(heapBytes(page))) {
-        buffered.addAllKvs(part.getKvsList());
+      if (buffered != null
+          && bytes <= MAX_BUFFERED_BYTES
+          && call.tryHold(part.getSerializedSize())) {
+        buffered.add(part.toByteArray());
       } else {
         buffered = null;
         call.release();
@@ -219,7 +226,8 @@ record Ranges(TenantStore store, DataPlane plane) {
       Responses responses = call.responses();
       RangeResponse head = Messages.response(call.header(pages.tenantRevision()), total);
       if (buffered != null) {
-        responses.end(buffered.mergeFrom(head).build());
+        responses.end(
+            head, BufferInternal.buffer(Unpooled.wrappedBuffer(buffered.toArray(byte[][]::new))));
         return Future.succeededFuture();
       }
       return paced(call, responses.beginParts(head, (int) bytes))

@@ -147,6 +147,11 @@ public final class ByteWriter {
     return this;
   }
 
+  /** Makes room for so many more bytes at once, where growing step by step would copy much. */
+  public void reserve(int more) {
+    ensure(more);
+  }
+
   private void ensure(int more) {
     if (bytes.length - size < more) {
       bytes = Arrays.copyOf(bytes, Math.max(Math.addExact(size, more), bytes.length * 2));

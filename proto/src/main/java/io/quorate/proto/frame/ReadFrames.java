@@ -74,6 +74,9 @@ public final class ReadFrames {
   private static final int AT_REVISION = 10;
   private static final int STATE_FOUND = 11;
 
+  /** The bytes of an entry's lengths and revisions. */
+  private static final int USUAL_ENTRY_OVERHEAD = 24;
+
   private ReadFrames() {}
 
   /**
@@ -254,6 +257,11 @@ public final class ReadFrames {
     } else if (result instanceof ReadResult.Absent absent) {
       out.u8(ABSENT).varint(absent.revision());
     } else if (result instanceof ReadResult.Page page) {
+      int bytes = 0;
+      for (Entry entry : page.entries()) {
+        bytes += entry.bytes() + USUAL_ENTRY_OVERHEAD;
+      }
+      out.reserve(bytes);
       out.u8(PAGE).varint(page.revision()).u8(page.more() ? 1 : 0);
       out.list(page.entries(), ReadFrames::writeEntry);
     } else if (result instanceof ReadResult.Changed changed) {

@@ -60,9 +60,10 @@ record ScanMerge(
       bytes += entry.bytes();
       cursor.advance();
       if (isFull(entries.size(), bytes, startedNanos)) {
-        more = !cursors.isEmpty() || cursor.peek() != null;
+        more = !cursors.isEmpty() || cursor.hasRow();
         break;
       }
+      cursor.limitTo(scan.limit() - entries.size(), (int) (maxBytes - bytes));
       if (cursor.peek() != null) {
         cursors.add(cursor);
       }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class ShardCursor {
   private final StateView view;
   private final long revision;
-  private final ScanBudget chunk;
+  private ScanBudget chunk;
   private byte[] start;
   private byte[] end;
   private List<KeyVersion> rows = List.of();
@@ -38,6 +38,27 @@ public final class ShardCursor {
       fetch();
     }
     return next < rows.size() ? rows.get(next) : null;
+  }
+
+  /** Keeps the next chunks from exceeding what the caller can still take. */
+  void limitTo(int rowsLeft, int bytesLeft) {
+    if (next == rows.size()) {
+      chunk =
+          new ScanBudget(
+              Math.min(chunk.rows(), rowsLeft),
+              Math.min(chunk.bytes(), bytesLeft),
+              chunk.keysOnly(),
+              chunk.reverse());
+    }
+  }
+
+  /** Whether there is a current row. Unlike {@link #peek}, it fetches one key at most. */
+  boolean hasRow() {
+    return next < rows.size()
+        || (!isExhausted
+            && !view.scan(
+                    start, end, revision, new ScanBudget(1, chunk.bytes(), true, chunk.reverse()))
+                .isEmpty());
   }
 
   public void advance() {

@@ -22,6 +22,7 @@ import io.quorate.system.workload.LoadSpec;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -105,7 +106,9 @@ final class EtcdApiBench extends Benchmark {
               LoadSpec.VALUE_BYTES,
               1);
       for (Port port : List.of(quorate, etcd)) {
-        port.fill(LoadSpec.workload(Mix.PUTS));
+        if (!Collections.disjoint(parts, List.of(Part.PUT, Part.TXN, Part.GET))) {
+          port.fill(LoadSpec.workload(Mix.PUTS));
+        }
         port.fill(lists);
       }
       compare(Part.PUT, "Put, 256 streams", quorate, etcd, LoadSpec.grpc(Mix.PUTS, 4, 64));

@@ -1,7 +1,5 @@
 package io.quorate.system.etcd;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
@@ -35,7 +33,10 @@ public record EtcdCluster(DevCluster cluster, URI url) implements AutoCloseable 
     Matcher listen =
         Pattern.compile("(?s)etcd:.*?listen: \"?([0-9.:]+)")
             .matcher(Files.readString(cluster.data().resolve("gateway/config.yaml")));
-    assertThat(listen.find()).isTrue();
+    if (!listen.find()) {
+      cluster.close();
+      throw new IOException("the gateway's configuration has no etcd port");
+    }
     return new EtcdCluster(
         cluster, URI.create(cluster.url().getScheme() + "://" + listen.group(1)));
   }

@@ -156,6 +156,13 @@ public final class Responses {
     }
   }
 
+  /** Ends the response with a last message whose further fields are already serialized. */
+  public void end(Message head, Buffer rest) {
+    if (!isOver) {
+      end(wire.encode(head, rest));
+    }
+  }
+
   /** Ends a stream whose messages were sent. */
   public void end() {
     if (!isOver) {
