@@ -6,8 +6,8 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.io.JsonEOFException;
 import io.quorate.client.Operations.Kind;
+import io.quorate.proto.file.JsonErrors;
 import io.quorate.proto.op.Limits;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,10 +33,8 @@ final class TransactionJson {
       return new TransactionJson(parser).transaction(body);
     } catch (MalformedJsonException e) {
       throw e;
-    } catch (JsonEOFException e) {
-      throw malformed(e.getLocation(), "the JSON ends too early");
     } catch (JsonProcessingException e) {
-      throw malformed(e.getLocation(), e.getOriginalMessage());
+      throw malformed(e.getLocation(), JsonErrors.reason(e));
     } catch (IOException e) {
       // The input starts like UTF-16 or UTF-32, but is neither.
       throw new MalformedJsonException(String.valueOf(e.getMessage()));

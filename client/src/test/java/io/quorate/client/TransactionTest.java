@@ -170,9 +170,9 @@ class TransactionTest {
         "{'failure':[{}]} | an operation without a name; known are get, put",
         "{'failure':[{'merge':{}}]} | unknown operation \"merge\"; known are get, put, delete,",
         "{'success':[{'get':{},'put':{}}]} | it must be one operation, not several",
-        "{'success':[],'success':[]} | line 1, column 24: Duplicate field 'success'",
+        "{'success':[],'success':[]} | line 1, column 24: the member \"success\" appears twice",
         "{'success': | line 1, column 12: the JSON ends too early",
-        "{'success':[],} | line 1, column 15: Unexpected character ('}'",
+        "{'success':[],} | line 1, column 15: unexpected }",
         "{} {} | line 1, column 4: unexpected text after the transaction",
       })
   void whatIsWrongWithTheJsonIsSaidWithItsPlace(String json, String message) {

@@ -54,8 +54,11 @@ final class Conversion {
     Conversion conversion = new Conversion(input, shell);
     if (input.format() == InputFormat.ETCD_SNAPSHOT) {
       EtcdSnapshot.open(input.file()).forEach(input.scratch(), conversion::add);
-    } else {
+    } else if (!requireFlags || !RecordArray.isOne(input)) {
       JsonExport.read(input, options.allowEmptyValues, requireFlags, conversion::add);
+    } else if (RecordArray.read(input, conversion::addLine)) {
+      shell.say(
+          "warning: the values are imported as text; if they are base64, as in an export of Consul, use `quorate kv convert` first");
     }
     conversion.finish(options.skipOversized);
     return conversion;
@@ -92,7 +95,11 @@ final class Conversion {
     if (record.hasFlags()) {
       flagged++;
     }
-    pending.write(ApiJson.MAPPER.writeValueAsBytes(line));
+    addLine(ApiJson.MAPPER.writeValueAsBytes(line));
+  }
+
+  private void addLine(byte[] line) throws IOException {
+    pending.write(line);
     pending.write('\n');
     if (pending.size() >= BUFFER_BYTES) {
       flush();

@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Each line is {\"key\":\"…\",\"value\":\"…\"}, as `kv export` and `kv scan -o jsonl`",
       "print it; bytes that are not UTF-8 are {\"base64\":\"…\"}. Lines with the same key are",
-      "applied in file order.",
+      "applied in file order. A JSON array of such records is read too.",
       "",
       "\"expires_in_ms\" becomes the key's time to live. Keys attached to a lease, such as locks",
       "and elections, are skipped.",

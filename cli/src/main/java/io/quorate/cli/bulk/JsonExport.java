@@ -4,15 +4,16 @@ import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.client.JsonBytes;
 import io.quorate.client.MalformedJsonException;
 import io.quorate.proto.admin.ApiJson;
+import io.quorate.proto.file.JsonErrors;
 import java.io.CharConversionException;
 import java.io.IOException;
+import java.nio.channels.Channels;
 import java.util.Base64;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,8 @@ final class JsonExport {
   static void read(
       BulkInput input, boolean allowEmptyValues, boolean requireFlags, ForeignRecord.Sink sink)
       throws IOException {
-    try (JsonParser json = ApiJson.MAPPER.createParser(input.stream())) {
+    try (JsonParser json =
+        ApiJson.MAPPER.createParser(Channels.newInputStream(input.file().position(0)))) {
       json.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
       new JsonExport(json, input.name(), allowEmptyValues, requireFlags, sink).exports();
     }
@@ -76,12 +78,10 @@ final class JsonExport {
     } catch (JsonEOFException e) {
       throw error(
           "is truncated: it ends at " + position() + ", within an export; export the keys again");
-    } catch (StreamConstraintsException e) {
-      throw unknown("a value is too long or too deeply nested");
     } catch (MalformedJsonException e) {
       throw unknown(String.valueOf(e.getMessage()));
     } catch (JsonProcessingException | CharConversionException e) {
-      throw unknown("the JSON is malformed, truncated or not UTF-8");
+      throw unknown("it is malformed or truncated: " + JsonErrors.reason(e));
     }
   }
 
@@ -167,8 +167,7 @@ final class JsonExport {
       }
       if (flags == null && requireFlags) {
         throw unknown(
-            "a record has no \"flags\"; write Quorate's records one a line, without an array, or"
-                + " use `quorate kv convert` if the values are base64");
+            "a record has no \"flags\", unlike the first one; use `quorate kv convert` if all values are base64");
       }
       requireOneScope(partition + "/" + namespace);
     }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import io.quorate.client.JsonBytes;
 import io.quorate.client.MalformedJsonException;
+import io.quorate.proto.file.JsonErrors;
 import io.quorate.proto.file.TextFile;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.queue.QueueName;
@@ -72,23 +73,30 @@ final class RecordParser {
       }
     } catch (JsonProcessingException | CharConversionException e) {
       throw new MalformedJsonException(
-          !TextFile.isUtf8(buffer, offset, length)
-              ? TextFile.NOT_UTF_8
-              : "malformed JSON: "
-                  + (e instanceof JsonProcessingException json
-                      ? json.getOriginalMessage()
-                      : e.getMessage()));
+          TextFile.isUtf8(buffer, offset, length)
+              ? "malformed JSON" + column(e) + ": " + JsonErrors.reason(e)
+              : TextFile.NOT_UTF_8);
     }
     return checked(key, value, expiresInMs, hasLease);
   }
 
+  private static String column(IOException failure) {
+    return failure instanceof JsonProcessingException json && json.getLocation() != null
+        ? " at column " + json.getLocation().getColumnNr()
+        : "";
+  }
+
+  /** Returns -1 for null. Spreadsheets and data frames write a whole number as {@code 600.0}. */
   private static long remainingMs(JsonParser parser) throws IOException {
-    long ms = parser.currentToken() == JsonToken.VALUE_NUMBER_INT ? parser.getLongValue() : -1;
-    if (ms < 0 || ms > Limits.MAX_TTL_MS) {
+    if (parser.currentToken() == JsonToken.VALUE_NULL) {
+      return -1;
+    }
+    double ms = parser.currentToken().isNumeric() ? parser.getDoubleValue() : -1;
+    if (ms < 0 || ms > Limits.MAX_TTL_MS || ms != Math.rint(ms)) {
       throw new MalformedJsonException(
           "\"expires_in_ms\" must be an integer from 0 to " + Limits.MAX_TTL_MS);
     }
-    return ms;
+    return (long) ms;
   }
 
   private static byte[] once(String name, byte @Nullable [] present, JsonParser parser)

@@ -39,8 +39,7 @@ final class ContextFile {
           ApiJson.MAPPER.readValue(file.toFile(), Contexts.class), Contexts.NONE);
     } catch (JsonProcessingException | CharConversionException e) {
       throw new CliException(
-          ExitCode.ERROR,
-          file + " is damaged; delete it and sign in again (quorate login): " + e.getMessage());
+          ExitCode.ERROR, file + " is damaged; delete it and sign in again (quorate login)", e);
     } catch (IOException e) {
       throw new UncheckedIOException("can't read " + FileErrors.text(e), e);
     }

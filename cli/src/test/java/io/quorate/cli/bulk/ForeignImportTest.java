@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -69,6 +70,47 @@ class ForeignImportTest {
     assertThat(result.code()).as(result.err()).isZero();
     assertThat(gateway.store().text("a")).isEqualTo("3");
     assertThat(gateway.store().text("b")).isEqualTo("2");
+  }
+
+  @Test
+  void importsAnArrayOfRecords() throws IOException {
+    Cli.Result result =
+        importJson(
+            "[\n {'key':'a','value':'one two','expires_in_ms':600000.0},\n {'key':'b','value':{'base64':'Mg=='},'expires_in_ms':null}\n]");
+
+    assertThat(result.code()).as(result.err()).isZero();
+    assertThat(result.err()).doesNotContain("warning");
+    assertThat(gateway.store().text("a")).isEqualTo("one two");
+    assertThat(gateway.store().text("b")).isEqualTo("2");
+  }
+
+  @Test
+  void warnsOfAnArrayWhoseValuesMayBeBase64() throws IOException {
+    assertThat(importJson("[{'key':'a','value':'Mg=='}]").err())
+        .contains("warning: the values are imported as text");
+    assertThat(gateway.store().text("a")).isEqualTo("Mg==");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "{'key':'b'}]|line 2, column 1: no \"value\"",
+        "{'key':'b','value':'','expires_in_ms':0.5}]|must be an integer",
+        "null]|line 2, column 1: expected",
+        "{'key':'b','value':NaN}]|NaN is not a JSON value",
+        "{'key':'b','value':''}|the JSON ends too early",
+        "{'key':'b','value':''}][]|unexpected text after the array"
+      })
+  void aMistakeInAnArrayIsLocatedAndNothingIsWritten(String rest, String error) throws IOException {
+    Cli.Result result = importJson("[{'key':'a','value':'1'},\n" + rest);
+
+    assertThat(result.code()).isOne();
+    assertThat(result.err())
+        .contains("line 2", error)
+        .doesNotContain("JsonReadFeature", "REDACTED");
+    assertThat(gateway.requests()).noneMatch(request -> request.startsWith("POST"));
   }
 
   @Test
@@ -138,7 +180,8 @@ class ForeignImportTest {
 
   @Test
   void anArrayOfPlainRecordsIsNotDecodedAsBase64() throws IOException {
-    assertThat(importJson("[{'key':'a','value':'true'}]").err()).contains("has no \"flags\"");
+    assertThat(importJson("[{'key':'a','flags':0,'value':''},{'key':'b','value':'true'}]").err())
+        .contains("has no \"flags\"");
     assertThat(gateway.store().size()).isZero();
   }
 

@@ -206,7 +206,7 @@ class ImportTest {
     assertThat(result.code()).isEqualTo(1);
     assertThat(result.out()).contains("\"imported\" : 2").contains("\"rejected\" : 5");
     assertThat(result.err())
-        .contains("line 2: malformed JSON")
+        .contains("line 2: malformed JSON at column ", ": nonsense is not a JSON value")
         .contains("line 3: the key has 0 bytes")
         .contains("line 4: invalid_argument")
         .contains("line 5: a string has an unpaired surrogate")

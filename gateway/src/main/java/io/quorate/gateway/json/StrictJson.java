@@ -4,12 +4,12 @@ import static io.quorate.proto.error.QuorateException.invalid;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import io.quorate.proto.bytes.Utf8;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.file.JsonErrors;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
@@ -55,12 +55,8 @@ public record StrictJson(JsonParser json) {
       }
       return result;
     } catch (IOException e) {
-      String message =
-          e instanceof JsonProcessingException parsing
-              ? parsing.getOriginalMessage()
-              : e.getMessage();
       throw ErrorCode.INVALID_ARGUMENT.error(
-          "the body is not valid JSON for " + what + ": " + message, e);
+          "the body is not valid JSON for " + what + ": " + JsonErrors.reason(e), e);
     }
   }
 
