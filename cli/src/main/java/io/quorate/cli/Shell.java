@@ -1,9 +1,11 @@
 package io.quorate.cli;
 
+import io.quorate.proto.file.TextFile;
 import java.io.BufferedOutputStream;
 import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -79,6 +81,24 @@ public record Shell(
     if (isIgnored) {
       say("warning: " + option + " is ignored: " + reason);
     }
+  }
+
+  /** Whether a file argument is {@code -}, which stands for standard input or output. */
+  public static boolean isStream(Path file) {
+    return file.toString().equals("-");
+  }
+
+  /** Reads a text file, or standard input for {@code -}. */
+  public String readText(Path file) throws IOException {
+    return isStream(file) ? TextFile.decode("", in.readAllBytes()) : TextFile.read(file);
+  }
+
+  /**
+   * Reads a password or an API key from the first line of a file, or of standard input for {@code
+   * -}.
+   */
+  public String readSecret(Path file) throws IOException {
+    return PrivateFiles.firstLine(readText(file));
   }
 
   /** Returns the console for prompts; null unless the session is interactive. */

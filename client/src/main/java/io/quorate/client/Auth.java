@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Login, logout and token refresh. */
@@ -31,7 +32,8 @@ public final class Auth {
 
   /** Signs in and stores the tokens; {@code tenant} is {@code system} for staff. */
   public Tokens login(String tenant, String username, String password) {
-    return stored(ask(HttpCall.post("/v1/auth/login"), new Login(tenant, username, password)));
+    return signIn(
+        () -> ask(HttpCall.post("/v1/auth/login"), new Login(tenant, username, password)));
   }
 
   /**
@@ -39,7 +41,7 @@ public final class Auth {
    * key is exchanged for each new access token.
    */
   public Tokens loginWithApiKey(String apiKey) {
-    return stored(exchange(apiKey));
+    return signIn(() -> exchange(apiKey));
   }
 
   /**
@@ -55,7 +57,7 @@ public final class Auth {
     if (tenant != null) {
       body.put("tenant", tenant);
     }
-    return stored(ask(HttpCall.post("/v1/auth/token"), body));
+    return signIn(() -> ask(HttpCall.post("/v1/auth/token"), body));
   }
 
   /**
@@ -145,6 +147,19 @@ public final class Auth {
   private Tokens ask(HttpCall call, Object body) {
     return Blocking.write(
         transport.sendAnonymous(call.json(Json.body(body)), ResponseDecoder.ofBody(Auth::tokens)));
+  }
+
+  /** A sign-in without a response leaves at most a session that nobody can use. */
+  private Tokens signIn(Supplier<Tokens> request) {
+    try {
+      return stored(request.get());
+    } catch (QuorateException e) {
+      if (e.code() == ErrorCode.OUTCOME_UNKNOWN) {
+        throw ErrorCode.UNAVAILABLE.error(
+            "the sign-in at " + transport.server() + " got no response; try again", e.getCause());
+      }
+      throw e;
+    }
   }
 
   private Tokens stored(Tokens tokens) {

@@ -6,6 +6,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -201,6 +203,9 @@ public final class QuorateClient implements AutoCloseable {
         } catch (TlsFileException e) {
           throw new IllegalArgumentException(e.getMessage(), e);
         }
+      } else if (server.getScheme().equals("http")) {
+        // The default context parses the JDK's trust store, which slows a short program down.
+        http.sslContext(new SSLContext(null, null, "none") {}).sslParameters(new SSLParameters());
       }
       // Token requests carry no access token.
       Transport anonymous =

@@ -3,6 +3,7 @@ package io.quorate.cli.audit;
 import io.quorate.cli.CliException;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.ExitCode;
+import io.quorate.cli.Shell;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ConnectionOptions.Audience;
 import io.quorate.cli.context.GatewayOptions;
@@ -129,7 +130,7 @@ public final class AuditCommand extends CommandGroup {
           @Nullable Path file)
       throws IOException {
     Audit audit = audit(options);
-    if (file == null) {
+    if (file == null || Shell.isStream(file)) {
       write(audit, filter.parameters(), after, shell.out());
       return;
     }

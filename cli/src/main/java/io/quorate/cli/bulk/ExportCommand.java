@@ -1,6 +1,7 @@
 package io.quorate.cli.bulk;
 
 import io.quorate.cli.ExitCode;
+import io.quorate.cli.Shell;
 import io.quorate.cli.Signals;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ConnectionOptions;
@@ -42,7 +43,7 @@ public final class ExportCommand extends GatewayCommand {
       names = {"-o", "--output"},
       paramLabel = "FILE",
       description = "The file to write (default: standard output).")
-  @Nullable Path file;
+  @Nullable Path output;
 
   @Option(
       names = "--state",
@@ -57,6 +58,7 @@ public final class ExportCommand extends GatewayCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    Path file = output == null || Shell.isStream(output) ? null : output;
     UsageChecks.check(
         file != null || state == null, "--state is for an export into a file: give -o");
     var target = connection.open(shell, ConnectionOptions.Audience.DATA);

@@ -3,6 +3,7 @@ package io.quorate.cli.cluster;
 import io.quorate.cli.CliException;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
+import io.quorate.cli.DryRun;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
 import io.quorate.cli.context.GatewayOptions;
@@ -190,10 +191,12 @@ public final class BackupCommand extends CommandGroup {
         "point. Check that the store is mounted on all nodes before you run this."
       },
       footer = "  quorate backup adopt-store")
-  void adoptStore(@Mixin ResultOptions options, @Mixin Confirmation confirmation) {
+  void adoptStore(
+      @Mixin ResultOptions options, @Mixin Confirmation confirmation, @Mixin DryRun dryRun) {
     Admin admin = options.admin();
-    confirmation.ask(
+    dryRun.confirm(
         shell,
+        confirmation,
         "The cluster will use the store that its nodes are configured with, also if it is empty.",
         "adopt");
     options.print(
@@ -393,9 +396,10 @@ public final class BackupCommand extends CommandGroup {
   void delete(
       @Mixin ResultOptions options,
       @Mixin Confirmation confirmation,
+      @Mixin DryRun dryRun,
       @Parameters(paramLabel = "BACKUP", description = ID) String backup) {
     Admin admin = options.admin();
-    confirmation.ask(shell, "This deletes " + description(admin, backup) + ".", backup);
+    dryRun.confirm(shell, confirmation, "This deletes " + description(admin, backup) + ".", backup);
     options.print(table(), List.of(admin.call(new DeleteBackup(backup))));
   }
 

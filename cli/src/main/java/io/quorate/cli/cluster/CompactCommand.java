@@ -1,6 +1,7 @@
 package io.quorate.cli.cluster;
 
 import io.quorate.cli.Confirmation;
+import io.quorate.cli.DryRun;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.client.Admin;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Parameters;
     footer = {"  quorate compact g1", "  quorate compact g1 --revision 1200 --yes"})
 public final class CompactCommand extends ResultCommand {
   @Mixin Confirmation confirmation = new Confirmation();
+  @Mixin DryRun dryRun = new DryRun();
 
   @Parameters(paramLabel = "GROUP", description = "The group, such as g1.")
   String group;
@@ -35,8 +37,12 @@ public final class CompactCommand extends ResultCommand {
   @Override
   public Integer call() {
     Admin admin = admin();
-    confirmation.ask(
+    if (dryRun.isRequested()) {
+      var unused = admin.group(group); // Fails for an unknown group.
+    }
+    dryRun.confirm(
         shell,
+        confirmation,
         "Versions in %s from before %s can't be read any more."
             .formatted(group, revision == null ? "now" : "revision " + revision),
         group);

@@ -3,6 +3,8 @@ package io.quorate.cli.cluster;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
+import io.quorate.cli.DryRun;
+import io.quorate.cli.ExitCode;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.JsonOutput;
 import io.quorate.cli.output.Table;
@@ -45,8 +47,7 @@ public final class RestoreCommand extends CommandGroup {
                 + " 2026-12-31T14:05:00Z or latest.")
     @Nullable String at;
 
-    @Option(names = "--no-wait", description = "Return when the job has started.")
-    boolean noWait;
+    @Mixin WaitOption waitOption = new WaitOption();
 
     @Mixin PriorityOption priority = new PriorityOption();
   }
@@ -228,7 +229,12 @@ public final class RestoreCommand extends CommandGroup {
               paramLabel = "PREFIX",
               description = "Restore only keys with this prefix.")
           @Nullable String prefix,
+      @Mixin DryRun dryRun,
       @Mixin RunOptions run) {
+    if (dryRun.isRequested()) {
+      plan(options, backup, into, source, null, prefix, run.at);
+      return ExitCode.OK;
+    }
     Admin admin = options.admin();
     if (source != null) {
       BackupCommand.warnIfOfAnother(shell, admin.call(new GetBackup(backup)), "--source", source);
@@ -236,7 +242,7 @@ public final class RestoreCommand extends CommandGroup {
     JobInfo begun =
         admin.call(
             new RestoreBackup(backup, into, shards, source, run.at, prefix, run.priority.name));
-    return new JobWait(shell, admin).report(options, table(), begun, !run.noWait);
+    return new JobWait(shell, admin).report(options, table(), begun, run.waitOption.waits);
   }
 
   @Command(
@@ -254,6 +260,7 @@ public final class RestoreCommand extends CommandGroup {
   int inPlace(
       @Mixin ResultOptions options,
       @Mixin Confirmation confirmation,
+      @Mixin DryRun dryRun,
       @Parameters(paramLabel = "BACKUP", description = BackupCommand.ID) String backup,
       @Parameters(
               paramLabel = "TARGET",
@@ -265,6 +272,10 @@ public final class RestoreCommand extends CommandGroup {
               description = "Replace only keys with this prefix.")
           @Nullable String prefix,
       @Mixin RunOptions run) {
+    if (dryRun.isRequested()) {
+      plan(options, backup, null, null, target, prefix, run.at);
+      return ExitCode.OK;
+    }
     Admin admin = options.admin();
     BackupInfo found = admin.call(new GetBackup(backup));
     confirmation.ask(
@@ -278,7 +289,7 @@ public final class RestoreCommand extends CommandGroup {
     JobInfo begun =
         admin.call(new RestoreInPlace(backup, target, run.at, prefix, run.priority.name));
     shell.say("The present keys will be saved as backup " + begun.savedAs());
-    return new JobWait(shell, admin).report(options, table(), begun, !run.noWait);
+    return new JobWait(shell, admin).report(options, table(), begun, run.waitOption.waits);
   }
 
   @Command(
@@ -293,11 +304,16 @@ public final class RestoreCommand extends CommandGroup {
   int cluster(
       @Mixin ResultOptions options,
       @Mixin Confirmation confirmation,
+      @Mixin DryRun dryRun,
       @Parameters(paramLabel = "BACKUP", description = BackupCommand.ID) String backup,
       @Mixin RunOptions run) {
+    if (dryRun.isRequested()) {
+      plan(options, backup, null, null, null, null, run.at);
+      return ExitCode.OK;
+    }
     Admin admin = options.admin();
     confirmation.ask(shell, "This replaces all users of this cluster.", backup);
     JobInfo begun = admin.call(new RestoreCluster(backup, run.at, run.priority.name));
-    return new JobWait(shell, admin).report(options, table(), begun, !run.noWait);
+    return new JobWait(shell, admin).report(options, table(), begun, run.waitOption.waits);
   }
 }

@@ -50,11 +50,6 @@ final class RollCommand extends ResultCommand {
 
   @Mixin WaitOption waitOption = new WaitOption();
 
-  @Option(
-      names = {"-y", "--yes"},
-      description = "Ignored: this command never prompts.")
-  boolean yes;
-
   @Override
   public Integer call() {
     Admin admin = admin();

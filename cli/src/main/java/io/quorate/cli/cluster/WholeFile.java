@@ -24,7 +24,7 @@ final class WholeFile {
    * @param file {@code -}: standard output
    */
   static void write(Shell shell, Path file, Content content) throws IOException {
-    if (file.toString().equals("-")) {
+    if (Shell.isStream(file)) {
       content.writeTo(shell.out());
       return;
     }

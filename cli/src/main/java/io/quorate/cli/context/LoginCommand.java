@@ -2,15 +2,15 @@ package io.quorate.cli.context;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.PrivateFiles;
+import io.quorate.cli.Shell;
 import io.quorate.cli.ShellCommand;
+import io.quorate.cli.UsageChecks;
 import io.quorate.client.Auth;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.TokenStore;
 import io.quorate.client.Tokens;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.file.TextFile;
 import java.io.Console;
 import java.io.IOException;
 import java.net.URI;
@@ -103,6 +103,11 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
 
   @Override
   public Integer call() throws IOException {
+    UsageChecks.check(
+        newPasswordFile == null
+            || !Shell.isStream(newPasswordFile)
+            || !(passwordStdin || (passwordFile != null && Shell.isStream(passwordFile))),
+        "only one of the two passwords can come from standard input");
     shell.warnIfIgnored(
         apiKeyFile != null && (changesPassword || newPasswordFile != null),
         changesPassword ? "--new-password" : "--new-password-file",
@@ -121,7 +126,7 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
     Tokens tokens;
     String userName = user;
     if (apiKeyFile != null) {
-      tokens = client.auth().loginWithApiKey(PrivateFiles.readSecret(apiKeyFile));
+      tokens = client.auth().loginWithApiKey(shell.readSecret(apiKeyFile));
       Auth.Identity identity = client.auth().whoami();
       tenantName = identity.tenant();
       userName = identity.subject();
@@ -165,7 +170,7 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
 
   private String newPassword() throws IOException {
     if (newPasswordFile != null) {
-      return PrivateFiles.readSecret(newPasswordFile);
+      return shell.readSecret(newPasswordFile);
     }
     String typed = prompt("--new-password-file", "New password: ");
     if (!typed.equals(prompt("--new-password-file", "Repeat the new password: "))) {
@@ -176,10 +181,10 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
 
   private String password(String tenantName) throws IOException {
     if (passwordFile != null) {
-      return PrivateFiles.readSecret(passwordFile);
+      return shell.readSecret(passwordFile);
     }
     if (passwordStdin) {
-      return PrivateFiles.firstLine(TextFile.decode("", shell.in().readAllBytes()));
+      return shell.readSecret(Path.of("-"));
     }
     return prompt(
         "--password-file or --password-stdin",

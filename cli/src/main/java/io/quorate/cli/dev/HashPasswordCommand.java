@@ -1,7 +1,6 @@
 package io.quorate.cli.dev;
 
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.PrivateFiles;
 import io.quorate.cli.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,7 +28,7 @@ public final class HashPasswordCommand extends ShellCommand implements Callable<
 
   @Override
   public Integer call() throws IOException {
-    shell.out().println(Secrets.hash(PrivateFiles.readSecret(passwordFile)));
+    shell.out().println(Secrets.hash(shell.readSecret(passwordFile)));
     return ExitCode.OK;
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
+import io.quorate.cli.DryRun;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ConnectionOptions.Audience;
 import io.quorate.cli.context.ResultOptions;
@@ -12,7 +13,6 @@ import io.quorate.client.admin.EtcdRequests.ClientCaInfo;
 import io.quorate.client.admin.EtcdRequests.EtcdAccess;
 import io.quorate.client.admin.EtcdRequests.GetEtcdAccess;
 import io.quorate.client.admin.EtcdRequests.SetClientCas;
-import io.quorate.proto.file.TextFile;
 import io.quorate.proto.tls.ClientCa;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -120,7 +120,8 @@ public final class EtcdCommand extends CommandGroup {
       @Option(names = "--add", description = "Keep the authorities that are trusted now.")
           boolean add,
       @Option(names = "--none", description = "Trust no authority.") boolean none,
-      @Mixin Confirmation confirmation)
+      @Mixin Confirmation confirmation,
+      @Mixin DryRun dryRun)
       throws IOException {
     UsageChecks.check(none == (files == null), "give either files or --none");
     UsageChecks.check(!(none && add), "--add needs files, not --none");
@@ -129,7 +130,8 @@ public final class EtcdCommand extends CommandGroup {
       // A file may hold a private key too, which must not leave this machine.
       given.addAll(
           ClientCa.parse(
-              TextFile.read(file)
+              shell
+                  .readText(file)
                   .replaceAll("(?s)-----BEGIN [A-Z ]*KEY-----.*?KEY-----", "")
                   .getBytes(UTF_8)));
     }
@@ -146,11 +148,14 @@ public final class EtcdCommand extends CommandGroup {
             .map(ClientCaInfo::subject)
             .toList();
     if (!removed.isEmpty()) {
-      confirmation.ask(
+      dryRun.confirm(
           shell,
+          confirmation,
           "This locks out all certificates from %s.%s"
               .formatted(String.join(" and ", removed), none ? "" : " To keep them, give --add."),
           before.tenant());
+    } else if (dryRun.isRequested()) {
+      throw new DryRun.End("This removes no authority.");
     }
     String pem =
         (add ? EtcdClientSetup.trustedPem(before) : "")

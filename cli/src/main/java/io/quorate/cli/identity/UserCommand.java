@@ -2,7 +2,7 @@ package io.quorate.cli.identity;
 
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
-import io.quorate.cli.PrivateFiles;
+import io.quorate.cli.DryRun;
 import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Table;
@@ -70,9 +70,7 @@ public final class UserCommand extends CommandGroup {
         isService
             ? users.createServiceAccount(user.name, roles)
             : users.createUser(
-                user.name,
-                roles,
-                passwordFile == null ? null : PrivateFiles.readSecret(passwordFile));
+                user.name, roles, passwordFile == null ? null : shell.readSecret(passwordFile));
     show(options, made);
   }
 
@@ -146,9 +144,18 @@ public final class UserCommand extends CommandGroup {
       header = "Delete a user with all sessions and API keys.",
       footer = {"  quorate user delete ada", "  quorate user delete ada --yes"})
   void delete(
-      @Mixin GatewayOptions options, @Mixin UserArgument user, @Mixin Confirmation confirmation) {
-    confirmation.ask(
-        shell, "This deletes user " + user.name + " and all API keys of that user.", user.name);
+      @Mixin GatewayOptions options,
+      @Mixin UserArgument user,
+      @Mixin Confirmation confirmation,
+      @Mixin DryRun dryRun) {
+    if (dryRun.isRequested()) {
+      var unused = user.identities(options).user(user.name); // Fails for an unknown user.
+    }
+    dryRun.confirm(
+        shell,
+        confirmation,
+        "This deletes user " + user.name + " and all API keys of that user.",
+        user.name);
     user.identities(options).deleteUser(user.name);
   }
 

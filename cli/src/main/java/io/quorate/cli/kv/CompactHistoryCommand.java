@@ -1,6 +1,7 @@
 package io.quorate.cli.kv;
 
 import io.quorate.cli.Confirmation;
+import io.quorate.cli.DryRun;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultCommand;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Option;
     footer = {"  quorate kv compact", "  quorate kv compact --revision 1200 --yes"})
 public final class CompactHistoryCommand extends ResultCommand {
   @Mixin Confirmation confirmation = new Confirmation();
+  @Mixin DryRun dryRun = new DryRun();
 
   @Option(
       names = "--revision",
@@ -47,8 +49,9 @@ public final class CompactHistoryCommand extends ResultCommand {
         revision == null || (revision > 0 && !raise),
         "--revision must be positive, and excludes --raise");
     Kv kv = client().kv();
-    confirmation.ask(
+    dryRun.confirm(
         shell,
+        confirmation,
         "Versions from before %s can't be read any more."
             .formatted(revision == null ? "now" : "revision " + revision),
         "compact");

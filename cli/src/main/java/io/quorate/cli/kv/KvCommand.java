@@ -5,31 +5,34 @@ import io.quorate.cli.bulk.ConvertCommand;
 import io.quorate.cli.bulk.ExportCommand;
 import io.quorate.cli.bulk.ImportCommand;
 import io.quorate.cli.txn.TxnCommand;
+import java.util.List;
 import picocli.CommandLine.Command;
 
 /** {@code quorate kv}: the commands on keys and values. */
 @Command(
     name = "kv",
     header = "Read and write keys.",
-    subcommands = {
-      PutCommand.class,
-      GetCommand.class,
-      DeleteCommand.class,
-      ScanCommand.class,
-      RevertCommand.class,
-      CompactHistoryCommand.class,
-      WatchCommand.class,
-      IncrementCommand.class,
-      AppendCommand.class,
-      TxnCommand.class,
-      ImportCommand.class,
-      ConvertCommand.class,
-      ExportCommand.class
-    },
     footer = {
       "  quorate kv put greeting hello",
       "  quorate kv get greeting",
       "  quorate kv scan --prefix users/ --limit 10",
       "  quorate kv increment visits"
     })
-public final class KvCommand extends CommandGroup {}
+public final class KvCommand extends CommandGroup {
+  /** Not in the annotation, so that the parser can be built with one of them. */
+  public static final List<Class<?>> SUBCOMMANDS =
+      List.of(
+          PutCommand.class,
+          GetCommand.class,
+          DeleteCommand.class,
+          ScanCommand.class,
+          RevertCommand.class,
+          CompactHistoryCommand.class,
+          WatchCommand.class,
+          IncrementCommand.class,
+          AppendCommand.class,
+          TxnCommand.class,
+          ImportCommand.class,
+          ConvertCommand.class,
+          ExportCommand.class);
+}

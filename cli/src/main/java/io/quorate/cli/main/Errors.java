@@ -1,6 +1,7 @@
 package io.quorate.cli.main;
 
 import io.quorate.cli.CliException;
+import io.quorate.cli.DryRun;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.FileErrors;
 import io.quorate.cli.Shell;
@@ -27,7 +28,10 @@ record Errors(Shell shell) {
   int usage(ParameterException error, String[] args) {
     CommandLine command = error.getCommandLine();
     CommandSpec spec = command.getCommandSpec();
-    if (!(error instanceof UnmatchedArgumentException unmatched)) {
+    if (String.valueOf(error.getMessage()).equals("Missing required subcommand")) {
+      say(spec.qualifiedName() + " needs a command:");
+      shell.err().print(command.getHelp().commandList());
+    } else if (!(error instanceof UnmatchedArgumentException unmatched)) {
       say(String.valueOf(error.getMessage()));
       Stream.of(args)
           .takeWhile(arg -> !arg.equals("--"))
@@ -38,6 +42,10 @@ record Errors(Shell shell) {
           .ifPresent(arg -> shell.say("An argument that begins with - goes after --: -- " + arg));
     } else {
       String first = unmatched.getUnmatched().get(0);
+      if (unmatched.getUnmatched().contains("--dry-run")) {
+        say(spec.qualifiedName() + " has no --dry-run; nothing was done");
+        return ExitCode.USAGE;
+      }
       boolean isOption = first.startsWith("-");
       boolean isCommand = !isOption && !command.getSubcommands().isEmpty();
       say(
@@ -76,6 +84,10 @@ record Errors(Shell shell) {
   int failed(Exception error, CommandLine command, ParseResult parsed) {
     // Flush buffered output, so that it precedes the error.
     shell.out().flush();
+    if (error instanceof DryRun.End) {
+      shell.say(String.valueOf(error.getMessage()));
+      return ExitCode.OK;
+    }
     if (error instanceof CliException failure) {
       say(String.valueOf(failure.getMessage()));
       return failure.exitCode();

@@ -50,6 +50,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IFactory;
 import picocli.CommandLine.IHelpSectionRenderer;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
@@ -186,14 +187,22 @@ public final class QuorateCli {
   }
 
   /**
-   * Builds the parser with only the command that the first argument names, or otherwise with all
+   * Builds the parser with only the command that the arguments name, or otherwise with all
    * commands. Reading the annotations of all commands takes longer than most commands run.
    */
   static CommandLine commandLine(Shell shell, String... args) {
     CommandLine commands = new CommandLine(new QuorateCli(), factory(shell));
-    List<Class<?>> named =
-        COMMANDS.stream().filter(type -> args.length > 0 && name(type).equals(args[0])).toList();
-    (named.isEmpty() ? COMMANDS : named).forEach(commands::addSubcommand);
+    if (args.length == 1 && List.of("-h", "--help").contains(args[0])) {
+      COMMANDS.forEach(type -> commands.addSubcommand(summary(type)));
+    } else {
+      named(COMMANDS, args, 0).forEach(commands::addSubcommand);
+      CommandLine kv = commands.getSubcommands().get("kv");
+      if (kv != null) {
+        named(KvCommand.SUBCOMMANDS, args, commands.getSubcommands().size() == 1 ? 1 : args.length)
+            .forEach(kv::addSubcommand);
+      }
+    }
+    CommonOptions.addTo(commands);
     Errors errors = new Errors(shell);
     return commands
         .setParameterExceptionHandler(errors::usage)
@@ -210,8 +219,22 @@ public final class QuorateCli {
         .setCaseInsensitiveEnumValuesAllowed(true);
   }
 
-  private static String name(Class<?> command) {
-    return command.getAnnotation(Command.class).name();
+  /** The command that an argument names; all commands if it names none or is missing. */
+  private static List<Class<?>> named(List<Class<?>> all, String[] args, int index) {
+    for (Class<?> type : all) {
+      if (index < args.length && type.getAnnotation(Command.class).name().equals(args[index])) {
+        return List.of(type);
+      }
+    }
+    return all;
+  }
+
+  /** As much of a command as the list of all commands shows. */
+  private static CommandSpec summary(Class<?> type) {
+    Command command = type.getAnnotation(Command.class);
+    CommandSpec spec = CommandSpec.create().name(command.name()).aliases(command.aliases());
+    spec.usageMessage().header(command.header()).hidden(command.hidden());
+    return spec;
   }
 
   /** Returns a factory that injects the shell into commands. */

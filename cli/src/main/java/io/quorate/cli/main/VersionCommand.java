@@ -9,6 +9,10 @@ import picocli.CommandLine.Command;
 final class VersionCommand extends ShellCommand implements Runnable {
   @Override
   public void run() {
-    shell.out().println("quorate " + BuildVersion.current() + " (Java " + Runtime.version() + ")");
+    shell.out().println(text());
+  }
+
+  static String text() {
+    return "quorate " + BuildVersion.current() + " (Java " + Runtime.version() + ")";
   }
 }

@@ -2,7 +2,6 @@ package io.quorate.cli.tenant;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.PrivateFiles;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ConnectionOptions;
 import io.quorate.cli.context.ResultCommand;
@@ -114,6 +113,6 @@ final class CreateCommand extends ResultCommand {
     if (owner == null || passwordFile == null) {
       throw new CliException(ExitCode.USAGE, "--owner and --password-file go together");
     }
-    return new NewTenant.Owner(owner, PrivateFiles.readSecret(passwordFile));
+    return new NewTenant.Owner(owner, shell.readSecret(passwordFile));
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.cli.tenant;
 
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
+import io.quorate.cli.DryRun;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Table;
 import io.quorate.client.Admin;
@@ -106,6 +107,7 @@ public final class TenantCommand extends CommandGroup {
   void delete(
       @Mixin ResultOptions options,
       @Mixin Confirmation confirmation,
+      @Mixin DryRun dryRun,
       @Mixin TenantArgument tenant,
       @Option(
               names = "--grace",
@@ -114,8 +116,12 @@ public final class TenantCommand extends CommandGroup {
               description = "Grace period before the purge (default: 7d).")
           String grace) {
     Admin admin = options.admin();
-    confirmation.ask(
+    if (dryRun.isRequested()) {
+      var unused = admin.tenant(tenant.name); // Fails for an unknown tenant.
+    }
+    dryRun.confirm(
         shell,
+        confirmation,
         "This suspends tenant %s, and purges its data after %s.".formatted(tenant.name, grace),
         tenant.name);
     options.print(admin.deleteTenant(tenant.name, grace), TenantCommand::state);

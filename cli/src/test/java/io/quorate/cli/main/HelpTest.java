@@ -7,6 +7,7 @@ import io.quorate.cli.Shell;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +45,14 @@ class HelpTest {
         .contains("Examples:\n  ")
         .doesNotContain("\u001b");
     assertThat(help.out().lines()).allSatisfy(line -> assertThat(line).hasSizeLessThan(121));
+  }
+
+  @Test
+  void theQuickListOfCommandsIsThatOfTheWholeParser() {
+    assertThat(new Cli(home).run("--help").out())
+        .isEqualTo(
+            QuorateCli.commandLine(new Shell(Map.of(), System.in, System.out, System.err, ""))
+                .getUsageMessage());
   }
 
   @Test
