@@ -4,6 +4,10 @@ import picocli.CommandLine.Option;
 
 /** The option of a command whose only preview is the text of its confirmation. */
 public final class DryRun {
+  /** A dry run checks less than the cluster does when it runs the command. */
+  public static final String NOTE =
+      "This was a dry run: nothing was done, and the cluster may still reject the command.";
+
   @Option(names = "--dry-run", description = "Only say what would be done.")
   boolean isRequested;
 
@@ -27,7 +31,7 @@ public final class DryRun {
     private static final long serialVersionUID = 1L;
 
     public End(String effect) {
-      super(effect + " Nothing was done, since this is a dry run.", null, false, false);
+      super(effect + " " + NOTE, null, false, false);
     }
   }
 }

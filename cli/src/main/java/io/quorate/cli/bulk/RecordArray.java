@@ -1,18 +1,20 @@
 package io.quorate.cli.bulk;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.client.MalformedJsonException;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.file.JsonErrors;
+import java.io.ByteArrayOutputStream;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
 /**
@@ -36,12 +38,20 @@ final class RecordArray {
         .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
   }
 
-  /** Whether the input begins with an array whose first record has no flags. */
+  /** Whether the input begins with an array whose first record has a key and no flags. */
   static boolean isOne(BulkInput input) throws IOException {
     try (JsonParser json = open(input)) {
-      return json.nextToken() == JsonToken.START_ARRAY
-          && json.nextToken() == JsonToken.START_OBJECT
-          && !json.<JsonNode>readValueAsTree().has("flags");
+      boolean hasKey = false;
+      if (json.nextToken() == JsonToken.START_ARRAY && json.nextToken() == JsonToken.START_OBJECT) {
+        for (String member; (member = json.nextFieldName()) != null; json.skipChildren()) {
+          if (member.equals("flags")) {
+            return false;
+          }
+          hasKey |= member.equals("key");
+          json.nextToken();
+        }
+      }
+      return hasKey;
     } catch (JsonProcessingException | CharConversionException e) {
       // The reader of other exports reports the error.
       return false;
@@ -58,11 +68,12 @@ final class RecordArray {
         json.nextToken();
         while (json.nextToken() != JsonToken.END_ARRAY) {
           record = json.currentTokenLocation();
-          JsonNode tree = ApiJson.MAPPER.readTree(json);
-          byte[] line = ApiJson.MAPPER.writeValueAsBytes(tree);
-          var unused = records.parse(line, 0, line.length);
-          String value = tree.path("value").textValue();
-          isBase64 &= value != null && value.length() % 4 == 0 && BASE64.matcher(value).matches();
+          byte[] line = line(json);
+          byte[] value = records.parse(line, 0, line.length).value();
+          isBase64 =
+              isBase64
+                  && value.length % 4 == 0
+                  && BASE64.matcher(new String(value, StandardCharsets.ISO_8859_1)).matches();
           lines.accept(line);
         }
         if (json.nextToken() != null) {
@@ -75,6 +86,23 @@ final class RecordArray {
       }
     }
     return isBase64;
+  }
+
+  /** Copies the current element, token by token. */
+  private static byte[] line(JsonParser json) throws IOException {
+    ByteArrayOutputStream line = new ByteArrayOutputStream();
+    try (JsonGenerator out = ApiJson.MAPPER.createGenerator(line)) {
+      int depth = 0;
+      do {
+        JsonToken token = depth == 0 ? json.currentToken() : json.nextToken();
+        depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+        out.copyCurrentEventExact(json);
+        if (line.size() > LineReader.MAX_LINE_BYTES) {
+          throw new MalformedJsonException("the element is longer than any record can be");
+        }
+      } while (depth > 0);
+    }
+    return line.toByteArray();
   }
 
   private static CliException error(BulkInput input, JsonLocation at, String reason) {

@@ -44,6 +44,12 @@ public record CertificateAuthority(Path directory) {
     write(Signer.authority(LIFETIME), List.of());
   }
 
+  /** Deletes a CA that has issued nothing. */
+  public void delete() throws IOException {
+    Files.delete(certificateFile());
+    Files.delete(keyFile());
+  }
+
   /** Creates a new signing CA; the previous ones stay trusted. */
   public void rotate() throws IOException {
     write(Signer.authority(LIFETIME), Pem.certificates(certificateFile()));

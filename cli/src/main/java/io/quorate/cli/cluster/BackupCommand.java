@@ -194,6 +194,9 @@ public final class BackupCommand extends CommandGroup {
   void adoptStore(
       @Mixin ResultOptions options, @Mixin Confirmation confirmation, @Mixin DryRun dryRun) {
     Admin admin = options.admin();
+    if (dryRun.isRequested()) {
+      var unused = admin.nodes(); // Fails without a gateway or a session of staff.
+    }
     dryRun.confirm(
         shell,
         confirmation,
@@ -260,11 +263,12 @@ public final class BackupCommand extends CommandGroup {
       footer = "  quorate backup try acme-20261231-3f9a1c-12")
   int tryRestore(
       @Mixin ResultOptions options,
+      @Mixin WaitOption waitOption,
       @Mixin PriorityOption priority,
       @Parameters(paramLabel = "BACKUP", description = ID) String backup) {
     Admin admin = options.admin();
     JobInfo job = admin.call(new TryBackup(backup, priority.name));
-    return new JobWait(shell, admin).report(options, JobCommand.table(), job, true);
+    return new JobWait(shell, admin).report(options, JobCommand.table(), job, waitOption.waits);
   }
 
   @Command(

@@ -3,6 +3,7 @@ package io.quorate.cli.cluster;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.DryRun;
 import io.quorate.cli.ExitCode;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.Compaction;
@@ -38,7 +39,9 @@ public final class CompactCommand extends ResultCommand {
   public Integer call() {
     Admin admin = admin();
     if (dryRun.isRequested()) {
-      var unused = admin.group(group); // Fails for an unknown group.
+      long current = admin.group(group).revision();
+      UsageChecks.check(
+          revision == null || revision <= current, group + " is only at revision " + current);
     }
     dryRun.confirm(
         shell,

@@ -1,10 +1,12 @@
 package io.quorate.cli.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.CliException;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.DryRun;
 import io.quorate.cli.ExitCode;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.JsonOutput;
 import io.quorate.cli.output.Table;
@@ -22,6 +24,7 @@ import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MemberRequests.GetJob;
 import io.quorate.client.admin.RestorePlan;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -96,9 +99,34 @@ public final class RestoreCommand extends CommandGroup {
     } else if (source != null) {
       BackupCommand.warnIfOfAnother(shell, found, "--source", source);
     }
-    RestorePlan plan =
+    print(
+        options,
+        found,
         admin.call(
-            new PlanRestore(backup, into, found.shards() > 0 ? null : source, target, at, prefix));
+            new PlanRestore(backup, into, found.shards() > 0 ? null : source, target, at, prefix)));
+  }
+
+  /** Prints the plan of a restore, which must be of the command's kind. */
+  private int preview(
+      ResultOptions options,
+      String kind,
+      String backup,
+      Function<BackupInfo, PlanRestore> request) {
+    Admin admin = options.admin();
+    BackupInfo found = admin.call(new GetBackup(backup));
+    RestorePlan plan = admin.call(request.apply(found));
+    if (!plan.kind().equals(kind)) {
+      throw new CliException(
+          ExitCode.CONFLICT,
+          "this command can't restore %s with these options; see: quorate restore plan %1$s"
+              .formatted(backup));
+    }
+    print(options, found, plan);
+    shell.say(DryRun.NOTE);
+    return ExitCode.OK;
+  }
+
+  private static void print(ResultOptions options, BackupInfo found, RestorePlan plan) {
     ObjectNode result = (ObjectNode) JsonOutput.tree(found);
     result.setAll((ObjectNode) JsonOutput.tree(plan));
     options.print(result, unused -> text(plan, found));
@@ -232,8 +260,15 @@ public final class RestoreCommand extends CommandGroup {
       @Mixin DryRun dryRun,
       @Mixin RunOptions run) {
     if (dryRun.isRequested()) {
-      plan(options, backup, into, source, null, prefix, run.at);
-      return ExitCode.OK;
+      UsageChecks.check(
+          shards == null || Integer.bitCount(shards) == 1, "--shards must be a power of two");
+      return preview(
+          options,
+          "new_tenant",
+          backup,
+          found ->
+              new PlanRestore(
+                  backup, into, found.shards() > 0 ? null : source, null, run.at, prefix));
     }
     Admin admin = options.admin();
     if (source != null) {
@@ -273,8 +308,11 @@ public final class RestoreCommand extends CommandGroup {
           @Nullable String prefix,
       @Mixin RunOptions run) {
     if (dryRun.isRequested()) {
-      plan(options, backup, null, null, target, prefix, run.at);
-      return ExitCode.OK;
+      return preview(
+          options,
+          "in_place",
+          backup,
+          found -> new PlanRestore(backup, null, null, target, run.at, prefix));
     }
     Admin admin = options.admin();
     BackupInfo found = admin.call(new GetBackup(backup));
@@ -308,8 +346,11 @@ public final class RestoreCommand extends CommandGroup {
       @Parameters(paramLabel = "BACKUP", description = BackupCommand.ID) String backup,
       @Mixin RunOptions run) {
     if (dryRun.isRequested()) {
-      plan(options, backup, null, null, null, null, run.at);
-      return ExitCode.OK;
+      return preview(
+          options,
+          "new_cluster",
+          backup,
+          found -> new PlanRestore(backup, null, null, null, run.at, null));
     }
     Admin admin = options.admin();
     confirmation.ask(shell, "This replaces all users of this cluster.", backup);

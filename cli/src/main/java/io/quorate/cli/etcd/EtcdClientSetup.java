@@ -162,7 +162,15 @@ public record EtcdClientSetup(Connection connection, @Nullable String tenant) {
     }
     ClientCa signing = ClientCa.parse(Files.readAllBytes(authority.certificateFile())).get(0);
     if (isNew) {
-      var unused = admin.call(new SetClientCas(trustedPem(access) + signing.pem(), tenant));
+      try {
+        var unused = admin.call(new SetClientCas(trustedPem(access) + signing.pem(), tenant));
+      } catch (QuorateException e) {
+        // The next attempt would take the authority for one that was removed.
+        if (e.code() != ErrorCode.OUTCOME_UNKNOWN) {
+          authority.delete();
+        }
+        throw e;
+      }
     } else if (access.clientCas().stream()
         .noneMatch(known -> known.fingerprint().equals(signing.fingerprint()))) {
       // The authority may have been removed to lock its certificates out.

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -138,6 +139,15 @@ public final class EtcdCommand extends CommandGroup {
     EtcdClientSetup setup = tenant.setup(options);
     Admin admin = setup.connection().client().admin();
     EtcdAccess before = admin.call(new GetEtcdAccess(tenant.name));
+    long trusted =
+        Stream.concat(
+                given.stream().map(ClientCa::fingerprint),
+                before.clientCas().stream().filter(known -> add).map(ClientCaInfo::fingerprint))
+            .distinct()
+            .count();
+    UsageChecks.check(
+        trusted <= ClientCa.MAX_PER_TENANT,
+        "a tenant trusts at most " + ClientCa.MAX_PER_TENANT + " authorities");
     List<String> removed =
         before.clientCas().stream()
             .filter(

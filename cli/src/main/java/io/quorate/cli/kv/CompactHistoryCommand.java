@@ -49,6 +49,9 @@ public final class CompactHistoryCommand extends ResultCommand {
         revision == null || (revision > 0 && !raise),
         "--revision must be positive, and excludes --raise");
     Kv kv = client().kv();
+    if (dryRun.isRequested()) {
+      var unused = client().auth().whoami(); // Fails without a gateway or a valid session.
+    }
     dryRun.confirm(
         shell,
         confirmation,

@@ -1,16 +1,13 @@
 package io.quorate.cli.main;
 
-import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Lets every command take the options that scripts pass out of habit. A command that never asks has
- * nothing to confirm, and one that starts no job has nothing to wait for, so they ignore these
- * options. {@code --dry-run} is never ignored.
+ * Lets commands take {@code --version}, and {@code --yes} even if they never ask. No other option
+ * is ignored, since a script relies on {@code --wait} and {@code --dry-run}.
  */
 final class CommonOptions {
   /**
@@ -22,39 +19,30 @@ final class CommonOptions {
   private CommonOptions() {}
 
   /** Adds the options that a command and its subcommands lack. */
-  static void addTo(CommandLine command) {
+  static void addTo(CommandLine command, String... args) {
     CommandSpec spec = command.getCommandSpec();
-    if (WITH_FREE_ARGUMENTS.contains(spec.qualifiedName())) {
-      return;
+    // With other arguments, as in "kv delete k --version 3", it is a mistake and must not succeed.
+    boolean asksVersion =
+        (spec.qualifiedName() + " --version").equals("quorate " + String.join(" ", args));
+    if (asksVersion || args.length == 0 || (spec.parent() == null && args[0].startsWith("-"))) {
+      spec.version(VersionCommand.text());
+      spec.addOption(
+          OptionSpec.builder("--version")
+              .versionHelp(true)
+              .hidden(spec.parent() != null)
+              .description("Print the version.")
+              .build());
     }
-    spec.version(VersionCommand.text());
-    spec.addOption(
-        OptionSpec.builder("--version")
-            .versionHelp(true)
-            .hidden(spec.parent() != null)
-            .description("Print the version.")
-            .build());
-    for (String name : List.of("--yes", "--wait", "--no-wait")) {
-      ignore(spec, name);
+    if (spec.subcommands().isEmpty()
+        && spec.findOption("--yes") == null
+        && !WITH_FREE_ARGUMENTS.contains(spec.qualifiedName())) {
+      // A prefix may begin with a dash, and picocli would take "-yx" for a cluster of options.
+      String[] names =
+          spec.qualifiedName().startsWith("quorate kv")
+              ? new String[] {"--yes"}
+              : new String[] {"--yes", "-y"};
+      spec.addOption(OptionSpec.builder(names).arity("0").type(boolean.class).hidden(true).build());
     }
-    // A prefix may begin with a dash, and picocli would take "-yx" for a cluster of options.
-    if (!spec.qualifiedName().startsWith("quorate kv")) {
-      ignore(spec, "-y");
-    }
-    command.getSubcommands().values().stream().distinct().forEach(CommonOptions::addTo);
-  }
-
-  private static void ignore(CommandSpec spec, String name) {
-    // A visible --wait brings its own negation.
-    boolean isTaken =
-        spec.findOption(name) != null
-            || (name.equals("--no-wait") && isOwn(spec.findOption("--wait")));
-    if (!isTaken && spec.subcommands().isEmpty()) {
-      spec.addOption(OptionSpec.builder(name).arity("0").type(boolean.class).hidden(true).build());
-    }
-  }
-
-  private static boolean isOwn(@Nullable OptionSpec option) {
-    return option != null && !option.hidden();
+    command.getSubcommands().values().stream().distinct().forEach(sub -> addTo(sub, args));
   }
 }

@@ -202,7 +202,7 @@ public final class QuorateCli {
             .forEach(kv::addSubcommand);
       }
     }
-    CommonOptions.addTo(commands);
+    CommonOptions.addTo(commands, args);
     Errors errors = new Errors(shell);
     return commands
         .setParameterExceptionHandler(errors::usage)

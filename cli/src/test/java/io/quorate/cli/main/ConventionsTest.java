@@ -39,15 +39,47 @@ class ConventionsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"--yes", "--wait", "--no-wait", "--version"})
+  @ValueSource(strings = {"--yes", "--version"})
   void allCommandsTake(String option) {
     assertThat(commands())
         .hasSizeGreaterThan(100)
-        .filteredOn(
-            spec ->
-                spec.findOption(option) == null && !spec.negatedOptionsMap().containsKey(option))
+        .filteredOn(spec -> spec.findOption(option) == null)
         .extracting(CommandSpec::qualifiedName)
         .isEmpty();
+  }
+
+  @Test
+  void theCommandsThatStartAJobTakeWaitAndNoWait() {
+    assertThat(commands())
+        .filteredOn(
+            spec -> spec.findOption("--wait") != null && spec.findOption("--wait").negatable())
+        .extracting(spec -> spec.qualifiedName().substring("quorate ".length()))
+        .contains(
+            "backup create",
+            "backup try",
+            "restore start",
+            "restore in-place",
+            "restore cluster",
+            "cluster drain",
+            "cluster roll");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"kv delete k --version 3", "kv get k --version", "cluster scrub --start --wait"})
+  void aMisplacedOptionIsNotIgnored(String command) {
+    assertThat(new Cli(home).run(command.split(" ")).code()).isEqualTo(ExitCode.USAGE);
+  }
+
+  @Test
+  void aDryRunOfAnotherKindOfRestoreFails() throws IOException {
+    try (FakeGateway gateway = new FakeGateway()) {
+      gateway.staff("GET /admin/v1/backups/b", "{\"tenant\":\"acme\"}");
+      gateway.staff("POST /admin/v1/backups/b:plan-restore", "{\"kind\":\"new_tenant\"}");
+
+      assertThat(Cli.staff(home, gateway).run("restore", "cluster", "b", "--dry-run").code())
+          .isEqualTo(ExitCode.CONFLICT);
+    }
   }
 
   @Test
@@ -79,7 +111,12 @@ class ConventionsTest {
       Stream.of("backups/b", "groups/g1", "tenants/acme", "users/ada")
           .forEach(path -> gateway.staff("GET /admin/v1/" + path, "{\"tenant\":\"acme\"}"));
       gateway.staff("GET /admin/v1/etcd", "{\"tenant\":\"acme\",\"client_cas\":[]}");
-      gateway.staff("POST /admin/v1/backups/b:plan-restore", "{\"kind\":\"new_tenant\"}");
+      gateway.staff("GET /admin/v1/nodes", "{\"items\":[]}");
+      String kind =
+          command.contains("in-place")
+              ? "in_place"
+              : command.contains("cluster") ? "new_cluster" : "new_tenant";
+      gateway.staff("POST /admin/v1/backups/b:plan-restore", "{\"kind\":\"" + kind + "\"}");
 
       Cli.Result result = Cli.staff(home, gateway).run((command + " --dry-run --yes").split(" "));
 
