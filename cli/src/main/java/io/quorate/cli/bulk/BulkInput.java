@@ -1,8 +1,10 @@
 package io.quorate.cli.bulk;
 
+import com.fasterxml.jackson.core.JsonParser;
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
+import io.quorate.proto.admin.ApiJson;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.EOFException;
@@ -128,6 +130,16 @@ final class BulkInput implements Closeable {
       file = copy(stream);
     }
     return file;
+  }
+
+  /**
+   * A parser of the content from its start, which rejects duplicate members. It uses {@link #file}.
+   */
+  JsonParser json() throws IOException {
+    return ApiJson.MAPPER
+        .createParser(Channels.newInputStream(file().position(0)))
+        .disable(JsonParser.Feature.AUTO_CLOSE_SOURCE)
+        .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
   }
 
   @Override

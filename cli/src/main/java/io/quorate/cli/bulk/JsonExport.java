@@ -9,11 +9,9 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.client.JsonBytes;
 import io.quorate.client.MalformedJsonException;
-import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.file.JsonErrors;
 import java.io.CharConversionException;
 import java.io.IOException;
-import java.nio.channels.Channels;
 import java.util.Base64;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -56,9 +54,7 @@ final class JsonExport {
   static void read(
       BulkInput input, boolean allowEmptyValues, boolean requireFlags, ForeignRecord.Sink sink)
       throws IOException {
-    try (JsonParser json =
-        ApiJson.MAPPER.createParser(Channels.newInputStream(input.file().position(0)))) {
-      json.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+    try (JsonParser json = input.json()) {
       new JsonExport(json, input.name(), allowEmptyValues, requireFlags, sink).exports();
     }
   }

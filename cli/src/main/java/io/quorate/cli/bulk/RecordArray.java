@@ -13,7 +13,6 @@ import io.quorate.proto.file.JsonErrors;
 import java.io.ByteArrayOutputStream;
 import java.io.CharConversionException;
 import java.io.IOException;
-import java.nio.channels.Channels;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
@@ -31,16 +30,9 @@ final class RecordArray {
     void accept(byte[] line) throws IOException;
   }
 
-  private static JsonParser open(BulkInput input) throws IOException {
-    return ApiJson.MAPPER
-        .createParser(Channels.newInputStream(input.file().position(0)))
-        .disable(JsonParser.Feature.AUTO_CLOSE_SOURCE)
-        .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
-  }
-
   /** Whether the input begins with an array whose first record has a key and no flags. */
   static boolean isOne(BulkInput input) throws IOException {
-    try (JsonParser json = open(input)) {
+    try (JsonParser json = input.json()) {
       boolean hasKey = false;
       if (json.nextToken() == JsonToken.START_ARRAY && json.nextToken() == JsonToken.START_OBJECT) {
         for (String member; (member = json.nextFieldName()) != null; json.skipChildren()) {
@@ -62,7 +54,7 @@ final class RecordArray {
   static boolean read(BulkInput input, Lines lines) throws IOException {
     RecordParser records = new RecordParser();
     boolean isBase64 = true;
-    try (JsonParser json = open(input)) {
+    try (JsonParser json = input.json()) {
       JsonLocation record = json.currentLocation();
       try {
         json.nextToken();

@@ -52,6 +52,8 @@ public final class RestoreCommand extends CommandGroup {
 
     @Mixin WaitOption waitOption = new WaitOption();
 
+    @Mixin DryRun dryRun = new DryRun();
+
     @Mixin PriorityOption priority = new PriorityOption();
   }
 
@@ -257,9 +259,8 @@ public final class RestoreCommand extends CommandGroup {
               paramLabel = "PREFIX",
               description = "Restore only keys with this prefix.")
           @Nullable String prefix,
-      @Mixin DryRun dryRun,
       @Mixin RunOptions run) {
-    if (dryRun.isRequested()) {
+    if (run.dryRun.isRequested()) {
       UsageChecks.check(
           shards == null || Integer.bitCount(shards) == 1, "--shards must be a power of two");
       return preview(
@@ -295,7 +296,6 @@ public final class RestoreCommand extends CommandGroup {
   int inPlace(
       @Mixin ResultOptions options,
       @Mixin Confirmation confirmation,
-      @Mixin DryRun dryRun,
       @Parameters(paramLabel = "BACKUP", description = BackupCommand.ID) String backup,
       @Parameters(
               paramLabel = "TARGET",
@@ -307,7 +307,7 @@ public final class RestoreCommand extends CommandGroup {
               description = "Replace only keys with this prefix.")
           @Nullable String prefix,
       @Mixin RunOptions run) {
-    if (dryRun.isRequested()) {
+    if (run.dryRun.isRequested()) {
       return preview(
           options,
           "in_place",
@@ -342,10 +342,9 @@ public final class RestoreCommand extends CommandGroup {
   int cluster(
       @Mixin ResultOptions options,
       @Mixin Confirmation confirmation,
-      @Mixin DryRun dryRun,
       @Parameters(paramLabel = "BACKUP", description = BackupCommand.ID) String backup,
       @Mixin RunOptions run) {
-    if (dryRun.isRequested()) {
+    if (run.dryRun.isRequested()) {
       return preview(
           options,
           "new_cluster",
