@@ -2,14 +2,10 @@ package io.quorate.cli.dev;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.PrivateFiles;
 import io.quorate.cli.UsageChecks;
-import io.quorate.client.Admin;
-import io.quorate.client.QuorateClient;
 import io.quorate.client.admin.MemberRequests.CreateJoinToken;
 import io.quorate.proto.config.HostPort;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.HashSet;
@@ -35,9 +31,6 @@ import org.jspecify.annotations.Nullable;
 final class DevCluster {
   private static final Duration LOCK_PATIENCE = Duration.ofSeconds(90);
   private static final Duration STOP_PATIENCE = Duration.ofSeconds(10);
-
-  /** The first requests to a new cluster run code that is not compiled yet. */
-  private static final Duration SETUP_PATIENCE = Duration.ofSeconds(60);
 
   private static final long CHECK_INTERVAL_MS = 500;
   private static final long CANCEL_MS = 200;
@@ -67,7 +60,8 @@ final class DevCluster {
       @Nullable Integer groups,
       @Nullable Integer port,
       boolean tls,
-      @Nullable Integer etcdPort) {}
+      @Nullable Integer etcdPort,
+      boolean demo) {}
 
   /**
    * The result of a start.
@@ -110,10 +104,7 @@ final class DevCluster {
         new ReadinessWait(layout, progress)
             .await(started.topology(), running(), children, patience);
       }
-      if (configs.etcdAddress().isPresent()) {
-        DevEtcd.createTenant(
-            staff(started.topology()), PrivateFiles.readSecret(layout.passwordFile()));
-      }
+      createContents(started.topology(), wishes);
       serves = true;
       return started;
     } finally {
@@ -125,6 +116,20 @@ final class DevCluster {
     }
   }
 
+  private void createContents(Topology topology, Wishes wishes)
+      throws IOException, InterruptedException {
+    DevClients clients = new DevClients(layout, topology);
+    if (configs.etcdAddress().isPresent()) {
+      clients.createTenant(DevEtcd.TENANT, 1, null);
+    }
+    DemoState demo = new DemoState(layout);
+    if (wishes.demo() && demo.isPending()) {
+      progress.accept("adding example tenants, keys, users, a lock and a backup");
+      new DemoData(clients).write();
+      demo.markFilled();
+    }
+  }
+
   /** Configures new nodes to join as in production, with a join token from the cluster. */
   private void addNodes(Topology topology, int nodeCount) throws IOException {
     Topology grown = topology.withNodes(nodeCount, new Ports());
@@ -132,22 +137,10 @@ final class DevCluster {
     if (topology.tls()) {
       Secrets.certify(layout.certificates(), added.stream().map(Topology.Service::id).toList());
     }
-    String token = staff(topology).call(new CreateJoinToken(null)).token();
+    String token = new DevClients(layout, topology).staff().call(new CreateJoinToken(null)).token();
     for (Topology.Service node : added) {
       configs.createJoining(grown, node, token);
     }
-  }
-
-  private Admin staff(Topology topology) throws IOException {
-    QuorateClient.Builder client =
-        QuorateClient.builder(URI.create(topology.url())).timeout(SETUP_PATIENCE);
-    if (topology.tls()) {
-      client.ca(layout.certificates().certificateFile());
-    }
-    QuorateClient staff = client.build();
-    var unused =
-        staff.auth().login("system", "admin", PrivateFiles.readSecret(layout.passwordFile()));
-    return staff.admin();
   }
 
   private Started launch(
@@ -278,6 +271,9 @@ final class DevCluster {
 
   private Topology prepare(Wishes wishes, RunningCluster running) throws IOException {
     Optional<Topology> known = configs.read();
+    if (wishes.demo()) {
+      new DemoState(layout).request(known.isEmpty());
+    }
     if (known.isEmpty()) {
       Topology topology =
           Topology.plan(

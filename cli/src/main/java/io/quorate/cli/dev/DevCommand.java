@@ -25,6 +25,7 @@ import picocli.CommandLine.Option;
     },
     footer = {
       "  quorate dev",
+      "  quorate dev --demo",
       "  quorate dev --data /tmp/q --nodes 5 --port 0 --detach",
       "  quorate dev --data /tmp/q2 --tls",
       "  quorate dev --etcd 2379",
@@ -81,6 +82,12 @@ public final class DevCommand extends ShellCommand implements Callable<Integer> 
   boolean tls;
 
   @Option(
+      names = "--demo",
+      description =
+          "Fill a new cluster with example tenants, keys, users, a lock and a backup. All users have the password of \"admin\".")
+  boolean demo;
+
+  @Option(
       names = "--detach",
       description = "Return when the cluster is ready; `quorate dev stop` stops it.")
   boolean detach;
@@ -107,7 +114,7 @@ public final class DevCommand extends ShellCommand implements Callable<Integer> 
     // Register before the first process starts, so that Ctrl-C leaves no orphans.
     Runtime.getRuntime().addShutdownHook(onSignal);
     long begun = System.nanoTime();
-    DevCluster.Wishes wishes = new DevCluster.Wishes(nodes, groups, port, tls, etcdPort);
+    DevCluster.Wishes wishes = new DevCluster.Wishes(nodes, groups, port, tls, etcdPort, demo);
     DevCluster.Started started;
     try {
       started = cluster.start(wishes, starter, self, Duration.ofSeconds(timeoutSeconds));

@@ -2,11 +2,8 @@ package io.quorate.cli.dev;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
-import io.quorate.client.Admin;
-import io.quorate.client.admin.NewTenant;
 import io.quorate.proto.config.HostPort;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -48,16 +45,6 @@ record DevEtcd(Configs configs) {
     }
     if (port != null) {
       configs.serveEtcd(wanted.orElseThrow(), TENANT);
-    }
-  }
-
-  /** Creates the tenant unless it exists. Its owner is {@code admin}, as in the other tenants. */
-  static void createTenant(Admin staff, String password) {
-    if (staff.tenants().stream().noneMatch(tenant -> tenant.name().equals(TENANT))) {
-      var unused =
-          staff.createTenant(
-              new NewTenant(
-                  TENANT, 1, List.of(), null, null, new NewTenant.Owner("admin", password)));
     }
   }
 }

@@ -26,6 +26,7 @@ final class StartupBanner {
       Tenant "default", user "admin": keys and values
       Tenant "system",  user "admin": the cluster
       Password of both:  %5$s
+      Web UI:  %1$s/ui/
       Metrics: %10$s
 
       %7$s login %1$s%8$s --user admin --password-file %5$s

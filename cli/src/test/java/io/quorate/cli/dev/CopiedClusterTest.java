@@ -80,7 +80,7 @@ class CopiedClusterTest {
     try (Readyz readyz = new Readyz(directory, 0)) {
       var unused =
           cluster.start(
-              new DevCluster.Wishes(2, 1, 0, false, null),
+              new DevCluster.Wishes(2, 1, 0, false, null, false),
               new ProcessStarter(layout, launcher, parent),
               null,
               Duration.ofSeconds(10));

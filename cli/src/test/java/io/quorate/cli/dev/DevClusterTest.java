@@ -36,7 +36,7 @@ class DevClusterTest {
   void aProcessThatEndsEarlyIsShownAndTheOthersAreStopped() throws IOException {
     ProcessStarter starter =
         starter("case $3 in */n2/*) echo 'no space left'; exit 3;; esac; exec sleep 100");
-    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(3, 2, 0, false, null)))
+    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(3, 2, 0, false, null, false)))
         .isInstanceOf(CliException.class)
         .hasMessageContaining("n2 ended with code 3")
         .hasMessageContaining("no space left");
@@ -45,9 +45,28 @@ class DevClusterTest {
   }
 
   @Test
+  void exampleDataIsNotAddedToAClusterThatWasCreatedWithoutIt() throws IOException {
+    ProcessStarter starter = starter("exit 3");
+    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(1, 1, 0, false, null, false)))
+        .hasMessageContaining("ended with code 3");
+    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(1, 1, 0, false, null, true)))
+        .hasMessageContaining("was created without --demo");
+  }
+
+  @Test
+  void aDemoWhoseFirstStartFailedCanBeStartedAgain() throws IOException {
+    ProcessStarter starter = starter("exit 3");
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(1, 1, 0, false, null, true)))
+          .hasMessageContaining("ended with code 3");
+    }
+    assertThat(new DemoState(new DevLayout(directory)).isPending()).isTrue();
+  }
+
+  @Test
   void aClusterThatDoesNotServeInTimeIsStopped() throws IOException {
     ProcessStarter starter = starter("exec sleep 100");
-    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(1, 1, 0, false, null)))
+    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(1, 1, 0, false, null, false)))
         .isInstanceOf(CliException.class)
         .hasMessageContaining("does not serve")
         .hasMessageContaining("waiting for n1: starting; gateway: starting")
@@ -59,7 +78,7 @@ class DevClusterTest {
   void aStartThatMakesProgressIsWaitedForHoweverLong() throws Exception {
     long replayNanos = PATIENCE.multipliedBy(3).toNanos();
     try (Readyz readyz = new Readyz(directory, replayNanos)) {
-      start(starter("exec sleep 100"), new DevCluster.Wishes(1, 1, 0, false, null));
+      start(starter("exec sleep 100"), new DevCluster.Wishes(1, 1, 0, false, null, false));
       assertThat(readyz.isReady()).isTrue();
     }
     assertThat(said)
@@ -71,14 +90,15 @@ class DevClusterTest {
   void aClusterThatRunsIsWaitedForToo() throws Exception {
     ProcessStarter starter = starter("exec sleep 100");
     try (Readyz readyz = new Readyz(directory, 0)) {
-      start(starter, new DevCluster.Wishes(1, 1, 0, false, null));
+      start(starter, new DevCluster.Wishes(1, 1, 0, false, null, false));
       assertThat(readyz.isReady()).isTrue();
     }
     try (Readyz readyz = new Readyz(directory, Duration.ofMillis(500).toNanos())) {
-      start(starter, new DevCluster.Wishes(null, null, null, false, null));
+      start(starter, new DevCluster.Wishes(null, null, null, false, null, false));
       assertThat(readyz.isReady()).isTrue();
     }
-    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(null, null, null, false, null)))
+    assertThatThrownBy(
+            () -> start(starter, new DevCluster.Wishes(null, null, null, false, null, false)))
         .hasMessageContaining("does not serve")
         .hasMessageContaining("--timeout");
     // It was started by somebody else, who may know better.
@@ -88,10 +108,11 @@ class DevClusterTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aStartThatAddsNodesOwnsAllProcessesThatItStarted(boolean detach) throws Exception {
-    assertThatThrownBy(() -> start(starter("exit 1"), new DevCluster.Wishes(1, 1, 0, false, null)))
+    assertThatThrownBy(
+            () -> start(starter("exit 1"), new DevCluster.Wishes(1, 1, 0, false, null, false)))
         .isInstanceOf(CliException.class);
     DevCluster cluster = cluster();
-    DevCluster.Wishes more = new DevCluster.Wishes(2, 1, 0, false, null);
+    DevCluster.Wishes more = new DevCluster.Wishes(2, 1, 0, false, null, false);
     ProcessRecord self = detach ? null : ProcessRecord.of(ProcessHandle.current());
     try (Readyz readyz = new Readyz(directory, 0)) {
       DevCluster.Started started = cluster.start(more, starter("exec sleep 100"), self, PATIENCE);
@@ -126,7 +147,7 @@ class DevClusterTest {
   @Test
   void theDataOptionCanPrecedeTheStopCommand() throws Exception {
     try (Readyz readyz = new Readyz(directory, 0)) {
-      start(starter("exec sleep 100"), new DevCluster.Wishes(1, 1, 0, false, null));
+      start(starter("exec sleep 100"), new DevCluster.Wishes(1, 1, 0, false, null, false));
       assertThat(readyz.isReady()).isTrue();
     }
     Cli.Result stop = new Cli(directory).run("dev", "--data", directory.toString(), "stop", "n1");
@@ -137,7 +158,7 @@ class DevClusterTest {
   @Test
   void secretsAreMadeOnceAndForTheOwnerOnly() throws IOException {
     ProcessStarter starter = starter("exit 1");
-    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(1, 1, 0, false, null)))
+    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(1, 1, 0, false, null, false)))
         .isInstanceOf(CliException.class);
     String password = Files.readString(directory.resolve("admin.password"));
     assertThat(password).hasSize(24).matches("[A-Za-z2-9]+");
@@ -150,7 +171,8 @@ class DevClusterTest {
     assertThat(Files.readString(directory.resolve("n1/config.yaml")))
         .contains("$argon2id$v=19$m=19456,t=2,p=1$")
         .doesNotContain(password);
-    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(null, null, null, false, null)))
+    assertThatThrownBy(
+            () -> start(starter, new DevCluster.Wishes(null, null, null, false, null, false)))
         .isInstanceOf(CliException.class);
     assertThat(Files.readString(directory.resolve("admin.password"))).isEqualTo(password);
   }
@@ -158,11 +180,11 @@ class DevClusterTest {
   @Test
   void anotherShapeIsAnotherCluster() throws IOException {
     ProcessStarter starter = starter("exit 1");
-    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(2, 1, 0, false, null)))
+    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(2, 1, 0, false, null, false)))
         .isInstanceOf(CliException.class);
-    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(1, 1, 0, false, null)))
+    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(1, 1, 0, false, null, false)))
         .hasMessageContaining("has 2 nodes, not 1");
-    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(2, 9, 0, false, null)))
+    assertThatThrownBy(() -> start(starter, new DevCluster.Wishes(2, 9, 0, false, null, false)))
         .hasMessageContaining("has 1 groups, not 9");
   }
 

@@ -22,7 +22,8 @@ final class GuidesIT {
   @Test
   void eachPageDoesWhatItSays() throws Exception {
     DevCluster.Options options = new DevCluster.Options(3, 2, Map.of(), false);
-    try (DevCluster cluster = DevCluster.start("guides", options.forBusyMachine())) {
+    try (DevCluster cluster =
+        DevCluster.start("guides", options.forBusyMachine(), data -> {}, List.of("--demo"))) {
       for (String page : PAGES) {
         Runbook reader = new Runbook(cluster, page);
         reader.instead(PRINTS.pattern(), command -> check(reader, command));

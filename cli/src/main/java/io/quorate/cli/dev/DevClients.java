@@ -1,0 +1,49 @@
+package io.quorate.cli.dev;
+
+import io.quorate.cli.PrivateFiles;
+import io.quorate.client.Admin;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.admin.NewTenant;
+import io.quorate.client.admin.StorageQuota;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Access to a running dev cluster as {@code admin}, who has one password in all its tenants. */
+record DevClients(DevLayout layout, Topology topology) {
+  /** The first requests to a new cluster run code that is not compiled yet. */
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private static final String USER = "admin";
+
+  String password() throws IOException {
+    return PrivateFiles.readSecret(layout.passwordFile());
+  }
+
+  QuorateClient signIn(String tenant) throws IOException {
+    QuorateClient.Builder builder =
+        QuorateClient.builder(URI.create(topology.url())).timeout(TIMEOUT);
+    if (topology.tls()) {
+      builder.ca(layout.certificates().certificateFile());
+    }
+    QuorateClient client = builder.build();
+    var unused = client.auth().login(tenant, USER, password());
+    return client;
+  }
+
+  Admin staff() throws IOException {
+    return signIn("system").admin();
+  }
+
+  /** Creates a tenant that {@code admin} owns, unless it exists. Null selects a default. */
+  void createTenant(String name, @Nullable Integer shards, @Nullable StorageQuota quota)
+      throws IOException {
+    Admin staff = staff();
+    if (staff.tenants().stream().noneMatch(tenant -> tenant.name().equals(name))) {
+      NewTenant.Owner owner = new NewTenant.Owner(USER, password());
+      var unused = staff.createTenant(new NewTenant(name, shards, List.of(), null, quota, owner));
+    }
+  }
+}

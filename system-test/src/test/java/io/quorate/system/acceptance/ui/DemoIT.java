@@ -1,0 +1,105 @@
+package io.quorate.system.acceptance.ui;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.microsoft.playwright.options.ColorScheme;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.admin.BackupRequests.ListBackups;
+import io.quorate.system.harness.Await;
+import io.quorate.system.harness.Command;
+import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.http.Session;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/**
+ * The cluster of {@code quorate dev --demo}. With {@code -Dui.screenshots=true}, this class takes
+ * the README's pictures. The tests that change the example data run last.
+ */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class DemoIT {
+  private static DevCluster cluster;
+
+  @BeforeAll
+  static void start() throws Exception {
+    DevCluster.Options options = new DevCluster.Options(4, Map.of()).forBusyMachine();
+    cluster = DevCluster.start("demo", options, data -> {}, List.of("--demo"));
+  }
+
+  @AfterAll
+  static void stop() {
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  @Test
+  @Order(1)
+  void hasTenantsUsersALockAndABackup() throws Exception {
+    QuorateClient owner = cluster.client("default");
+    assertThat(owner.locks().queue("schema-migration")).hasSize(1);
+    assertThat(owner.admin().call(new ListBackups())).hasSize(1);
+    assertThat(cluster.client("search").kv().get("config/ranking")).isPresent();
+    Session auditor = new Session(cluster.url(), "payments", "auditor", cluster.password());
+    assertThat(auditor.authorization()).startsWith("Bearer ");
+  }
+
+  @Test
+  @Order(2)
+  void theUiShowsWhatTheReadmeShows() {
+    try (Chromium chromium = Chromium.start();
+        Screen owner = signIn(chromium, "default");
+        Screen staff = signIn(chromium, "system")) {
+      owner.link("config/").click();
+      owner.link("checkout").click();
+      owner.button("JSON").click();
+      owner.waitForText("orders.db.example");
+      assertThat(owner.shoot("readme/keys").complaints()).isEmpty();
+      staff.heading("Healthy").waitFor();
+      assertThat(staff.shoot("readme/overview").complaints()).isEmpty();
+    }
+  }
+
+  @Test
+  void aLaterStartDoesNotBringBackADeletedExample() throws Exception {
+    QuorateClient owner = cluster.client("default");
+    assertThat(owner.kv().delete("flags/dark-mode")).isTrue();
+    startWithDemo();
+    assertThat(owner.kv().get("flags/dark-mode")).isEmpty();
+  }
+
+  @Test
+  void anInterruptedStartIsCompletedWithoutReplacingAKey() throws Exception {
+    QuorateClient owner = cluster.client("default");
+    assertThat(owner.kv().delete("config/mail")).isTrue();
+    owner.kv().put("config/cart", "mine".getBytes(UTF_8));
+    Files.move(cluster.data().resolve("demo.filled"), cluster.data().resolve("demo.pending"));
+    startWithDemo();
+    assertThat(owner.kv().get("config/mail")).isPresent();
+    assertThat(owner.kv().get("config/cart").orElseThrow().value())
+        .asString(UTF_8)
+        .isEqualTo("mine");
+    assertThat(owner.leases().list()).hasSize(1);
+  }
+
+  private static void startWithDemo() throws Exception {
+    String data = cluster.data().toString();
+    List<String> command =
+        cluster.distribution().command("dev", "--demo", "--detach", "--data", data);
+    Command.run(command, cluster.environment(), Await.PATIENCE).orFail();
+  }
+
+  private static Screen signIn(Chromium chromium, String tenant) {
+    return new Screen(chromium.browser(), cluster.url().toString(), ColorScheme.LIGHT, Screen.WIDE)
+        .open("/ui/")
+        .signIn(tenant, "admin", cluster.password());
+  }
+}
