@@ -2,6 +2,7 @@ package io.quorate.cli.bench.load;
 
 import io.netty.channel.EventLoop;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,9 @@ import java.util.stream.Stream;
 public record LoadGenerator(LoadPlan plan, Protocol protocol, Listener listener) {
   private static final long CONNECT_SECONDS = 15;
   private static final long SECOND_NANOS = 1_000_000_000;
+
+  /** How long an overdue run may go without an operation ending, as while a server restarts. */
+  private static final Duration STALL = Duration.ofMinutes(1);
 
   /** Receives the progress of a run, on the thread that called it. */
   public interface Listener {
@@ -42,15 +46,20 @@ public record LoadGenerator(LoadPlan plan, Protocol protocol, Listener listener)
   /**
    * Blocks until the measurement window has ended and no operation is in flight.
    *
-   * @throws IOException if the server is unreachable at the start; later failures count as errors
+   * @throws IOException if the server is unreachable at the start, or if the run can't end because
+   *     operations have stopped ending; other failures count as errors
    */
   public LoadResult run() throws IOException, InterruptedException {
+    return run(STALL);
+  }
+
+  LoadResult run(Duration stall) throws IOException, InterruptedException {
     try (EventLoops threads = new EventLoops(plan.threads())) {
       List<LoadLoop> loops = new ArrayList<>();
       List<Link> links = new ArrayList<>();
       try {
         connect(threads, loops, links);
-        return measure(threads, loops);
+        return measure(threads, loops, stall);
       } finally {
         // Close the links before their event loops shut down.
         links.forEach(Link::close);
@@ -82,7 +91,8 @@ public record LoadGenerator(LoadPlan plan, Protocol protocol, Listener listener)
     }
   }
 
-  private LoadResult measure(EventLoops threads, List<LoadLoop> loops) throws InterruptedException {
+  private LoadResult measure(EventLoops threads, List<LoadLoop> loops, Duration stall)
+      throws IOException, InterruptedException {
     long start = System.nanoTime();
     long from = start + plan.warmUp().toNanos();
     Window window = new Window(from, from + plan.duration().toNanos(), plan.operations() > 0);
@@ -97,6 +107,7 @@ public record LoadGenerator(LoadPlan plan, Protocol protocol, Listener listener)
     long secondAt = start;
     long cpuAtSecond = threads.cpuNanos();
     long cpuAtWindow = cpuAtSecond;
+    StallDeadline deadline = new StallDeadline(plan, window, stall);
     boolean isOver;
     do {
       boolean isWarmUp = secondAt - from < 0;
@@ -113,8 +124,11 @@ public record LoadGenerator(LoadPlan plan, Protocol protocol, Listener listener)
       long cpu = threads.cpuNanos();
       LoadResult second = measured.build(now - secondAt, cpu - cpuAtSecond);
       total.add(second);
-      listener.second(
-          isWarmUp ? warm.build(now - secondAt, cpu - cpuAtSecond) : second, isWarmUp, now - start);
+      LoadResult warmSecond = warm.build(now - secondAt, cpu - cpuAtSecond);
+      listener.second(isWarmUp ? warmSecond : second, isWarmUp, now - start);
+      if (!isOver) {
+        deadline.check(now, second, warmSecond);
+      }
       secondAt = now;
       cpuAtSecond = cpu;
       cpuAtWindow = isWarmUp ? cpu : cpuAtWindow;

@@ -57,8 +57,19 @@ final class LoadLoop implements Link.Owner {
 
   void start(Schedule begun) {
     schedule = begun;
-    begin();
-    sweep();
+    failRunOnError(this::sweep);
+  }
+
+  /**
+   * The event loop would only log an exception, and the run would wait for a sweep that never
+   * comes.
+   */
+  private void failRunOnError(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException e) {
+      finished.completeExceptionally(e);
+    }
   }
 
   @Override
@@ -162,7 +173,7 @@ final class LoadLoop implements Link.Owner {
     }
     begin();
     finishIfOver(running, now);
-    timer.schedule(SWEEP_NANOS, this::sweep);
+    timer.schedule(SWEEP_NANOS, () -> failRunOnError(this::sweep));
   }
 
   private void finishIfOver(Schedule running, long now) {
