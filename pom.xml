@@ -2,6 +2,9 @@
 <!--
   The build of Quorate. Every version of every dependency and plugin is pinned here and nowhere else; the modules
   only say what they use. The enforcer fails the build when two versions of one thing meet.
+
+  .mvn/maven.config builds modules in parallel. It turns resumed downloads off, because Maven 3.8 fails when two modules
+  download one library through the same partial file.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
@@ -138,11 +141,22 @@
     <jvm.opens>--add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED</jvm.opens>
     <!-- Flags that only newer JDKs know: see the profile jdk-newer. -->
     <jvm.newer />
-    <!-- Tests with this tag do not run; -Dit.excluded=none runs them too. -->
-    <it.excluded>long</it.excluded>
+    <!-- Tests with these tags do not run. The profile "full" adds the slow ones, and system-test/long runs the long ones. -->
+    <it.excluded>slow,long</it.excluded>
+    <!-- Optional steps are bound to the phase "none", with which Maven does not even download their plugins. -->
+    <packages.phase>none</packages.phase>
+    <flatten.phase>package</flatten.phase>
+    <enforcer.phase>validate</enforcer.phase>
+    <test.phase>test</test.phase>
+    <test-setup.phase>process-test-classes</test-setup.phase>
+    <!-- The profile "full" puts ErrorProne here. -->
+    <test.compiler.plugin>-proc:none</test.compiler.plugin>
+    <!-- Maven ends a JVM that has run tests for this long. -->
+    <surefire.timeout>1800</surefire.timeout>
+    <failsafe.timeout>1800</failsafe.timeout>
     <!-- How many JVMs run the tests of a module. Modules whose tests wait a lot have more. -->
     <test.forks>1</test.forks>
-    <it.forks>2</it.forks>
+    <it.forks>1</it.forks>
     <test.heap>1g</test.heap>
     <!-- The output of tests goes to target/test-logs, and is shown only for failures: see the module test-report. -->
     <test.quiet>true</test.quiet>
@@ -743,7 +757,7 @@
           <version>${maven-surefire.version}</version>
           <configuration>
             <argLine>${jvm.opens} ${jvm.newer} -Xmx${test.heap} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
-            <!-- Half of the time these tests wait for servers: two JVMs, each with a cluster of its own. -->
+            <!-- Each JVM has a shared cluster of its own. -->
             <forkCount>${it.forks}</forkCount>
             <properties>
               <configurationParameters>${test.timeouts}</configurationParameters>
@@ -795,7 +809,7 @@
           <executions>
             <execution>
               <id>flatten</id>
-              <phase>package</phase>
+              <phase>${flatten.phase}</phase>
               <goals>
                 <goal>flatten</goal>
               </goals>
@@ -842,6 +856,7 @@
         <executions>
           <execution>
             <id>enforce</id>
+            <phase>${enforcer.phase}</phase>
             <goals>
               <goal>enforce</goal>
             </goals>
@@ -904,6 +919,34 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <phase>${test.phase}</phase>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The scripts in system-test run tests without Maven. -->
+            <id>test-classpath</id>
+            <phase>${test-setup.phase}</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <outputFile>${project.build.directory}/test.classpath</outputFile>
+              <includeScope>test</includeScope>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
@@ -947,7 +990,6 @@
               </configuration>
               <executions>
                 <execution>
-                  <!-- A test may hand null to anything to see it refused: ErrorProne stays, NullAway goes. -->
                   <id>default-testCompile</id>
                   <configuration>
                     <compilerArgs combine.self="override">
@@ -956,7 +998,7 @@
                       <arg>-XDcompilePolicy=simple</arg>
                       <arg>--should-stop=ifError=FLOW</arg>
                       <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                      <arg>-Xplugin:ErrorProne ${errorprone.flags} -Xep:NullAway:OFF</arg>
+                      <arg>${test.compiler.plugin}</arg>
                     </compilerArgs>
                   </configuration>
                 </execution>
@@ -974,6 +1016,88 @@
       </properties>
     </profile>
     <profile>
+      <!-- The second tier: the slow tests, ErrorProne for the code of tests, and the release packages. -->
+      <id>full</id>
+      <properties>
+        <it.excluded>long</it.excluded>
+        <packages.phase>package</packages.phase>
+        <!-- A test may pass null to see it rejected, so NullAway is off. -->
+        <test.compiler.plugin>-Xplugin:ErrorProne ${errorprone.flags} -Xep:NullAway:OFF</test.compiler.plugin>
+        <failsafe.timeout>3600</failsafe.timeout>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- Maven would keep test classes that were compiled without ErrorProne. -->
+                <id>unchecked-test-classes</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.testOutputDirectory}</directory>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- A test that -Dtest names runs even if it is slow. -->
+      <id>named-test</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <it.excluded>long</it.excluded>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that -Dit.test names runs even if it is slow. -->
+      <id>named-it</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <it.excluded>long</it.excluded>
+      </properties>
+    </profile>
+    <profile>
+      <!-- "mvn -DskipTests package" builds the release packages. -->
+      <id>packages</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+        </property>
+      </activation>
+      <properties>
+        <packages.phase>package</packages.phase>
+      </properties>
+    </profile>
+    <profile>
+      <!-- With -Dquick and -Dmaven.test.skip, this is the build of ./quorate: only the jars that a cluster runs. -->
+      <id>launcher</id>
+      <properties>
+        <flatten.phase>none</flatten.phase>
+        <test.phase>none</test.phase>
+        <test-setup.phase>none</test-setup.phase>
+      </properties>
+    </profile>
+    <profile>
       <!-- For the edit-and-test loop: mvn -o -q -Dquick ... compiles and tests, and judges nothing. -->
       <id>quick</id>
       <activation>
@@ -985,7 +1109,9 @@
         <target.dir>target/quick</target.dir>
         <test.quiet>false</test.quiet>
         <spotless.check.skip>true</spotless.check.skip>
-        <enforcer.skip>true</enforcer.skip>
+        <enforcer.phase>none</enforcer.phase>
+        <packages.phase>none</packages.phase>
+        <!-- The profile "image" binds the packages' plugins again. -->
         <cyclonedx.skip>true</cyclonedx.skip>
         <license.skip>true</license.skip>
         <assembly.skipAssembly>true</assembly.skipAssembly>

@@ -62,7 +62,7 @@
         <executions>
           <execution>
             <id>sbom</id>
-            <phase>package</phase>
+            <phase>${packages.phase}</phase>
             <goals>
               <goal>makeBom</goal>
             </goals>
@@ -86,7 +86,7 @@
           <execution>
             <!-- After the SBOM is written. The launcher's quick build skips this, so a checkout keeps every platform. -->
             <id>trim-rocksdb</id>
-            <phase>package</phase>
+            <phase>${packages.phase}</phase>
             <goals>
               <goal>exec</goal>
             </goals>
@@ -118,7 +118,7 @@
           <execution>
             <!-- Debian requires a compressed changelog. -->
             <id>compress-changelog</id>
-            <phase>prepare-package</phase>
+            <phase>${packages.phase}</phase>
             <goals>
               <goal>exec</goal>
             </goals>
@@ -137,7 +137,7 @@
         <executions>
           <execution>
             <id>licences</id>
-            <phase>package</phase>
+            <phase>${packages.phase}</phase>
             <goals>
               <goal>add-third-party</goal>
             </goals>
@@ -158,7 +158,7 @@
         <executions>
           <execution>
             <id>archive</id>
-            <phase>package</phase>
+            <phase>${packages.phase}</phase>
             <goals>
               <goal>single</goal>
             </goals>
@@ -184,7 +184,7 @@
         <executions>
           <execution>
             <id>debian-package</id>
-            <phase>package</phase>
+            <phase>${packages.phase}</phase>
             <goals>
               <goal>jdeb</goal>
             </goals>
@@ -321,6 +321,7 @@
         </property>
       </activation>
       <properties>
+        <packages.phase>package</packages.phase>
         <image.goal>build</image.goal>
         <jib.from.platforms>linux/amd64,linux/arm64</jib.from.platforms>
       </properties>

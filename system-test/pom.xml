@@ -104,12 +104,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Runs what system-test/long selects. -->
-      <groupId>org.junit.platform</groupId>
-      <artifactId>junit-platform-console</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <scope>test</scope>
@@ -183,7 +177,7 @@
               <executable>sh</executable>
               <arguments>
                 <argument>-c</argument>
-                <argument>[ ! -f "$0" ] || { echo 'These tests were skipped, besides those that system-test/long runs:'; sort "$0"; }</argument>
+                <argument>[ ! -f "$0" ] || { echo 'These tests were skipped, besides those with the tags ${it.excluded}:'; sort "$0"; }</argument>
                 <argument>${test.skipped}</argument>
               </arguments>
             </configuration>

@@ -12,7 +12,7 @@
 
   <artifactId>quorate-test-report</artifactId>
   <name>Quorate test-report</name>
-  <description>What the tests of all modules print: failures with their logs, slow classes, and skipped tests</description>
+  <description>What the tests of all modules share: their tiers, their temporary directories, and the report of failures</description>
 
   <properties>
     <!-- This module's tests run the listener themselves. -->
@@ -26,8 +26,13 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <!-- The scripts in system-test run the tests of any module with it. -->
       <groupId>org.junit.platform</groupId>
-      <artifactId>junit-platform-launcher</artifactId>
+      <artifactId>junit-platform-console</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
       <scope>provided</scope>
     </dependency>
     <dependency>

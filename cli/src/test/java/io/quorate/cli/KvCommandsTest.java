@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cli.fake.FakeGateway;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Entry;
+import io.quorate.testreport.SlowTest;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -212,6 +213,7 @@ class KvCommandsTest {
   }
 
   @Test
+  @SlowTest(seconds = 18)
   void aRevertWarnsAndContinuesIfTheAuditLogTakesNoLine() {
     for (ErrorCode code : List.of(ErrorCode.AUDIT_UNAVAILABLE, ErrorCode.TOO_MANY_REQUESTS)) {
       gateway.store().put("a/1", "new");

@@ -9,17 +9,20 @@ import java.util.TimerTask;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prints the stacks of all threads when a test class makes no progress. JUnit's timeout only
- * interrupts a test, so a test that ignores interrupts would otherwise hang without a trace.
+ * Prints the stacks of all threads when a test class makes no progress, and then gives up. JUnit's
+ * timeout only interrupts a test, so a test that ignores interrupts would otherwise hang without a
+ * trace.
  *
  * <p>Used by the thread that runs the tests; it prints on a thread of its own.
  */
 final class HangWatchdog {
   private final Timer timer = new Timer("hang-watchdog", true);
   private final Duration patience;
+  private final Runnable giveUp;
   private @Nullable TimerTask alarm;
 
-  HangWatchdog(Duration patience) {
+  HangWatchdog(Duration patience, Runnable giveUp) {
+    this.giveUp = giveUp;
     this.patience = patience;
   }
 
@@ -31,6 +34,8 @@ final class HangWatchdog {
           @Override
           public void run() {
             console.print("HANGS " + test + ". The threads are:\n" + stacks());
+            console.flush();
+            giveUp.run();
           }
         };
     timer.schedule(alarm, patience.toMillis());

@@ -50,14 +50,19 @@ public final class TestReport implements TestExecutionListener {
         Boolean.getBoolean("test.quiet"),
         Path.of(System.getProperty("test.logs", "")),
         Path.of(System.getProperty("test.skipped", "")),
-        HUNG);
+        new HangWatchdog(HUNG, TestReport::endJvm));
   }
 
-  TestReport(boolean isEnabled, Path logs, Path skipped, Duration hung) {
+  TestReport(boolean isEnabled, Path logs, Path skipped, HangWatchdog watchdog) {
     this.isEnabled = isEnabled;
     this.logs = logs;
     this.skipped = skipped;
-    this.watchdog = new HangWatchdog(hung);
+    this.watchdog = watchdog;
+  }
+
+  @SuppressWarnings("SystemExitOutsideMain") // nothing else ends a test that ignores interrupts
+  private static void endJvm() {
+    System.exit(1);
   }
 
   @Override

@@ -39,7 +39,7 @@ final class TestReportTest {
   static final class Hanging {
     @Test
     void waitsUntilItIsReported() {
-      while (!console.toString(UTF_8).contains("HANGS TestReportTest$Hanging#")) {
+      while (!console.toString(UTF_8).contains("gave up")) {
         Thread.onSpinWait();
       }
     }
@@ -79,11 +79,12 @@ final class TestReportTest {
   }
 
   @Test
-  void aHangingTestIsPrintedWithItsStack() {
+  void aHangingTestIsPrintedWithItsStackAndGivenUp() {
     assertThat(consoleOf(Hanging.class, Duration.ofMillis(100)))
         .containsSubsequence(
             "HANGS TestReportTest$Hanging#waitsUntilItIsReported",
-            "TestReportTest$Hanging.waitsUntilItIsReported(");
+            "TestReportTest$Hanging.waitsUntilItIsReported(",
+            "gave up");
   }
 
   private Path logOf(Class<?> sample) {
@@ -102,7 +103,11 @@ final class TestReportTest {
       LauncherFactory.create()
           .execute(
               LauncherDiscoveryRequestBuilder.request().selectors(selectClass(sample)).build(),
-              new TestReport(true, directory, directory.resolve("skipped"), hung));
+              new TestReport(
+                  true,
+                  directory,
+                  directory.resolve("skipped"),
+                  new HangWatchdog(hung, () -> console.writeBytes("gave up".getBytes(UTF_8)))));
     } finally {
       System.setOut(out);
     }

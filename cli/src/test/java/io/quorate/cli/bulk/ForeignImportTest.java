@@ -7,6 +7,7 @@ import io.quorate.cli.Cli;
 import io.quorate.cli.fake.FakeGateway;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Limits;
+import io.quorate.testreport.SlowTest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -230,6 +231,7 @@ class ForeignImportTest {
   }
 
   @Test
+  @SlowTest(seconds = 10)
   void theKeysOfASnapshotNeedNotFitInTheHeap() throws Exception {
     String prefix = "/registry/pods/" + "x".repeat(60);
     Path file = BoltFile.write(home.resolve("db"), "key", 250_000, i -> prefix + i);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.Cli;
 import io.quorate.cli.fake.FakeGateway;
+import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Imports as processes of their own, which are ended in the middle. */
+@SlowTest(seconds = 10)
 class InterruptedImportTest {
   private static final int RECORDS = 30_000;
   private static final int BATCHES = RECORDS / 1_000;

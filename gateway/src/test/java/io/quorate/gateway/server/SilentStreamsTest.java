@@ -9,6 +9,7 @@ import io.quorate.gateway.fake.RawHttp;
 import io.quorate.gateway.quota.RateLimits;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.testreport.SlowTest;
 import io.quorate.v1.LeaderRequest;
 import io.quorate.v1.LeaseKeepAliveRequest;
 import io.vertx.core.Future;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Streams on which neither side has anything to say, for longer than the idle timeout. */
+@SlowTest(seconds = 45)
 final class SilentStreamsTest {
   private static final int IDLE_TIMEOUT_MS = 4_000;
   private static final Vertx VERTX = Vertx.vertx();

@@ -2,6 +2,7 @@ package io.quorate.proto.fair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.testreport.SlowTest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -65,6 +66,7 @@ final class FairQueueTest {
   }
 
   @Test
+  @SlowTest(seconds = 12)
   void whoeverCompetesGetsTheSameCost() {
     for (int seed = 0; seed < SEEDS; seed++) {
       SplittableRandom random = new SplittableRandom(seed);

@@ -13,6 +13,7 @@ import io.quorate.storage.mvcc.InMemoryStores;
 import io.quorate.storage.raft.jraft.RaftSnapshotSteps;
 import io.quorate.storage.snapshot.SnapshotArchive.Archived;
 import io.quorate.storage.snapshot.SnapshotParts;
+import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
  * Kills a replica, and cuts its power, after every file operation of increments and snapshots. A
  * new replica starts from each state that the disk can then have, and replays Raft's log.
  */
+@SlowTest(seconds = 20)
 final class SnapshotCrashTest {
   /** The number of parts at which a merge begins. */
   private static final int MERGE_PARTS = 24;

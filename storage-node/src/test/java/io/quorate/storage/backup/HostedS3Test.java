@@ -3,6 +3,7 @@ package io.quorate.storage.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.storage.file.NewFile;
+import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A backup store under the rules and failures of hosted S3 services. */
+@SlowTest(seconds = 12)
 class HostedS3Test {
   private FakeS3 s3;
   private S3Files files;

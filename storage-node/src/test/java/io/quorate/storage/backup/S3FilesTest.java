@@ -7,6 +7,7 @@ import io.quorate.storage.config.BackupConfig.Addressing;
 import io.quorate.storage.config.BackupConfig.S3Bucket;
 import io.quorate.storage.file.NewFile;
 import io.quorate.storage.node.TestCertificates;
+import io.quorate.testreport.SlowTest;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.PemKeyCertOptions;
 import java.io.IOException;
@@ -32,6 +33,7 @@ class S3FilesTest {
   @ParameterizedTest
   @ValueSource(strings = {"http", "https"})
   @Timeout(value = 40, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  @SlowTest(seconds = 15)
   void anUploadToAStoreThatStopsReadingTimesOut(String scheme) throws Exception {
     S3Server.setCredentials("");
     try (ServerSocket store =

@@ -8,6 +8,7 @@ import io.quorate.storage.command.Command;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.raft.jraft.ReplicaOptions;
 import io.quorate.storage.raft.jraft.TestOptions;
+import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Each key has one writer that writes ascending numbers. A read is wrong when it gives less than
  * what was acknowledged before it began, or less than an earlier read saw, or more than was sent.
  */
+@SlowTest(seconds = 20)
 class GroupClusterTest {
   private static final int WRITERS = 3;
 

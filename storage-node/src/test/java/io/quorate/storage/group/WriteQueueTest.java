@@ -7,6 +7,7 @@ import io.quorate.storage.command.CommandResult;
 import io.quorate.storage.command.EntryBuilder;
 import io.quorate.storage.memory.MemoryBudget;
 import io.quorate.storage.memory.MemoryUse;
+import io.quorate.testreport.SlowTest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -144,6 +145,7 @@ class WriteQueueTest {
   }
 
   @Test
+  @SlowTest(seconds = 15)
   void competingTenantsGetTheSameHoweverTheyAsk() {
     for (int seed = 0; seed < 500; seed++) {
       SplittableRandom random = new SplittableRandom(seed);

@@ -41,6 +41,7 @@ import io.quorate.storage.group.Group;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.node.NodeCalls.Refused;
 import io.quorate.storage.throttle.BackgroundThrottle;
+import io.quorate.testreport.SlowTest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -66,6 +67,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tenants are backed up and restored while a cluster serves. */
+@SlowTest(seconds = 50)
 class ClusterBackupTest extends BackupCalls {
   @TempDir static Path directory;
 

@@ -14,6 +14,7 @@ import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.controller.RecoveryMarker;
 import io.quorate.storage.file.DurableFiles;
 import io.quorate.storage.node.NodeCalls.Refused;
+import io.quorate.testreport.SlowTest;
 import io.quorate.v1.GetRequest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** No counter goes back when a cluster loses the end of its history. */
+@SlowTest(seconds = 80)
 class ClusterCountersTest {
 
   @TempDir Path directory;

@@ -15,6 +15,7 @@ import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.raft.transport.RaftTransportOptions;
 import io.quorate.storage.rpc.client.PeerCalls;
 import io.quorate.storage.rpc.client.PeerClient;
+import io.quorate.testreport.SlowTest;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Cuts and calls between real nodes. */
+@SlowTest(seconds = 15)
 class ClusterCutTest {
   private static final List<String> GROUPS = List.of("g1", "g2", "g3");
   private static final TakeCutRequest ALL =

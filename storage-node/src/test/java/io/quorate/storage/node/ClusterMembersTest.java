@@ -13,6 +13,7 @@ import io.quorate.internal.v1.RemoveNodeRequest;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.storage.node.NodeCalls.Refused;
+import io.quorate.testreport.SlowTest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas of groups move between four nodes, by jobs of the catalog. */
+@SlowTest(seconds = 90)
 class ClusterMembersTest {
 
   @TempDir Path directory;

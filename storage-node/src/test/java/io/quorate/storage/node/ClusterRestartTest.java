@@ -22,6 +22,7 @@ import io.quorate.storage.group.Group;
 import io.quorate.storage.identity.IdentityException;
 import io.quorate.storage.mvcc.StoreFailedException;
 import io.quorate.storage.rpc.internal.StoredCatalog;
+import io.quorate.testreport.SlowTest;
 import io.quorate.v1.GetRequest;
 import io.quorate.v1.GetResponse;
 import io.quorate.v1.PutRequest;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that stop and restart, with their data directory or without it. */
+@SlowTest(seconds = 55)
 class ClusterRestartTest {
   @TempDir Path directory;
 

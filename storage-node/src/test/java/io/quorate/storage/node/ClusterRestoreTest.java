@@ -24,6 +24,7 @@ import io.quorate.storage.command.Command;
 import io.quorate.storage.file.DurableFiles;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.node.NodeCalls.Refused;
+import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What backups and restores report is true after restarts, rollbacks and lost mounts. */
+@SlowTest(seconds = 35)
 class ClusterRestoreTest extends BackupCalls {
   @TempDir static Path directory;
 

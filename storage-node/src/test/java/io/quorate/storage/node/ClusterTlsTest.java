@@ -7,6 +7,7 @@ import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.RaftHello;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.rpc.Methods;
+import io.quorate.testreport.SlowTest;
 import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;
 import java.util.Map;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Three nodes that speak mutual TLS, and who gets how far with which certificate. All know the
  * cluster's secret but the gateway, who does not need it.
  */
+@SlowTest(seconds = 12)
 class ClusterTlsTest {
   @TempDir Path directory;
 

@@ -18,6 +18,7 @@ import io.quorate.storage.raft.RaftReplica;
 import io.quorate.storage.scrub.LogScrub;
 import io.quorate.storage.scrub.Scrubber;
 import io.quorate.storage.throttle.BackgroundThrottle;
+import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Damaged files of one node of three are repaired without an operator. */
+@SlowTest(seconds = 25)
 class SelfRepairTest {
   private static final long PATIENCE_MS = 60_000;
 

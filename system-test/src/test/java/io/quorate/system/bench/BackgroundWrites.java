@@ -46,6 +46,7 @@ final class BackgroundWrites {
    * nothing is left to compile.
    */
   void warmUp() throws IOException, InterruptedException {
+    System.out.println("warming up for " + 2 * WARM_UP.toSeconds() + " s");
     var unusedWarmUp = load(LoadPlans.closed(TenantLoad.PUTS, 2 * WRITERS, WARM_UP));
     var unusedSteady = run(WARM_UP);
     errors.clear();
@@ -94,6 +95,7 @@ final class BackgroundWrites {
 
   private Run during(String path, String body, Slice slice)
       throws IOException, InterruptedException {
+    System.out.println("running the job of " + path);
     long start = System.nanoTime();
     String id = jobs.start(path, body);
     Histogram nanos = new Histogram(3);

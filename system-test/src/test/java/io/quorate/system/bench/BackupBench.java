@@ -36,6 +36,11 @@ final class BackupBench extends Benchmark {
   int keys = 1_000_000;
 
   @Override
+  Requirements requirements() {
+    return Requirements.ofClusters(1).plusKeys(2L * keys);
+  }
+
+  @Override
   void measure() throws Exception {
     try (DevCluster cluster = DevCluster.start("backup-bench", DevCluster.Options.DEFAULT)) {
       QuorateClient owner = client(cluster, "default", "admin", cluster.password());

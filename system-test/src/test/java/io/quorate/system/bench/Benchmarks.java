@@ -6,7 +6,10 @@ import picocli.CommandLine;
 /** The main class of {@code system-test/bench}. */
 @CommandLine.Command(
     name = "system-test/bench",
-    description = "Run a benchmark. The results are in docs/BENCHMARKS.md.",
+    description = {
+      "Run a benchmark. The results are in docs/BENCHMARKS.md.",
+      "The deadline is 20 minutes, or 180 if arguments select what is measured."
+    },
     subcommands = {
       EtcdBench.class,
       EtcdApiBench.class,

@@ -12,10 +12,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.function.ToDoubleFunction;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -27,10 +27,10 @@ import picocli.CommandLine.Parameters;
 @CommandLine.Command(
     name = "commit",
     description = {
-      "Compare this checkout with another commit (70 minutes).",
-      "Fails if a rate is below 0.95 of the commit's, or below 0.8 with --quick."
+      "Compare this checkout with another commit (12 minutes, or 70 with --all --rounds 3).",
+      "Fails if a rate is below 0.95 of the commit's, or below 0.8 with --quick or fewer than 3 rounds."
     })
-final class CommitBench implements Callable<Integer> {
+final class CommitBench extends BenchmarkCommand {
   /** In a few seconds a server only gets warm without the optimizing compiler. */
   private static final String QUICK_JVM = "-XX:TieredStopAtLevel=1";
 
@@ -38,6 +38,10 @@ final class CommitBench implements Callable<Integer> {
   private static final double LEAST_QUICK = 0.8;
 
   @Mixin final Timing timing = new Timing();
+  @Mixin final LoadSelection selection = new LoadSelection();
+
+  @Option(names = "--rounds", paramLabel = "N", description = "Rounds (${DEFAULT-VALUE}).")
+  int roundCount = 1;
 
   @Parameters(
       index = "0",
@@ -46,7 +50,7 @@ final class CommitBench implements Callable<Integer> {
   String commit;
 
   @Parameters(index = "1..*", paramLabel = "LOAD", description = ComparedLoad.HELP)
-  List<ComparedLoad> loads = List.of(ComparedLoad.values());
+  List<ComparedLoad> named = List.of(ComparedLoad.HTTP_PUT_64, ComparedLoad.HTTP_GET_64);
 
   /**
    * One round: the medians of its turns, and the ratios of their sums. A ratio of medians would
@@ -66,7 +70,16 @@ final class CommitBench implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  Requirements requirements() {
+    return selection.requirements(named, 2);
+  }
+
+  @Override
+  boolean passes() throws IOException, InterruptedException {
+    if (roundCount < 1) {
+      throw new IllegalArgumentException("--rounds must be at least 1");
+    }
+    List<ComparedLoad> loads = selection.of(named);
     Map<String, String> ofNow =
         timing.isQuick
             ? Map.of("QUORATE_NODE_OPTS", QUICK_JVM, "QUORATE_GATEWAY_OPTS", QUICK_JVM)
@@ -74,8 +87,8 @@ final class CommitBench implements Callable<Integer> {
     Map<String, String> ofThen = new HashMap<>(ofNow);
     ofThen.put("QUORATE_LIB", OlderBuild.jars(commit));
     Map<ComparedLoad, List<Round>> rounds = new LinkedHashMap<>();
-    for (int round = 1; round <= timing.rounds(); round++) {
-      System.out.printf("round %d of %d%n", round, timing.rounds());
+    for (int round = 1; round <= roundCount; round++) {
+      System.out.printf("round %d of %d%n", round, roundCount);
       try (Side then = QuorateSide.start("compare-then", ofThen);
           Side now = QuorateSide.start("compare-now", ofNow)) {
         ComparedLoad.fill(now, loads);
@@ -86,7 +99,7 @@ final class CommitBench implements Callable<Integer> {
         }
       }
     }
-    return report(rounds) ? 0 : 1;
+    return report(rounds);
   }
 
   private Round compare(LoadSpec load, Side now, Side then)
@@ -114,7 +127,7 @@ final class CommitBench implements Callable<Integer> {
 
   /** Prints the medians, and returns whether this build is fast enough. */
   private boolean report(Map<ComparedLoad, List<Round>> rounds) {
-    double least = timing.isQuick ? LEAST_QUICK : Comparison.LEAST_OF_BASELINE;
+    double least = timing.isQuick || roundCount < 3 ? LEAST_QUICK : Comparison.LEAST_OF_BASELINE;
     ResultTable table = new ResultTable("Load", "This build", commit, "Rate", "CPU");
     List<ComparedLoad> slower = new ArrayList<>();
     rounds.forEach(

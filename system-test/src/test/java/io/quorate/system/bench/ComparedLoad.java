@@ -25,7 +25,8 @@ enum ComparedLoad {
   PUT_64K("HTTP put of 64 KiB, 16 connections", largeValues(1_000, 64 << 10)),
   PUT_1M("HTTP put of 1 MiB, 16 connections", largeValues(100, 1 << 20));
 
-  static final String HELP = "Measure only these of ${COMPLETION-CANDIDATES}.";
+  static final String HELP =
+      "Measure these of ${COMPLETION-CANDIDATES}. The default is ${DEFAULT-VALUE}.";
 
   final String title;
 

@@ -85,6 +85,7 @@ final class CpuBench extends Benchmark {
   private void idle() throws IOException, InterruptedException {
     Duration window = timing.measured().multipliedBy(6);
     try (QuorateSide side = QuorateSide.start("cpu-idle", IDLE_GROUPS)) {
+      System.out.println("leaving the servers idle for " + 5 * window.toSeconds() + " s");
       // A minute after their start, more than half of what idle servers do is compiling.
       Thread.sleep(4 * window.toMillis());
       CpuMeter meter = new CpuMeter(side.pids());

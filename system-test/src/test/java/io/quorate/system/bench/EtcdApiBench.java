@@ -90,6 +90,11 @@ final class EtcdApiBench extends Benchmark {
   }
 
   @Override
+  Requirements requirements() {
+    return Requirements.ofClusters(2);
+  }
+
+  @Override
   void measure() throws IOException, InterruptedException {
     table.note("The other system is " + EtcdSide.version() + ".");
     try (EtcdCluster cluster =

@@ -20,9 +20,10 @@ import picocli.CommandLine.Parameters;
  */
 @CommandLine.Command(
     name = "etcd",
-    description = "Compare Quorate with the first etcd on the PATH (30 minutes).")
+    description = "Compare Quorate with the first etcd on the PATH (10 minutes, or 30 with --all).")
 final class EtcdBench extends Benchmark {
   @Mixin final Rounds rounds = new Rounds();
+  @Mixin final LoadSelection selection = new LoadSelection();
 
   @Option(
       names = "--baseline",
@@ -31,10 +32,17 @@ final class EtcdBench extends Benchmark {
   @Nullable String baseline;
 
   @Parameters(paramLabel = "LOAD", description = ComparedLoad.HELP)
-  List<ComparedLoad> loads = List.of(ComparedLoad.values());
+  List<ComparedLoad> named =
+      List.of(ComparedLoad.HTTP_PUT_64, ComparedLoad.HTTP_GET_64, ComparedLoad.GRPC_PUT);
+
+  @Override
+  Requirements requirements() {
+    return selection.requirements(named, baseline == null ? 2 : 3);
+  }
 
   @Override
   void measure() throws IOException, InterruptedException {
+    List<ComparedLoad> loads = selection.of(named);
     String version = EtcdSide.version();
     String jars = baseline == null ? null : OlderBuild.jars(baseline);
     Comparison comparison = new Comparison();

@@ -7,6 +7,7 @@ import io.quorate.system.bench.large.Phase;
 import io.quorate.system.bench.large.QuorateRound;
 import io.quorate.system.harness.ResultTable;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Option;
     name = "large",
     description = {
       "Measure import, restart and restore of millions of keys, beside the first etcd on the PATH"
-          + " (2 hours).",
+          + " (5 minutes for each million keys and round).",
       "QUORATE_NODE_OPTS, QUORATE_GATEWAY_OPTS and QUORATE_CLI_OPTS reach the processes."
     })
 final class LargeBench extends Benchmark {
@@ -31,12 +32,12 @@ final class LargeBench extends Benchmark {
       names = "--keys",
       split = ",",
       paramLabel = "N",
-      defaultValue = "1000000,3000000,10000000",
+      defaultValue = "1000000",
       description = "The sizes to measure (${DEFAULT-VALUE}).")
   List<Integer> sizes;
 
   @Option(names = "--rounds", paramLabel = "N", description = "Rounds (${DEFAULT-VALUE}).")
-  int rounds = 3;
+  int rounds = 1;
 
   @Option(
       names = "--phases",
@@ -57,6 +58,11 @@ final class LargeBench extends Benchmark {
 
   @Option(names = "--text", description = "Use values of random letters, not of random bytes.")
   boolean isText;
+
+  @Override
+  Requirements requirements() {
+    return Requirements.ofClusters(1).plusKeys(Collections.max(sizes));
+  }
 
   @Override
   void measure() throws IOException, InterruptedException {

@@ -28,29 +28,36 @@ public record Measured(LoadResult load, Map<String, Long> cpuMicros) {
    * operation falls no more. The compilers have a low priority and make little progress while a
    * closed loop takes all cores, so the load pauses for them.
    *
-   * @param most of load, without the pauses
+   * @param most of load, without the pauses; all pauses together take at most twice as long
    */
   public static void warmUp(Side side, LoadSpec load, Duration most)
       throws IOException, InterruptedException {
     double least = Double.MAX_VALUE;
     int steady = 0;
+    long pausesLeftMs = 2 * most.toMillis();
     for (long left = most.dividedBy(SLICE); left > 0 && steady < STEADY_SLICES; left--) {
       Measured slice = once(side, load, SLICE);
-      long backlogMs = awaitCompilers(side);
+      long backlogMs = awaitCompilers(side, pausesLeftMs);
+      pausesLeftMs -= backlogMs;
       System.out.printf("  warming up: %s; compiled for %d ms%n", slice.summary(), backlogMs);
       boolean isCheaper = slice.microsPerOperation() < least * CHEAPER;
-      steady = isCheaper || backlogMs > SHORT_BACKLOG_MS ? 0 : steady + 1;
+      steady = isCheaper || backlogMs > SHORT_BACKLOG_MS || pausesLeftMs <= 0 ? 0 : steady + 1;
       least = Math.min(least, slice.microsPerOperation());
+    }
+    if (pausesLeftMs <= 0) {
+      System.out.println("  the warm-up ended before the JIT compilers were idle");
     }
   }
 
-  private static long awaitCompilers(Side side) throws InterruptedException {
+  /** Waits until the JIT compilers are idle or the time is over, and returns the time waited. */
+  private static long awaitCompilers(Side side, long mostMs) throws InterruptedException {
+    long endNanos = System.nanoTime() + mostMs * 1_000_000;
     return Await.until(
         "the JIT compilers are idle",
-        Await.PATIENCE,
+        Await.PATIENCE.plusMillis(mostMs),
         () -> {
           for (var process : side.pids().entrySet()) {
-            if (ProcessUsage.isCompiling(process.getValue())) {
+            if (System.nanoTime() - endNanos < 0 && ProcessUsage.isCompiling(process.getValue())) {
               return Optional.of(process.getKey() + " compiles");
             }
           }

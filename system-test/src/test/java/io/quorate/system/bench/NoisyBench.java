@@ -99,6 +99,7 @@ final class NoisyBench extends Benchmark {
   /** Alone, beside the others, and after them; returns the gateway's memory beside them. */
   private JvmMemory round(DevCluster cluster, Tenants tenants, Duration slice)
       throws IOException, InterruptedException {
+    System.out.println("a round: the quiet tenant alone, beside the others, and after them");
     quiet(cluster, tenants.quiet(), slice, alone);
     JvmMemory during;
     CompletableFuture<LoadResult> meanwhile =

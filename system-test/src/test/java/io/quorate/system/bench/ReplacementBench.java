@@ -26,11 +26,19 @@ final class ReplacementBench extends Benchmark {
   private static final int LARGE_BYTES = 64 << 10;
   private static final int WRITES_PER_SECOND = 100;
 
+  /** Each of four nodes has the data in its stores and in its snapshots or its log. */
+  private static final int COPIES = 8;
+
   @Option(
       names = "--megabytes",
       paramLabel = "N",
       description = "Data to store (${DEFAULT-VALUE}).")
   long megabytes = 1_000;
+
+  @Override
+  Requirements requirements() {
+    return Requirements.ofClusters(1).plusDisk(megabytes * COPIES >> 10);
+  }
 
   @Override
   void measure() throws Exception {

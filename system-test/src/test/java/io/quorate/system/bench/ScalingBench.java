@@ -3,12 +3,9 @@ package io.quorate.system.bench;
 import static io.quorate.system.harness.ResultTable.cell;
 
 import io.quorate.cli.bench.workload.Mix;
-import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.ResultTable;
 import io.quorate.system.workload.LoadSpec;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
@@ -20,14 +17,11 @@ import picocli.CommandLine.Parameters;
 @CommandLine.Command(
     name = "scaling",
     description =
-        "Vary the number of groups, the size of values and the number of keys (20 minutes).")
+        "Vary the number of groups, the size of values or the number of keys (about 10 minutes each).")
 final class ScalingBench extends Benchmark {
   private static final int GROUPS = 4;
   private static final int CONNECTIONS = 64;
   private static final int LARGE_KEYS = 10_000_000;
-
-  /** About 400 bytes a key on each of three nodes, with logs, snapshots and copies on top. */
-  private static final long LARGE_DISK_GIB = 45;
 
   enum Part {
     GROUPS,
@@ -39,11 +33,13 @@ final class ScalingBench extends Benchmark {
 
   @Option(
       names = "--large",
-      description = "Also store ten million keys, which need " + LARGE_DISK_GIB + " GiB of disk.")
+      description = "Also store ten million keys, which need about 45 GiB of disk.")
   boolean isLarge;
 
-  @Parameters(paramLabel = "PART", description = "Vary only these of groups, values, keys.")
-  List<Part> parts = List.of(Part.values());
+  @Parameters(
+      paramLabel = "PART",
+      description = "Vary these of groups, values, keys. The default is keys.")
+  List<Part> parts = List.of(Part.KEYS);
 
   private final ResultTable table =
       new ResultTable(
@@ -56,10 +52,15 @@ final class ScalingBench extends Benchmark {
           "Get CPU, µs");
 
   @Override
+  Requirements requirements() {
+    return Requirements.ofClusters(1)
+        .plusKeys(isLarge ? LARGE_KEYS : 1_000_000)
+        .plusDisk(parts.contains(Part.VALUES) ? LoadSelection.LARGE_VALUES_GIB : 0);
+  }
+
+  @Override
   void measure() throws IOException, InterruptedException {
-    if (isLarge) {
-      requireDisk();
-    }
+
     for (Part part : parts) {
       switch (part) {
         case GROUPS -> groups();
@@ -68,16 +69,6 @@ final class ScalingBench extends Benchmark {
       }
     }
     page.publish("scaling", table);
-  }
-
-  private static void requireDisk() throws IOException {
-    Path directory = Files.createDirectories(Distribution.find().workDirectory(""));
-    long freeGib = Files.getFileStore(directory).getUsableSpace() >> 30;
-    if (freeGib < LARGE_DISK_GIB) {
-      throw new IOException(
-          "--large needs %s GiB in %s, but %s are free"
-              .formatted(LARGE_DISK_GIB, directory, freeGib));
-    }
   }
 
   private void groups() throws IOException, InterruptedException {

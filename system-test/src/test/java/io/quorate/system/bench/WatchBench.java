@@ -11,7 +11,8 @@ import picocli.CommandLine.Parameters;
 /** Each part has a table of its own, so that it can be measured without the other. */
 @CommandLine.Command(
     name = "watch",
-    description = "Measure 1,000 busy watches beside etcd's, and 10,000 idle ones (20 minutes).")
+    description =
+        "Measure 1,000 busy watches beside etcd's (16 minutes), or 10,000 idle ones (5 minutes).")
 final class WatchBench extends Benchmark {
   enum Part {
     FANOUT,
@@ -20,8 +21,10 @@ final class WatchBench extends Benchmark {
 
   @Mixin final Timing timing = new Timing();
 
-  @Parameters(paramLabel = "PART", description = "Measure only one of fanout, idle.")
-  List<Part> parts = List.of(Part.values());
+  @Parameters(
+      paramLabel = "PART",
+      description = "Measure these of fanout, idle. The default is fanout.")
+  List<Part> parts = List.of(Part.FANOUT);
 
   @Override
   void measure() throws IOException, InterruptedException {

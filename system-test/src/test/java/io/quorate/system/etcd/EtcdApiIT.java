@@ -32,6 +32,7 @@ import io.quorate.system.harness.Command;
 import io.quorate.system.harness.Programs;
 import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
+import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.Test;
  * What a tenant's neighbours, limits and backups mean for etcd's clients. {@link DifferentialIT}
  * has the rest of the API.
  */
+@SlowTest(seconds = 35)
 class EtcdApiIT {
 
   private static EtcdCluster etcd;

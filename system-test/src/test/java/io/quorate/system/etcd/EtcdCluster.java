@@ -9,8 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * A dev cluster whose tenant {@code etcd} is served by etcd's API, as {@code quorate dev --etcd}
@@ -30,15 +28,7 @@ public record EtcdCluster(DevCluster cluster, URI url) implements AutoCloseable 
   public static EtcdCluster start(String name, DevCluster.Options options)
       throws IOException, InterruptedException {
     DevCluster cluster = DevCluster.start(name, options, data -> {}, List.of("--etcd", "0"));
-    Matcher listen =
-        Pattern.compile("(?s)etcd:.*?listen: \"?([0-9.:]+)")
-            .matcher(Files.readString(cluster.data().resolve("gateway/config.yaml")));
-    if (!listen.find()) {
-      cluster.close();
-      throw new IOException("the gateway's configuration has no etcd port");
-    }
-    return new EtcdCluster(
-        cluster, URI.create(cluster.url().getScheme() + "://" + listen.group(1)));
+    return new EtcdCluster(cluster, cluster.etcdUrl().orElseThrow());
   }
 
   EtcdClient client() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.Programs;
+import io.quorate.testreport.SlowTest;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** etcd's own client on a cluster with TLS, with each way to sign in. */
+@SlowTest(seconds = 40)
 class EtcdctlIT {
 
   @TempDir static Path directory;

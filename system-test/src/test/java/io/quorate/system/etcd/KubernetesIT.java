@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
-import io.quorate.system.harness.LongTest;
 import io.quorate.system.harness.Programs;
 import io.quorate.system.harness.ServerProcess;
 import io.quorate.system.harness.http.Json;
 import io.quorate.system.workload.ClientThreads;
+import io.quorate.testreport.LongTest;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package io.quorate.system.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.fault.inject.FaultKind;
-import io.quorate.system.harness.LongTest;
 import io.quorate.system.harness.net.FaultTools;
+import io.quorate.testreport.LongTest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

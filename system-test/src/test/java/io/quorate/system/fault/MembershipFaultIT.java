@@ -3,9 +3,9 @@ package io.quorate.system.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.fault.inject.FaultKind;
-import io.quorate.system.harness.LongTest;
 import io.quorate.system.harness.net.FaultTools;
 import io.quorate.system.harness.net.NetworkedCluster;
+import io.quorate.testreport.LongTest;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;

@@ -24,7 +24,7 @@ public final class Command {
 
   private Command() {}
 
-  /** Runs it; kills it and fails at the deadline. */
+  /** Runs it. At the deadline or on an interrupt, kills it with its descendants and fails. */
   public static Ended run(List<String> command, Map<String, String> environment, Duration deadline)
       throws IOException, InterruptedException {
     Path out = Files.createTempFile("quorate-command", ".out");
@@ -51,9 +51,16 @@ public final class Command {
               .redirectError(err.toFile());
       builder.environment().putAll(environment);
       Process process = builder.start();
-      boolean hasEnded = process.waitFor(deadline.toMillis(), TimeUnit.MILLISECONDS);
-      if (!hasEnded) {
-        process.destroyForcibly().waitFor();
+      boolean hasEnded = false;
+      try {
+        hasEnded = process.waitFor(deadline.toMillis(), TimeUnit.MILLISECONDS);
+      } finally {
+        if (!hasEnded) {
+          // The descendants can't be found once their parent is gone.
+          List<ProcessHandle> descendants = process.descendants().toList();
+          process.destroyForcibly();
+          descendants.forEach(ProcessHandle::destroyForcibly);
+        }
       }
       long millis = (System.nanoTime() - start) / 1_000_000;
       String errors = Files.readString(err);

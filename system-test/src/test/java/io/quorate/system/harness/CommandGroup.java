@@ -13,6 +13,13 @@ public abstract class CommandGroup {
   boolean isBuilt; // The script acts on it.
 
   @Option(
+      names = "--deadline",
+      paramLabel = "MINUTES",
+      scope = ScopeType.INHERIT,
+      description = "Stop after this time, not counting the build.")
+  int deadlineMinutes; // The script acts on it.
+
+  @Option(
       names = "--help",
       usageHelp = true,
       scope = ScopeType.INHERIT,

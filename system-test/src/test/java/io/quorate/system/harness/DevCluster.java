@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * for the getters.
  */
 public final class DevCluster implements AutoCloseable {
+  private static final Pattern ETCD_LISTEN = Pattern.compile("(?s)etcd:.*?listen: \"?([0-9.:]+)");
   private static final Pattern SERVES = Pattern.compile("serves on port (\\d+)");
 
   /** How a cluster is started. */
@@ -109,6 +111,7 @@ public final class DevCluster implements AutoCloseable {
       String name, Options options, Preparation preparation, List<String> more)
       throws IOException, InterruptedException {
     Path data = Distribution.find().workDirectory(name);
+    System.out.println("starting a cluster in " + data);
     Distribution.deleteTree(data);
     preparation.prepare(data);
     DevCluster cluster = new DevCluster(data, options);
@@ -248,6 +251,9 @@ public final class DevCluster implements AutoCloseable {
     Map<String, String> all = new HashMap<>(settings);
     all.put("QUORATE_GATEWAY_LISTEN", "127.0.0.1:0");
     all.put("QUORATE_GATEWAY_METRICS_LISTEN", "127.0.0.1:0");
+    if (etcdUrl().isPresent()) {
+      all.putIfAbsent("QUORATE_ETCD_LISTEN", "127.0.0.1:0");
+    }
     ServerProcess another = gateway.beside("gateway-" + (moreGateways.size() + 2), all);
     moreGateways.add(another);
     another.restart();
@@ -336,6 +342,15 @@ public final class DevCluster implements AutoCloseable {
 
   public URI url() {
     return url;
+  }
+
+  /** The first gateway's etcd port; empty unless the cluster was started with {@code --etcd}. */
+  public Optional<URI> etcdUrl() throws IOException {
+    return ETCD_LISTEN
+        .matcher(Files.readString(data.resolve("gateway/config.yaml")))
+        .results()
+        .findFirst()
+        .map(listen -> URI.create(url.getScheme() + "://" + listen.group(1)));
   }
 
   /** Of the user {@code admin}, whom each tenant has that was there from the start. */

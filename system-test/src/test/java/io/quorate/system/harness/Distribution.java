@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -55,13 +56,18 @@ public record Distribution(Path root, Path build) {
     return line;
   }
 
-  /** Makes the launcher run this build's jars as they are; it must not build within a build. */
+  /**
+   * Makes the launcher run this build's jars as they are; it must not build within a build. The
+   * processes that it starts end with this JVM.
+   */
   public Map<String, String> environment() {
     Path lib = root.resolve("deploy/target").resolve(build).resolve("dist/lib");
     if (!Files.isDirectory(lib)) {
       throw new IllegalStateException("no distribution at " + lib + ": run mvn package first");
     }
-    return Map.of("QUORATE_LIB", lib.toString());
+    Map<String, String> environment = new HashMap<>(Supervisor.marks());
+    environment.put("QUORATE_LIB", lib.toString());
+    return Map.copyOf(environment);
   }
 
   /**

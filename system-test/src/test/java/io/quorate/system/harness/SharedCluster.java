@@ -1,5 +1,6 @@
 package io.quorate.system.harness;
 
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -25,10 +26,11 @@ public final class SharedCluster implements ParameterResolver {
   private record Started(@Nullable DevCluster cluster, @Nullable Throwable failure) {
 
     static Started start() {
-      // The build runs several JVMs at a time, each with a cluster.
+      // The build can run several JVMs at a time, each with a cluster.
       String name = "shared-" + System.getProperty("test.fork", "1");
       try {
-        return new Started(DevCluster.start(name, OPTIONS), null);
+        return new Started(
+            DevCluster.start(name, OPTIONS, data -> {}, List.of("--etcd", "0")), null);
       } catch (Exception | AssertionError e) {
         return new Started(null, e);
       }

@@ -24,7 +24,7 @@ final class InvariantViolation extends AssertionError {
         Locale.ROOT,
         "seed %d breaks %s at %.3f ms: %s%n%n"
             + "The last events:%n  %s%n%n"
-            + "All of them: mvn -B -Dquick test -pl system-test -am -Dtest=SimulationTest#replay"
+            + "All of them: system-test/one SimulationTest#replay"
             + " -Dsim.seed=%d",
         seed,
         breach.invariant(),

@@ -2,7 +2,8 @@ package io.quorate.system.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.system.harness.LongTest;
+import io.quorate.testreport.LongTest;
+import io.quorate.testreport.MemoryDirectory;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumSet;

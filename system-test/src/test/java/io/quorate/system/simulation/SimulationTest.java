@@ -2,8 +2,9 @@ package io.quorate.system.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.system.harness.LongTest;
 import io.quorate.system.workload.history.Result;
+import io.quorate.testreport.LongTest;
+import io.quorate.testreport.MemoryDirectory;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;

@@ -13,6 +13,7 @@ import io.quorate.storage.mvcc.MvccStore.PinnedView;
 import io.quorate.storage.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.mvcc.MvccStores;
 import io.quorate.storage.mvcc.MvccStores.Row;
+import io.quorate.testreport.SlowTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Does the same to MapDB and to the fake, at random, and wants the same answers. A seed that fails
  * fails again.
  */
+@SlowTest(seconds = 20)
 final class ModelTest {
   private static final int STEPS = 4_000;
 

@@ -10,6 +10,7 @@ import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStore.PinnedView;
 import io.quorate.storage.mvcc.StoreFailedException;
 import io.quorate.storage.mvcc.mapdb.TreeRebuild.Limits;
+import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -210,6 +211,7 @@ final class RebuildTest {
   }
 
   @Test
+  @SlowTest(seconds = 20)
   void aKillAtAnyPointLeavesNothingThatIsTrusted() throws IOException {
     Random random = new Random(15);
     fill(FEW, random);

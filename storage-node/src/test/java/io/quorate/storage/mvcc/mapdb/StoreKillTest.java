@@ -6,6 +6,7 @@ import io.quorate.storage.Await;
 import io.quorate.storage.mvcc.InMemoryStores;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStores;
+import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A process that writes to a store is killed at random instants. Each time, the store is rolled
  * back to a published state with its whole history. More kills by {@code -Dtest.kills=200}.
  */
+@SlowTest(seconds = 12)
 final class StoreKillTest {
   private static final int KILLS = Integer.getInteger("test.kills", 4);
 

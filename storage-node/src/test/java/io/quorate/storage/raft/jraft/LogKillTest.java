@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.storage.Await;
 import io.quorate.storage.raft.log.GroupLog;
 import io.quorate.storage.raft.log.SharedLog;
+import io.quorate.testreport.SlowTest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * finished is missing, and no damage is reported where there is none. More kills by {@code
  * -Dtest.kills=200}.
  */
+@SlowTest(seconds = 20)
 class LogKillTest {
   private static final int KILLS = Integer.getInteger("test.kills", 10);
 

@@ -13,6 +13,7 @@ import io.quorate.storage.Await;
 import io.quorate.storage.raft.RaftReplica;
 import io.quorate.storage.raft.RaftReplica.Member;
 import io.quorate.storage.raft.jraft.TestCluster.TestNode;
+import io.quorate.testreport.SlowTest;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members come and go while the group is written to. */
+@SlowTest(seconds = 35)
 class MembershipTest {
   private static final String G = "g1";
 

@@ -6,6 +6,7 @@ import io.quorate.storage.Await;
 import io.quorate.storage.memory.MemoryAccount;
 import io.quorate.storage.memory.MemoryUse;
 import io.quorate.storage.raft.jraft.TestCluster.TestNode;
+import io.quorate.testreport.SlowTest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Replication within the memory budget, on the JRaft version in use. */
 @SuppressWarnings("try") // the accounts only occupy memory
+@SlowTest(seconds = 20)
 class ReplicaMemoryTest {
   private static final String GROUP = "g1";
   private static final String LARGE = "x".repeat(256 << 10);

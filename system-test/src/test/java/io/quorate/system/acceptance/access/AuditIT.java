@@ -14,6 +14,7 @@ import io.quorate.system.harness.http.HttpConnection;
 import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
 import io.quorate.system.harness.http.Session;
+import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  * flood of failed logins. {@code OpenApiIT} checks that each admin route writes an entry.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SlowTest(seconds = 40)
 final class AuditIT {
   private static final String META = "meta";
   @AutoClose private static DevCluster cluster;

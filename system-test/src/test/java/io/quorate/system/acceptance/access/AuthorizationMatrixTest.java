@@ -9,6 +9,7 @@ import io.quorate.system.acceptance.access.Operations.Verdict;
 import io.quorate.system.acceptance.access.PermissionTable.Line;
 import io.quorate.system.acceptance.access.PermissionTable.Rule;
 import io.quorate.system.acceptance.access.TwoTenants.Tenant;
+import io.quorate.testreport.SlowTest;
 import io.quorate.v1.WatchRequest;
 import io.quorate.v1.WatchResponse;
 import java.io.IOException;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Every route and every gRPC method, at gateway and storage node, with the token of each kind of
  * caller and with bad ones: what happens is what {@code authorization.txt} says.
  */
+@SlowTest(seconds = 55)
 final class AuthorizationMatrixTest {
   /** What the other tenant must not see; in values of the keys that the examples are about. */
   private static final String MARK = "only-for-tenant-default";

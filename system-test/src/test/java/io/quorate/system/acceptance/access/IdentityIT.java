@@ -15,11 +15,12 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
-import io.quorate.system.harness.LongTest;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.system.harness.http.HttpConnection;
 import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
+import io.quorate.testreport.LongTest;
+import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Login, token rotation and revocation on a cluster with two gateways. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SlowTest(seconds = 60)
 final class IdentityIT {
   /** Five seconds are promised, and judged where nothing else runs ({@code -Dlimits=true}). */
   private static final Duration REVOKED_WITHIN =

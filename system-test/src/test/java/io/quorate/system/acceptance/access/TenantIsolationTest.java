@@ -2,7 +2,8 @@ package io.quorate.system.acceptance.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.system.harness.LongTest;
+import io.quorate.testreport.LongTest;
+import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Disolation.attempts=100000} makes more of them, {@code -Disolation.seed=N} the same
  * again.
  */
+@SlowTest(seconds = 30)
 final class TenantIsolationTest {
   private static final int SAMPLES = 1_000;
   private static final int WARM_UP = 300;

@@ -3,9 +3,9 @@ package io.quorate.system.acceptance.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.harness.DevCluster;
-import io.quorate.system.harness.LongTest;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.system.workload.RoundTrip;
+import io.quorate.testreport.LongTest;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

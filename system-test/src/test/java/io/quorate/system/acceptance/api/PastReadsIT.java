@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
-import io.quorate.system.harness.LongTest;
+import io.quorate.testreport.LongTest;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.Distribution;
-import io.quorate.system.harness.LongTest;
+import io.quorate.testreport.LongTest;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.quorate.system.acceptance.kubernetes;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.system.harness.Supervisor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,7 +116,7 @@ final class PodBundles {
 
   /** As Kubernetes resolves it: a variable can name those before it. */
   private static List<String> environment(Map<String, Object> container, String podName) {
-    Map<String, String> environment = new LinkedHashMap<>();
+    Map<String, String> environment = new LinkedHashMap<>(Supervisor.marks());
     // Of the image.
     environment.put("PATH", "/usr/local/bin:/usr/bin:/bin");
     environment.put("QUORATE_LIB", "/opt/quorate/libs");

@@ -14,9 +14,10 @@ import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
-import io.quorate.system.harness.LongTest;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.system.harness.http.Response;
+import io.quorate.testreport.LongTest;
+import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Locks and elections on a real cluster, by all of their interfaces. */
 @Order(17)
 @ExtendWith(SharedCluster.class)
+@SlowTest(seconds = 45)
 final class LockIT {
   private static final Duration LONG = Duration.ofMinutes(5);
   private static final int ROUNDS = 4;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cli.ExitCode;
 import io.quorate.gateway.issuer.TestIssuer;
 import io.quorate.system.harness.DevCluster;
-import io.quorate.system.harness.LongTest;
+import io.quorate.testreport.LongTest;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.quorate.system.acceptance.manual;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.harness.DevCluster;
-import io.quorate.system.harness.LongTest;
+import io.quorate.testreport.LongTest;
 import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

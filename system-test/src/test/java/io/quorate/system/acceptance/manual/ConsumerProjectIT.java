@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.SharedCluster;
+import io.quorate.testreport.SlowTest;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Order(18)
 @ExtendWith(SharedCluster.class)
+@SlowTest(seconds = 35)
 final class ConsumerProjectIT {
   private static final String VERSION = "0.1.0-SNAPSHOT";
   private static final String PAGE = "docs/JAVA.md";

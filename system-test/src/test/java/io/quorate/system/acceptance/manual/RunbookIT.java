@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.ExitCode;
 import io.quorate.system.harness.DevCluster;
-import io.quorate.system.harness.LongTest;
+import io.quorate.testreport.LongTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -8,6 +8,7 @@ import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.JavaProgram;
 import io.quorate.system.harness.SharedCluster;
+import io.quorate.testreport.SlowTest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** The examples of the Java tutorial form one program, which prints what its comments say. */
 @Order(17)
 @ExtendWith(SharedCluster.class)
+@SlowTest(seconds = 25)
 final class TutorialIT {
   private static final String PRINTS = "// prints ";
   private static final int FEWEST_LINES = 20;

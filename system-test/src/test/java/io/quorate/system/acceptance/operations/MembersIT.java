@@ -7,6 +7,7 @@ import io.quorate.client.QuorateClient;
 import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.DevCluster;
+import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Membership changes on a cluster of four nodes, in which each group has three replicas. */
+@SlowTest(seconds = 50)
 final class MembersIT {
   private static DevCluster cluster;
 

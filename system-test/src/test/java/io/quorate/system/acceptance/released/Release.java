@@ -45,10 +45,13 @@ record Release(String commit) {
   }
 
   /** Starts this build on the data that the release had when it was "stopped" or "killed". */
-  DevCluster open(String state, DevCluster.Options options)
+  DevCluster open(String state, DevCluster.Options options, String... devOptions)
       throws IOException, InterruptedException {
     return DevCluster.start(
-        "released-" + commit + "-" + state, options.forBusyMachine(), data -> unpack(state, data));
+        "released-" + commit + "-" + state,
+        options.forBusyMachine(),
+        data -> unpack(state, data),
+        List.of(devOptions));
   }
 
   private void unpack(String state, Path data) throws IOException, InterruptedException {

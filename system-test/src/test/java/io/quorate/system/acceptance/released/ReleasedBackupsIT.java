@@ -1,21 +1,8 @@
 package io.quorate.system.acceptance.released;
 
-import static io.quorate.system.acceptance.released.ReleasedDataIT.quorate;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
-import io.quorate.system.harness.http.HttpConnection;
-import io.quorate.system.harness.http.Json;
-import io.quorate.system.harness.http.Response;
-import io.quorate.system.harness.http.Session;
-import java.io.IOException;
+import io.quorate.testreport.SlowTest;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -30,22 +17,17 @@ import org.junit.jupiter.api.io.TempDir;
  * share the cluster that was stopped cleanly, which the programs change.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SlowTest(seconds = 110)
 final class ReleasedBackupsIT {
   private static final Release RELEASE = new Release("73c84f75");
-  private static final String TENANT_BACKUP = "default-20261226-1e7094-2";
-  private static final String CLUSTER_BACKUP = "system-20261226-1e7094-3";
-
-  /**
-   * Archiving is off, because an archiver would delete the kept files once they are a month old.
-   */
-  private static final DevCluster.Options OPTIONS =
-      new DevCluster.Options(4, 2, Map.of("QUORATE_BACKUP_ARCHIVE_INTERVAL_MS", "0"), false);
+  private static final ReleaseWithBackups DATA =
+      new ReleaseWithBackups(RELEASE, "default-20261226-1e7094-2", "system-20261226-1e7094-3");
 
   private static DevCluster stopped;
 
   @BeforeAll
   static void open() throws Exception {
-    stopped = RELEASE.open("stopped", OPTIONS);
+    stopped = DATA.open("stopped");
   }
 
   @AfterAll
@@ -59,32 +41,13 @@ final class ReleasedBackupsIT {
   @Test
   @Order(1)
   void dataOpensWholeAfterACleanStop() throws Exception {
-    assertIsWhole(stopped);
+    DATA.assertIsWhole(stopped);
   }
 
   @Test
   @Order(2)
   void aClusterBackupIsRestoredIntoANewCluster() throws Exception {
-    Map<String, String> store =
-        Map.of(
-            "QUORATE_BACKUP_DIRECTORY", stopped.data().resolve("backups").toString(),
-            "QUORATE_BACKUP_KEY_FILE", stopped.data().resolve("master.key").toString());
-    var options = new DevCluster.Options(1, 1, store, false).forBusyMachine();
-    try (DevCluster next = DevCluster.start("released-next", options)) {
-      quorate(
-          next,
-          next.signIn("system"),
-          "restore",
-          "cluster",
-          CLUSTER_BACKUP,
-          "--at",
-          "latest",
-          "--yes");
-
-      Session user = new Session(next.url(), "default", "admin", stopped.password());
-      assertSame(scan(next, user::authorization), RELEASE.records("expected"), "value");
-      next.discard();
-    }
+    DATA.assertRestoresIntoANewCluster(stopped);
   }
 
   @Test
@@ -103,82 +66,9 @@ final class ReleasedBackupsIT {
   @Order(5)
   void dataOpensWholeAfterAKill() throws Exception {
     stopped.killAll();
-    try (DevCluster killed = RELEASE.open("killed", OPTIONS)) {
-      assertIsWhole(killed);
+    try (DevCluster killed = DATA.open("killed")) {
+      DATA.assertIsWhole(killed);
       killed.discard();
     }
-  }
-
-  private static void assertIsWhole(DevCluster cluster) throws Exception {
-    Iterable<JsonNode> found = scan(cluster, cluster.session()::authorization);
-    assertSame(found, RELEASE.records("expected"), "value");
-    for (String member : List.of("mod_revision", "create_revision", "version")) {
-      assertSame(found, RELEASE.records("revisions"), member);
-    }
-    assertThat(cluster.admin().get("/admin/v1/backup-schedules").findValuesAsText("tenant"))
-        .containsExactly("acme");
-    assertThat(quorate(cluster, cluster.signIn("system"), "audit", "verify")).isNotEmpty();
-
-    assertSame(restore(cluster, "as-backed-up"), RELEASE.records("backup"), "value");
-    assertSame(
-        restore(cluster, "as-archived", "--at=latest"), RELEASE.records("expected"), "value");
-  }
-
-  private static Iterable<JsonNode> restore(DevCluster cluster, String into, String... options)
-      throws Exception {
-    String command = "restore start " + TENANT_BACKUP + " --into " + into;
-    String line = (command + " " + String.join(" ", options)).strip();
-    quorate(cluster, cluster.signIn("system"), line.split(" ", -1));
-    String read = "/admin/v1/tenants/" + into + ":read";
-    return scan(
-        cluster,
-        () ->
-            "Bearer "
-                + Json.parse(cluster.admin().send("POST", read, "{}").text())
-                    .required("access_token")
-                    .asText());
-  }
-
-  /** All keys of a tenant. The gateway learns of a restored tenant a moment after the job ends. */
-  private static Iterable<JsonNode> scan(DevCluster cluster, Callable<String> authorization)
-      throws InterruptedException {
-    return Await.value(
-        "the tenant is served",
-        Await.PATIENCE,
-        () -> {
-          try (HttpConnection connection = new HttpConnection(cluster.url(), 60_000)) {
-            Response response =
-                connection.send(
-                    "GET",
-                    "/v1/kv?limit=10000",
-                    new byte[0],
-                    "Authorization",
-                    authorization.call(),
-                    "Accept",
-                    "application/x-ndjson");
-            if (response.status() != 200) {
-              throw new IOException(response.toString());
-            }
-            return response.text().lines().map(Json::parse).toList();
-          }
-        });
-  }
-
-  private static void assertSame(
-      Iterable<JsonNode> found, Iterable<JsonNode> expected, String member) {
-    Map<JsonNode, JsonNode> wanted = byKey(expected, member);
-    assertThat(wanted).hasSizeGreaterThan(1_000);
-    assertThat(byKey(found, member)).as(member).containsExactlyInAnyOrderEntriesOf(wanted);
-  }
-
-  /** Leaves out keys with a time to live, which may have expired. */
-  private static Map<JsonNode, JsonNode> byKey(Iterable<JsonNode> items, String member) {
-    Map<JsonNode, JsonNode> members = new HashMap<>();
-    for (JsonNode item : items) {
-      if (!item.required("key").asText().startsWith("ttl/")) {
-        members.put(item.required("key"), item.required(member));
-      }
-    }
-    return members;
   }
 }

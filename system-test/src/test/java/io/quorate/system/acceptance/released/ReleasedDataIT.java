@@ -7,6 +7,7 @@ import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Session;
+import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The data directory of the first release's cluster opens with everything that it held. There are
  * two: one after a clean stop, one after all processes were killed while it was written.
  */
+@SlowTest(seconds = 50)
 final class ReleasedDataIT {
   private static final Release RELEASE = new Release("f94122fc");
 

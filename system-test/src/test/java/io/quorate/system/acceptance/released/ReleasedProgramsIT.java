@@ -2,6 +2,7 @@ package io.quorate.system.acceptance.released;
 
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.SharedCluster;
+import io.quorate.testreport.SlowTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
  * output. The next release's programs change members, so {@link ReleasedBackupsIT} runs them.
  */
 @ExtendWith(SharedCluster.class)
+@SlowTest(seconds = 40)
 final class ReleasedProgramsIT {
   private static final Release RELEASE = new Release("f94122fc");
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.SharedCluster;
+import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Order(30)
 @ExtendWith(SharedCluster.class)
+@SlowTest(seconds = 35)
 final class BadStartIT {
   private static final Duration DEADLINE = Duration.ofSeconds(30);
   private static final Pattern LISTEN = Pattern.compile("(?m)^  listen: .*$");

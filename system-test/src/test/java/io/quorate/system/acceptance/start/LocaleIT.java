@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
+import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Data and file names are the same in every locale, including one without UTF-8. */
+@SlowTest(seconds = 30)
 final class LocaleIT {
   private static final Duration DEADLINE = Duration.ofMinutes(2);
   // Digits of its own, and a locale without UTF-8.

@@ -6,7 +6,7 @@ import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
-import io.quorate.system.harness.LongTest;
+import io.quorate.testreport.LongTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -7,6 +7,7 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.KvApi;
 import io.quorate.system.harness.ServerProcess;
 import io.quorate.system.harness.SharedCluster;
+import io.quorate.testreport.SlowTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A cluster keeps its data when it is stopped and started again. */
 @ExtendWith(SharedCluster.class)
+@SlowTest(seconds = 45)
 final class StartStopIT {
   private static final long SERVES_WITHIN_MS = 15_000;
 

@@ -8,12 +8,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.certs.CertificateAuthority;
 import io.quorate.cli.certs.CertificateKind;
 import io.quorate.system.harness.DevCluster;
-import io.quorate.system.harness.LongTest;
 import io.quorate.system.harness.MarkedText;
 import io.quorate.system.harness.MetricsTable;
 import io.quorate.system.harness.http.HttpConnection;
 import io.quorate.system.harness.http.Json;
 import io.quorate.system.harness.http.Response;
+import io.quorate.testreport.LongTest;
+import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster with TLS: what it exposes, then how its certificates and keys are rotated. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SlowTest(seconds = 45)
 final class TlsIT {
   private static final byte[] NONE = {};
   private static final int TLS_ALERT = 21;

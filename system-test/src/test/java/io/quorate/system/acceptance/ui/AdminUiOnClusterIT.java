@@ -13,8 +13,9 @@ import io.quorate.client.BatchResult;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.TokenStore;
 import io.quorate.system.harness.DevCluster;
-import io.quorate.system.harness.LongTest;
 import io.quorate.system.harness.SharedCluster;
+import io.quorate.testreport.LongTest;
+import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What {@link AdminUiIT} can't show: that the real processes tell the UI what it needs. */
 @ExtendWith(SharedCluster.class)
+@SlowTest(seconds = 60)
 final class AdminUiOnClusterIT {
   private static Chromium chromium;
 

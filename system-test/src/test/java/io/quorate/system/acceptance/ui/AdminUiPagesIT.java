@@ -14,9 +14,10 @@ import io.quorate.client.BatchResult;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.TokenStore;
 import io.quorate.system.harness.DevCluster;
-import io.quorate.system.harness.LongTest;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.system.workload.TenantContents;
+import io.quorate.testreport.LongTest;
+import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The pages of the UI on a real cluster, for staff and for users of a tenant. */
 @ExtendWith(SharedCluster.class)
+@SlowTest(seconds = 80)
 final class AdminUiPagesIT {
   /** What would be markup if it were not shown as text. */
   private static final String MARKUP = "<img src=x onerror=alert(1)>";

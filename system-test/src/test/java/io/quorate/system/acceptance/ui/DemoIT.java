@@ -10,6 +10,7 @@ import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.http.Session;
+import io.quorate.testreport.SlowTest;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.TestMethodOrder;
  * the README's pictures. The tests that change the example data run last.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SlowTest(seconds = 45)
 final class DemoIT {
   private static DevCluster cluster;
 
@@ -64,6 +66,7 @@ final class DemoIT {
       owner.waitForText("orders.db.example");
       assertThat(owner.shoot("readme/keys").complaints()).isEmpty();
       staff.heading("Healthy").waitFor();
+      staff.button("Don't show this again").click();
       assertThat(staff.shoot("readme/overview").complaints()).isEmpty();
     }
   }

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.microsoft.playwright.options.ColorScheme;
 import io.quorate.system.etcd.EtcdCluster;
 import io.quorate.system.harness.DevCluster;
+import io.quorate.testreport.SlowTest;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** What the UI tells a tenant's owner about a gateway's etcd port. */
+@SlowTest(seconds = 25)
 final class EtcdUiIT {
   @Test
   void theOwnerSeesTheFlagsOfEtcdctl() throws Exception {

@@ -3,7 +3,7 @@ package io.quorate.system.acceptance.ui;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.options.ColorScheme;
-import io.quorate.system.harness.LongTest;
+import io.quorate.testreport.LongTest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

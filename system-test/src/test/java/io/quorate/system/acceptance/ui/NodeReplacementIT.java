@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.options.ColorScheme;
 import io.quorate.system.harness.DevCluster;
-import io.quorate.system.harness.LongTest;
+import io.quorate.testreport.LongTest;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -80,6 +80,7 @@ public final class FanOut {
 
   private void measure(WatchTarget target) throws IOException, InterruptedException {
     Duration all = warmUp.plus(measured.multipliedBy(rounds));
+    System.out.println(target.name() + ": writing for " + all.toSeconds() + " s");
     Arrivals arrivals = new Arrivals(WATCHERS, Writes.most(PER_SECOND, all));
     Writes writes = new Writes(target, PREFIX, KEYS, VALUE_BYTES, PER_SECOND);
     try (OpenWatches watches =

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.system.workload.transaction.Step;
 import io.quorate.system.workload.transaction.Transaction;
 import io.quorate.system.workload.transaction.Transaction.Completion;
+import io.quorate.testreport.SlowTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Generated valid histories pass, and they fail after any {@link Mutation}. */
+@SlowTest(seconds = 20)
 final class TransactionHistoriesTest {
   private static final int HISTORIES = 3_000;
 

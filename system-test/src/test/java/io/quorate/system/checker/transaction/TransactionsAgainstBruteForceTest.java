@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.system.workload.transaction.Step;
 import io.quorate.system.workload.transaction.Transaction;
 import io.quorate.system.workload.transaction.Transaction.Completion;
+import io.quorate.testreport.SlowTest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Compares the checker with trying every serial order, on small histories that are mostly invalid.
  */
+@SlowTest(seconds = 10)
 final class TransactionsAgainstBruteForceTest {
   private static final int HISTORIES = 60_000;
 

@@ -8,7 +8,7 @@ import io.quorate.system.fault.planted.agent.Plant;
 import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
-import io.quorate.system.harness.LongTest;
+import io.quorate.testreport.LongTest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.harness.AdminApi;
 import io.quorate.system.harness.DevCluster;
-import io.quorate.system.harness.LongTest;
 import io.quorate.system.harness.SharedCluster;
+import io.quorate.testreport.LongTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.quorate.system.fault.increments;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.system.harness.LongTest;
 import io.quorate.system.harness.net.FaultTools;
+import io.quorate.testreport.LongTest;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.fault.planted.ScenarioCase.Proof;
 import io.quorate.system.fault.planted.agent.Plant;
-import io.quorate.system.harness.LongTest;
+import io.quorate.testreport.LongTest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.system.fault.planted.agent.Plant;
 import io.quorate.system.fault.recovery.RecoveryPlan.Fault;
-import io.quorate.system.harness.LongTest;
+import io.quorate.testreport.LongTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

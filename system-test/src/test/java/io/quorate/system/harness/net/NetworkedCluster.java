@@ -105,7 +105,7 @@ public final class NetworkedCluster implements AutoCloseable {
       throws IOException, InterruptedException {
     Path data = Distribution.find().workDirectory(name);
     SmallDisk.unmountBelow(data);
-    deleteTree(data);
+    Distribution.deleteTree(data);
     List<String> hosts =
         Stream.concat(nodeIds(options).stream(), gatewayIds(options).stream()).toList();
     NetworkedCluster cluster = new NetworkedCluster(data, options, Network.create(hosts));
@@ -314,15 +314,5 @@ public final class NetworkedCluster implements AutoCloseable {
   public void close() {
     removeAll();
     Runtime.getRuntime().removeShutdownHook(reaper);
-  }
-
-  static void deleteTree(Path directory) throws IOException {
-    if (Files.exists(directory)) {
-      try (Stream<Path> tree = Files.walk(directory)) {
-        for (Path file : tree.sorted((a, b) -> b.compareTo(a)).toList()) {
-          Files.delete(file);
-        }
-      }
-    }
   }
 }

@@ -1,4 +1,4 @@
-package io.quorate.system.harness;
+package io.quorate.testreport;
 
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -7,13 +7,13 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * A class or a method that costs too much for {@code mvn verify}, which excludes its tag. {@code
- * system-test/long} runs all of them, or a random draw, and reads this annotation in the sources.
+ * A class or a method of the second tier, which {@code mvn verify} runs only with {@code -Pfull}.
+ * {@code system-test/long --slow} reads this annotation in the sources.
  */
-@Tag("long")
+@Tag("slow")
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
-public @interface LongTest {
+public @interface SlowTest {
   /** About how long it takes on two cores with nothing beside it. */
   int seconds();
 }
