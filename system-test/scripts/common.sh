@@ -74,7 +74,7 @@ remove_tree() {
 # Runs Maven with these arguments, unless --built was given or a script has done so before it called supervise_self.
 quick_build() {
   [[ $build = target || ${SYSTEM_TEST_SUPERVISED:-} = "$script" ]] && return
-  echo "building with Maven" >&2
+  echo "building with Maven, which can take two minutes" >&2
   attached "$supervise" $build_minutes mvn -B -q -Dquick -DskipTests -am "$@"
 }
 

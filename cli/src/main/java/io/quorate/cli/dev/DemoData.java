@@ -27,6 +27,10 @@ import java.util.concurrent.TimeUnit;
 record DemoData(DevClients clients) {
   private static final String TENANT = "default";
   private static final String LOCK = "schema-migration";
+  static final String SUMMARY =
+      "the examples are in the tenants default, payments and search; default also has the users developer and support, the lock "
+          + LOCK
+          + " and a backup";
   private static final Duration LOCK_TTL = Duration.ofDays(30);
   private static final StorageQuota QUOTA = new StorageQuota(64L << 20, 10_000L, null);
   private static final long POLL_MS = 100;

@@ -127,6 +127,7 @@ final class DevCluster {
       progress.accept("adding example tenants, keys, users, a lock and a backup");
       new DemoData(clients).write();
       demo.markFilled();
+      progress.accept(DemoData.SUMMARY);
     }
   }
 

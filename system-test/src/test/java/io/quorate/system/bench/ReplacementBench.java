@@ -37,7 +37,7 @@ final class ReplacementBench extends Benchmark {
 
   @Override
   Requirements requirements() {
-    return Requirements.ofClusters(1).plusDisk(megabytes * COPIES >> 10);
+    return Requirements.ofClusters(1).plusDisk((megabytes * COPIES) >> 10);
   }
 
   @Override

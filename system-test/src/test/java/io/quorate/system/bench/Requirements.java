@@ -21,7 +21,7 @@ record Requirements(long diskGib, long memoryGib) {
 
   /** A key takes about 400 bytes on each of three nodes, with logs, snapshots and copies on top. */
   Requirements plusKeys(long keys) {
-    return plusDisk(keys * 4_500 >> 30);
+    return plusDisk((keys * 4_500) >> 30);
   }
 
   /** Says what this machine lacks for data in that directory; empty if it lacks nothing. */
