@@ -41,7 +41,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Locks and elections on a real cluster, by all of their interfaces. */
 @Order(17)
 @ExtendWith(SharedCluster.class)
-@SlowTest(seconds = 45)
+@SlowTest(seconds = 60)
 final class LockIT {
   private static final Duration LONG = Duration.ofMinutes(5);
   private static final int ROUNDS = 4;

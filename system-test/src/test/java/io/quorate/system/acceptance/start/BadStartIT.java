@@ -90,7 +90,9 @@ final class BadStartIT {
   /** With ports that nobody has. */
   private static String elsewhere(String config) {
     return replace(
-        METRICS, replace(LISTEN, config, "  listen: 127.0.0.1:0"), "  metrics_listen: 127.0.0.1:0");
+        METRICS,
+        LISTEN.matcher(config).replaceAll("  listen: 127.0.0.1:0"),
+        "  metrics_listen: 127.0.0.1:0");
   }
 
   private static String replace(Pattern line, String config, String by) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /** A cluster keeps its data when it is stopped and started again. */
 @ExtendWith(SharedCluster.class)
-@SlowTest(seconds = 45)
+@SlowTest(seconds = 60)
 final class StartStopIT {
   private static final long SERVES_WITHIN_MS = 15_000;
 

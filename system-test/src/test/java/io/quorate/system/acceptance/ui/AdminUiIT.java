@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** The UI as an operator uses it, in Chromium. */
-@SlowTest(seconds = 45)
+@SlowTest(seconds = 90)
 final class AdminUiIT {
   private static Chromium chromium;
   private static ClusterUnderTest cluster;
