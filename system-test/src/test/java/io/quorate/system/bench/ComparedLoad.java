@@ -49,6 +49,7 @@ enum ComparedLoad {
     Set<KeySpace> stored = new HashSet<>();
     for (ComparedLoad load : loads) {
       if (stored.add(load.spec.workload().keySpace())) {
+        System.out.println("storing the keys in " + side.name());
         side.fill(load.spec.workload());
       }
     }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
     name = "large",
     description = {
       "Measure import, restart and restore of millions of keys, beside the first etcd on the PATH"
-          + " (5 minutes for each million keys and round).",
+          + " (10 minutes; hours with several sizes and rounds).",
       "QUORATE_NODE_OPTS, QUORATE_GATEWAY_OPTS and QUORATE_CLI_OPTS reach the processes."
     })
 final class LargeBench extends Benchmark {
