@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The registry of supervised runs, which scripts/supervise and clean share. It is outside the checkout, so it survives "mvn clean".
 # Each run has a directory there, which its supervisor keeps locked. The kernel releases that lock however the supervisor ends.
-export SYSTEM_TEST_RUNS=${SYSTEM_TEST_RUNS:-${TMPDIR:-/tmp}/quorate-runs-$UID}
+export SYSTEM_TEST_RUNS=${SYSTEM_TEST_RUNS:-/tmp/quorate-runs-$UID}
 
 # Creates the registry, and locks it on descriptor 8.
 lock_registry() {

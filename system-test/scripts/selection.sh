@@ -31,10 +31,16 @@ touched_tests() {
     }' part=rules system-test/scripts/touched-tests.txt part=files <(echo "$1") part=tests - | sort -s -k1,1n -k5,5r | cut -d' ' -f2-
 }
 
-# Prints the tests on standard input, beginning at the one that seed $1 selects. The stride is a prime above the number of tests,
-# so consecutive seeds begin far apart, and begin at every test once before they repeat.
+# Prints the tests on standard input, beginning at the one that seed $1 selects. The stride is over a third of the tests, and
+# coprime to their number. So consecutive seeds begin far apart, and begin at every test once before they repeat.
 rotate() {
-  awk -v seed="$1" '{ tests[NR - 1] = $0 } END { for (i = 0; i < NR; i++) print tests[(seed % NR * 7919 + i) % NR] }'
+  awk -v seed="$1" '
+    function gcd(a, b) { return b ? gcd(b, a % b) : a }
+    { tests[NR - 1] = $0 }
+    END {
+      for (stride = int(NR * 0.38) + 1; gcd(stride, NR) > 1;) stride++
+      for (i = 0; i < NR; i++) print tests[(seed % NR * stride + i) % NR]
+    }'
 }
 
 # Orders the tests on standard input: those that the changed files touch, and then all, beginning with the one whose turn it is.
