@@ -4,6 +4,7 @@ import io.quorate.gateway.audit.SignInJournal;
 import io.quorate.gateway.auth.SessionTokens.Session;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.catalog.RequestOrigin;
+import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.ApiKeyRecord;
 import io.quorate.internal.v1.IdentityChange;
@@ -14,6 +15,7 @@ import io.quorate.proto.auth.RoleNames;
 import io.quorate.proto.auth.TokenClaims;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import java.time.Clock;
 import java.util.List;
@@ -44,14 +46,24 @@ record ApiKeySignIn(
     SignInThrottle.Attempt attempt;
     try {
       key = ApiKey.parse(text).orElseThrow(ApiKeySignIn::refusal);
-      attempt = throttle.begin(key.id(), origin.address());
+      attempt = throttle.beginById(key.tenantId(), key.id(), origin.address());
     } catch (QuorateException refused) {
       return Future.failedFuture(refused);
     }
     return tenantOf(key)
         .compose(tenant -> session(key, tenant, origin))
-        .onFailure(refusal -> journal.refused(origin.actor("", ""), refusal))
-        .onComplete(attempt::ended);
+        .transform(ended -> counted(attempt, ended))
+        .onFailure(refusal -> journal.refused(origin.actor("", ""), refusal));
+  }
+
+  private static Future<Session> counted(
+      SignInThrottle.Attempt attempt, AsyncResult<Session> ended) {
+    if (ended.succeeded() || Problems.codeOf(ended.cause()) == ErrorCode.UNAUTHENTICATED) {
+      attempt.verified(ended.succeeded());
+    }
+    return ended.succeeded()
+        ? Future.succeededFuture(ended.result())
+        : Future.failedFuture(ended.cause());
   }
 
   private Future<String> tenantOf(ApiKey key) {
@@ -91,11 +103,7 @@ record ApiKeySignIn(
 
   /** Builds a session with those of the key's roles that its user still has. */
   private Session session(String tenant, ApiKeyRecord key, UserRecord user) {
-    List<String> held = user.getRolesList();
-    List<String> roles =
-        key.getRolesList().isEmpty()
-            ? held
-            : key.getRolesList().stream().filter(role -> RoleNames.covers(held, role)).toList();
+    List<String> roles = RoleNames.ofKey(key.getRolesList(), user.getRolesList());
     long endsAtSeconds = clock.millis() / 1_000 + TokenClaims.ACCESS_SECONDS;
     if (key.getExpiresAtMs() != 0) {
       endsAtSeconds = Math.min(endsAtSeconds, key.getExpiresAtMs() / 1_000);

@@ -1,11 +1,11 @@
 package io.quorate.gateway.auth;
 
 import io.quorate.gateway.issuer.IssuerAccess;
+import io.quorate.proto.auth.TokenClaims;
 import io.quorate.proto.secret.MasterKeySource;
 
 /**
- * The section {@code auth} of the gateway's configuration. Lifetimes of tokens are not in it: they
- * are part of what the API promises, and gateways of one cluster must agree on them.
+ * The section {@code auth} of the gateway's configuration.
  *
  * @param loginWorkers threads that verify passwords, Argon2id being slow on purpose
  * @param loginQueue logins that may wait for a worker; more are rejected with 429
@@ -18,7 +18,18 @@ public record AuthConfig(
     int loginQueue,
     int wrongPasswords,
     IssuerAccess issuers,
-    MasterKeySource masterKeys) {
+    MasterKeySource masterKeys,
+    TokenLifetimes lifetimes) {
+  /**
+   * How long access tokens and password sessions last. Both can only be shortened, since the nodes
+   * keep revocations and signing keys for the longest times.
+   */
+  public record TokenLifetimes(int accessMs, int sessionMs) {
+    public static final TokenLifetimes LONGEST =
+        new TokenLifetimes(
+            TokenClaims.ACCESS_SECONDS * 1_000, TokenClaims.LONGEST_LIFETIME_SECONDS * 1_000);
+  }
+
   public static final AuthConfig DEFAULTS =
-      new AuthConfig(2, 64, 10, IssuerAccess.NONE, MasterKeySource.NONE);
+      new AuthConfig(2, 64, 10, IssuerAccess.NONE, MasterKeySource.NONE, TokenLifetimes.LONGEST);
 }

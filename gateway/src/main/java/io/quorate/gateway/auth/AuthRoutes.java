@@ -21,7 +21,6 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.auth.TokenVerifier;
-import io.quorate.proto.error.ErrorCode;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
@@ -39,10 +38,11 @@ import org.jspecify.annotations.Nullable;
  * Routes for login, token refresh, logout and whoami. Only the public keys may be cached. One per
  * event loop.
  */
-public final class AuthRoutes implements RouteModule, SecretSignIn {
+public final class AuthRoutes implements RouteModule {
   /** RFC 8693. */
   private static final String TOKEN_EXCHANGE = "urn:ietf:params:oauth:grant-type:token-exchange";
 
+  private final Vertx vertx;
   private final CatalogSource catalogs;
   private final Access access;
   private final SessionTokens tokens;
@@ -66,13 +66,15 @@ public final class AuthRoutes implements RouteModule, SecretSignIn {
       Access access,
       Clock clock,
       GatewayMetrics metrics) {
+    this.vertx = vertx;
     this.catalogs = catalogs;
     this.access = access;
     this.tokens =
         new SessionTokens(
             new TokenVerifier(catalogs::current, () -> clock.millis() / 1_000, check -> {}),
             new TokenSigner(vertx, catalogs, config.masterKeys()),
-            clock);
+            clock,
+            config.lifetimes());
     SignInJournal journal = new SignInJournal(vertx, catalogs, client);
     this.signIn = new SignIn(client, passwords, throttle, tokens, journal, clock, metrics);
     this.apiKeys = new ApiKeySignIn(client, catalogs, throttle, journal, clock);
@@ -109,27 +111,13 @@ public final class AuthRoutes implements RouteModule, SecretSignIn {
     return new AccessToken(issued.token(), issued.expiresInSeconds());
   }
 
-  @Override
-  public Future<String> accessToken(
-      String tenant, String username, String secret, RequestOrigin origin) {
-    Future<Session> signedIn =
-        ApiKey.parse(secret).isEmpty()
-            ? signIn.byPassword(new Credentials(tenant, username, secret), origin)
-            : apiKeys
-                .byKey(secret, origin)
-                .onComplete(ended -> signIn.count(LoginOutcome.ACCEPTED, ended));
-    return signedIn.map(
-        session -> {
-          if (!session.tenant().equals(tenant) || !session.username().equals(username)) {
-            throw ErrorCode.UNAUTHENTICATED.error("the API key belongs to another user");
-          }
-          return tokens.access(session).token();
-        });
-  }
-
-  @Override
-  public Future<String> hash(String password) {
-    return signIn.passwords().admittedHash(password);
+  /**
+   * Creates the sign-in of the etcd port.
+   *
+   * @param idleMs how long its tokens stay valid without being used
+   */
+  public SecretSignIn secretSignIn(int idleMs) {
+    return new SecretSignIn(vertx, signIn, apiKeys, idleMs);
   }
 
   /** A request to change a password, authenticated by the old or a one-time password. */

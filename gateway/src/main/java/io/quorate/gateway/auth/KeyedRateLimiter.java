@@ -57,8 +57,9 @@ public final class KeyedRateLimiter {
     return Math.max(Math.min(knownMs, nowMs + burstMs), nowMs);
   }
 
-  /** Returns a try that was taken. */
-  void giveBack(String key) {
-    fullAtMs.asMap().computeIfPresent(key, (same, known) -> known - pauseMs);
+  /** Whether {@link #take} would succeed. */
+  boolean allows(String key, long nowMs) {
+    Long fullMs = fullAtMs.asMap().computeIfPresent(key, (same, known) -> fullAt(known, nowMs));
+    return fullMs == null || fullMs + pauseMs <= nowMs + burstMs;
   }
 }

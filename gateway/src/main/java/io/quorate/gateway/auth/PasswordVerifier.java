@@ -83,10 +83,20 @@ public final class PasswordVerifier implements AutoCloseable {
    *
    * @param hash Argon2id in PHC form; empty for an unknown user, which takes as long and returns
    *     false
+   * @param attempt is not verified if it was throttled while it waited
    */
-  Future<Boolean> matches(String password, Optional<String> hash) {
+  Future<Boolean> matches(String password, Optional<String> hash, SignInThrottle.Attempt attempt) {
     return workers.executeBlocking(
-        () -> hash.map(known -> check(password, known)).orElseGet(() -> waste(password)), false);
+        () -> {
+          attempt.requireAllowed();
+          return hash.map(known -> check(password, known)).orElseGet(() -> waste(password));
+        },
+        false);
+  }
+
+  /** Whether {@link #admit} would reject a sign-in. */
+  boolean isFull() {
+    return inFlight.get() >= limit;
   }
 
   /** Hashes a new password, in PHC form. Also slow, so it must run inside {@code admit}. */

@@ -18,7 +18,11 @@ import java.util.List;
  * Issues access and refresh tokens, and parses the tokens that renew a session. A token names its
  * session and generation; the catalog decides whether they are still current. One per event loop.
  */
-record SessionTokens(TokenVerifier verifier, TokenSigner signer, Clock clock) {
+record SessionTokens(
+    TokenVerifier verifier, TokenSigner signer, Clock clock, AuthConfig.TokenLifetimes lifetimes) {
+  /** Claim of the tokens whose session decides how long the etcd port accepts them. */
+  static final String SLIDING = "sliding";
+
   private static final String REFRESH_AUDIENCE = "quorate-refresh";
 
   /** Claim of UI access tokens only. They may renew their session, as no script can read them. */
@@ -58,7 +62,7 @@ record SessionTokens(TokenVerifier verifier, TokenSigner signer, Clock clock) {
   record Issued(String token, long expiresInSeconds) {}
 
   Issued access(Session session) {
-    return issue(session, TokenClaims.AUDIENCE, TokenClaims.ACCESS_SECONDS, rolesOf(session));
+    return issue(session, TokenClaims.AUDIENCE, lifetimes.accessMs() / 1_000, rolesOf(session));
   }
 
   /** An access token that can also renew the UI's session. */
@@ -66,8 +70,17 @@ record SessionTokens(TokenVerifier verifier, TokenSigner signer, Clock clock) {
     return issue(
         session,
         TokenClaims.AUDIENCE,
-        TokenClaims.ACCESS_SECONDS,
+        lifetimes.accessMs() / 1_000,
         rolesOf(session).put(SESSION_END, session.endsAtSeconds()));
+  }
+
+  /** An access token that the etcd port accepts for as long as its sliding session lasts. */
+  Issued sliding(Session session) {
+    return issue(
+        session,
+        TokenClaims.AUDIENCE,
+        lifetimes.accessMs() / 1_000,
+        rolesOf(session).put(SLIDING, true));
   }
 
   Issued refresh(Session session) {

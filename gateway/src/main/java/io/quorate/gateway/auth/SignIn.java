@@ -76,7 +76,8 @@ record SignIn(
     return byPassword(claimed, origin, user -> change(claimed, user, chosen, origin));
   }
 
-  private Future<Session> byPassword(
+  /** Verifies a password, and lets {@code next} provide the session. */
+  Future<Session> byPassword(
       Credentials claimed, RequestOrigin origin, Function<UserRecord, Future<Session>> next) {
     return counted(LoginOutcome.ACCEPTED, () -> verified(claimed, origin, next))
         .onFailure(refusal -> journal.refused(claimed.actor(origin), refusal));
@@ -96,14 +97,12 @@ record SignIn(
       Credentials claimed, RequestOrigin origin, Function<UserRecord, Future<Session>> next) {
     SignInThrottle.Attempt attempt =
         throttle.begin(claimed.tenant() + "/" + claimed.username(), origin.address());
-    return passwords
-        .admit(
-            () ->
-                catalog
-                    .user(claimed.tenant(), claimed.username())
-                    .compose(user -> require(claimed, user, attempt))
-                    .compose(next))
-        .onComplete(attempt::ended);
+    return passwords.admit(
+        () ->
+            catalog
+                .user(claimed.tenant(), claimed.username())
+                .compose(user -> require(claimed, user, attempt))
+                .compose(next));
   }
 
   private Future<UserRecord> require(
@@ -111,11 +110,14 @@ record SignIn(
     attempt.requireUsual(user.orElse(UserRecord.getDefaultInstance()).getAddressesList());
     Optional<String> hash = user.map(UserRecord::getPasswordHash).filter(known -> !known.isEmpty());
     return passwords
-        .matches(claimed.password(), hash)
+        .matches(claimed.password(), hash, attempt)
         .map(
-            matches ->
-                user.filter(known -> matches && !known.getDisabled() && !hasEnded(known))
-                    .orElseThrow(SignIn::refusal));
+            matches -> {
+              Optional<UserRecord> accepted =
+                  user.filter(known -> matches && !known.getDisabled() && !hasEnded(known));
+              attempt.verified(accepted.isPresent());
+              return accepted.orElseThrow(SignIn::refusal);
+            });
   }
 
   private boolean hasEnded(UserRecord user) {
@@ -127,6 +129,7 @@ record SignIn(
         StartSessionRequest.newBuilder()
             .setUsername(claimed.username())
             .setVerifiedHash(verifiedHash)
+            .setLifetimeMs(tokens.lifetimes().sessionMs())
             .setSessionId(ApiKey.hex(RANDOM, SESSION_ID_BYTES))
             .build();
     return catalog

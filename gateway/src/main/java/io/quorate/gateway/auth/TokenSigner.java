@@ -62,6 +62,11 @@ final class TokenSigner {
     return signer.jwt().generateToken(claims, options);
   }
 
+  /** The id of the key that signs at a time. */
+  String keyId(long nowMs) {
+    return signer(nowMs).keyId();
+  }
+
   private Signer signer(long nowMs) {
     for (SigningKeyRecord key : byTurn(catalogs.current(), nowMs)) {
       Signer known = last;

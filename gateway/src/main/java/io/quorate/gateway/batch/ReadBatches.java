@@ -159,7 +159,8 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
   @Override
   public ReadOperation withEpoch(ReadOperation operation, long epoch) {
     if (operation instanceof ReadOperation.WithRevision wrapped) {
-      return new ReadOperation.WithRevision(withEpoch(wrapped.read(), epoch));
+      return new ReadOperation.WithRevision(
+          withEpoch(wrapped.read(), epoch), wrapped.isContinued());
     }
     if (operation instanceof ReadOperation.TenantState state) {
       return new ReadOperation.TenantState(

@@ -21,6 +21,7 @@ import io.quorate.internal.v1.ListCatalogResponse;
 import io.quorate.internal.v1.LookupUserRequest;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.RecordEventsRequest;
+import io.quorate.internal.v1.SessionRecord;
 import io.quorate.internal.v1.ShareReply;
 import io.quorate.internal.v1.ShareRequest;
 import io.quorate.internal.v1.TenantRecord;
@@ -63,6 +64,7 @@ public final class CatalogClient {
   private static final long SHOWN_CHECK_MS = 5;
 
   private static final int MAX_LISTED = 1_000;
+  private static final int MAX_LOOKUPS = 512;
 
   private final NodeClient nodes;
   private final CatalogSource catalogs;
@@ -70,6 +72,8 @@ public final class CatalogClient {
 
   /** The replica that replied last, usually the leader; it is tried first. */
   private int preferred;
+
+  private int lookups;
 
   /**
    * Creates a client that calls the catalog's replicas.
@@ -99,10 +103,31 @@ public final class CatalogClient {
   /** Looks up an API key for a sign-in. Unlike {@link #get}, it waits for a leader election. */
   public Future<Optional<ApiKeyRecord>> apiKey(int tenantId, String keyId) {
     String name = CatalogKeys.apiKey(tenantId, keyId);
+    return lookUp(name).map(page -> find(page, name, ApiKeyRecord.parser()));
+  }
+
+  /** Looks up a user's first session whose id has a prefix. It waits for a leader election. */
+  public Future<Optional<SessionRecord>> session(int tenantId, String username, String idPrefix) {
+    return lookUp(CatalogKeys.session(tenantId, username, idPrefix))
+        .map(
+            page ->
+                page.getRowsList().stream()
+                    .findFirst()
+                    .map(row -> parse(row, SessionRecord.parser())));
+  }
+
+  /** Callers without credentials cause these reads, so their number is bounded. */
+  private Future<ListCatalogResponse> lookUp(String prefix) {
+    if (lookups == MAX_LOOKUPS) {
+      return Future.failedFuture(
+          ErrorCode.UNAVAILABLE.error("too many sign-ins wait for the catalog; retry later"));
+    }
     ListCatalogRequest request =
-        ListCatalogRequest.newBuilder().setPrefix(name).setLimit(1).build();
-    return ask(new Asked<>(Methods.CATALOG_LIST, request, READ_TIMEOUT_MS, true))
-        .map(page -> find(page, name, ApiKeyRecord.parser()));
+        ListCatalogRequest.newBuilder().setPrefix(prefix).setLimit(1).build();
+    Future<ListCatalogResponse> page =
+        ask(new Asked<>(Methods.CATALOG_LIST, request, READ_TIMEOUT_MS, true));
+    lookups++;
+    return page.andThen(ended -> lookups--);
   }
 
   /** Lists records by name prefix; see {@link CatalogKeys}. */

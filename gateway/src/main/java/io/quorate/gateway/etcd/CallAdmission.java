@@ -7,10 +7,10 @@ import com.google.protobuf.Message;
 import io.quorate.etcd.v3.RangeRequest;
 import io.quorate.etcd.v3.TxnRequest;
 import io.quorate.etcd.v3.WatchRequest;
+import io.quorate.gateway.auth.Caller;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.etcd.auth.Callers;
 import io.quorate.gateway.etcd.rpc.CallTransport;
-import io.quorate.gateway.etcd.rpc.Caller;
 import io.quorate.gateway.etcd.rpc.EtcdError;
 import io.quorate.gateway.etcd.rpc.EtcdException;
 import io.quorate.gateway.http.BufferBudget;
@@ -88,13 +88,22 @@ final class CallAdmission {
   private <Q extends Message> void start(
       CallTransport transport, Endpoint<Q> endpoint, AsyncResult<Caller> caller) {
     if (caller.failed()) {
-      transport.responses().fail(caller.cause());
+      reject(transport, endpoint, caller.cause());
     } else if (!transport.responses().isOver()) {
       try {
         receive(endpoint, call(transport, caller.result()));
       } catch (RuntimeException e) {
-        transport.responses().fail(e);
+        reject(transport, endpoint, e);
       }
+    }
+  }
+
+  private static void reject(CallTransport transport, Endpoint<?> endpoint, Throwable failure) {
+    if (endpoint.kind() == RouteClass.WATCH
+        && (EtcdError.INVALID_TOKEN.matches(failure) || EtcdError.USER_EMPTY.matches(failure))) {
+      WatchStream.rejectAll(transport, failure);
+    } else {
+      transport.responses().fail(failure);
     }
   }
 
@@ -162,7 +171,8 @@ final class CallAdmission {
                 isUrgent(request, isExchange),
                 plane.nanoTime() + waitNanos,
                 call.responses()::isOver)
-            .onSuccess(now -> limits.transferred(tenantId, request.getSerializedSize(), 0));
+            .onSuccess(now -> limits.transferred(tenantId, request.getSerializedSize(), 0))
+            .compose(now -> call.refreshCaller().mapEmpty());
     return endpoint.kind() == RouteClass.AUTH || endpoint.kind() == RouteClass.OTHER
         ? admitted
         : admitted.compose(now -> store.track(tenantId).mapEmpty());

@@ -3,13 +3,14 @@ package io.quorate.gateway.etcd;
 import io.quorate.etcd.v3.HeaderResponse;
 import io.quorate.etcd.v3.ResponseHeader;
 import io.quorate.gateway.auth.Access;
+import io.quorate.gateway.auth.Caller;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.etcd.rpc.CallTransport;
-import io.quorate.gateway.etcd.rpc.Caller;
 import io.quorate.gateway.etcd.rpc.EtcdException;
 import io.quorate.gateway.etcd.rpc.Responses;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
+import io.vertx.core.Future;
 import io.vertx.grpc.common.GrpcStatus;
 
 /** A call whose caller is known. On its event loop only. */
@@ -47,6 +48,11 @@ final class EtcdCall {
   /** The caller with its current rights; throws if it has lost its access. */
   Principal principal() {
     return caller.current();
+  }
+
+  /** Completes when {@link #principal} is recent enough for a new request. */
+  Future<?> refreshCaller() {
+    return caller.refresh();
   }
 
   Principal require(Permission permission) {

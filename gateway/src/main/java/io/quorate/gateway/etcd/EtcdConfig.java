@@ -16,9 +16,14 @@ import java.util.Optional;
  * @param advertiseUrls the URLs of all gateways' etcd ports; empty: the one that a client has used
  * @param anonymousTenant the tenant of requests without credentials
  * @param progressMs the interval of progress notifications
+ * @param tokenIdleMs how long a token stays valid after its last use, at least
  */
 public record EtcdConfig(
-    HostPort listen, List<String> advertiseUrls, Optional<String> anonymousTenant, int progressMs) {
+    HostPort listen,
+    List<String> advertiseUrls,
+    Optional<String> anonymousTenant,
+    int progressMs,
+    int tokenIdleMs) {
   public static final List<Setting> SETTINGS =
       List.of(
           Setting.text(
@@ -30,7 +35,9 @@ public record EtcdConfig(
               "etcd.anonymous_tenant",
               "Tenant whose owner any client without credentials is; only if `etcd.listen` is a loopback address"),
           Setting.number("etcd.progress_interval_ms", 5_000, 100, 3_600_000)
-              .means("How often an idle watch that has requested progress notifications gets one"));
+              .means("How often an idle watch that has requested progress notifications gets one"),
+          Setting.number("etcd.token_idle_ms", 3_600_000, 5_000, 4 * 3_600_000)
+              .means("A token of this port stays valid for at least this long after its last use"));
 
   /** Reads the settings; empty if the port is off. */
   public static Optional<EtcdConfig> read(Settings settings) {
@@ -57,7 +64,12 @@ public record EtcdConfig(
       }
     }
     return Optional.of(
-        new EtcdConfig(listen, urls, anonymous, settings.integer("etcd.progress_interval_ms")));
+        new EtcdConfig(
+            listen,
+            urls,
+            anonymous,
+            settings.integer("etcd.progress_interval_ms"),
+            settings.integer("etcd.token_idle_ms")));
   }
 
   /** The URLs of the members, for the client of a request to the etcd port. */

@@ -2,13 +2,13 @@ package io.quorate.gateway.etcd;
 
 import io.opentelemetry.api.trace.Span;
 import io.quorate.etcd.v3.AuthenticateRequest;
+import io.quorate.gateway.auth.Caller;
 import io.quorate.gateway.auth.SecretSignIn;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.etcd.auth.Callers;
 import io.quorate.gateway.etcd.auth.TenantIndex;
 import io.quorate.gateway.etcd.rpc.CallTransport;
-import io.quorate.gateway.etcd.rpc.Caller;
 import io.quorate.gateway.etcd.rpc.EtcdError;
 import io.quorate.gateway.etcd.rpc.EtcdException;
 import io.quorate.gateway.etcd.rpc.Responses;
@@ -54,12 +54,6 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
   /** Patroni and APISIX choose one of these by the version; older clients use the others. */
   private static final Pattern JSON_ROOT = Pattern.compile("/v3(?:beta|alpha)?/(.*)");
 
-  /**
-   * The budget of one request to sign in, which may use half of it. A shared one could be filled
-   * anonymously.
-   */
-  private static final int SIGN_IN_BYTES = 16 << 10;
-
   private final Parts parts;
   private final TenantStore store;
   private final Callers callers;
@@ -97,7 +91,13 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
     this.parts = parts;
     this.store = new TenantStore(plane);
     this.callers =
-        new Callers(tenants, parts.catalog(), parts.metrics(), config.anonymousTenant(), clock);
+        new Callers(
+            tenants,
+            parts.catalog(),
+            parts.signIn().tokens(),
+            parts.metrics(),
+            config.anonymousTenant(),
+            clock);
     this.users = new UserService(parts.catalog(), parts.signIn(), callers);
     this.admission =
         new CallAdmission(
@@ -151,8 +151,7 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
     Responses responses = transport.responses();
     measure(transport, endpoint == null ? RouteClass.AUTH : endpoint.kind());
     if (isSignIn) {
-      transport.receive(
-          new BufferBudget(SIGN_IN_BYTES).of(0),
+      transport.receiveSmall(
           AuthenticateRequest.getDefaultInstance(),
           request -> users.authenticate(transport, request).onSuccess(responses::end),
           () -> responses.fail(EtcdError.USER_EMPTY.exception()));
@@ -210,7 +209,10 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
   }
 
   /** Ends the streams and the waits for locks, which would block a shutdown. */
-  public void close() {
-    List.copyOf(streams).forEach(stream -> stream.fail(EtcdError.STOPPED.exception()));
+  public Future<?> close() {
+    return Future.join(
+        List.copyOf(streams).stream()
+            .map(stream -> stream.stop(EtcdError.STOPPED.exception()))
+            .toList());
   }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * One watch of a stream: it passes the changes of a native watch on as etcd's responses. On its
  * event loop only.
  */
-final class EtcdWatch implements WatchSink {
+final class EtcdWatch implements WatchSink, WatchProgress.Watch {
   private final EtcdCall call;
   private final PastChanges past;
   private final long id;
@@ -32,7 +32,6 @@ final class EtcdWatch implements WatchSink {
   /** Completes when all changes that the hub has passed are sent. */
   private Future<?> sent = Future.succeededFuture();
 
-  /** The highest revision that the client was told, and would resume after. */
   private long reported;
 
   private boolean hasSentEvents;
@@ -66,42 +65,40 @@ final class EtcdWatch implements WatchSink {
     leaveHub.run();
   }
 
-  /** The revision up to which all events were sent; 0 while that is not known. */
-  long sentUpTo() {
-    return open == null || !sent.isComplete() ? 0 : open.position().at(0);
+  @Override
+  public long id() {
+    return id;
   }
 
-  /** Makes {@link #sentUpTo} catch up with the group soon. */
-  Future<?> advance() {
+  @Override
+  public long sentUpTo() {
+    return open == null || !sent.succeeded() ? 0 : open.position().at(0);
+  }
+
+  @Override
+  public Future<?> advance() {
     return open == null ? Future.succeededFuture() : open.advance();
   }
 
-  /** Whether a progress notification at a revision would make its client resume too early. */
-  boolean startsAfter(long revision) {
+  @Override
+  public boolean startsAfter(long revision) {
     return request.getStartRevision() > revision;
   }
 
-  /**
-   * Sends a progress notification if they were requested, and no event was sent since the last
-   * call.
-   */
-  void notifyIfIdle(long tenantRevision) {
-    long revision = Math.min(sentUpTo(), Math.max(tenantRevision, reported));
-    if (request.getProgressNotify()
-        && !hasSentEvents
-        && revision >= Math.max(1, reported)
-        && !startsAfter(revision)) {
-      reported = revision;
-      var unused = call.responses().send(head(revision));
-    }
+  @Override
+  public boolean endInterval() {
+    boolean isDue = request.getProgressNotify() && !hasSentEvents;
     hasSentEvents = false;
+    return isDue;
   }
 
-  long reported() {
+  @Override
+  public long reported() {
     return reported;
   }
 
-  void reported(long revision) {
+  @Override
+  public void reported(long revision) {
     reported = Math.max(reported, revision);
   }
 
@@ -196,5 +193,15 @@ final class EtcdWatch implements WatchSink {
   @Override
   public void whenDrained(Runnable task) {
     sent.onSuccess(all -> call.responses().whenDrained(task));
+  }
+
+  @Override
+  public boolean mayStall() {
+    return true;
+  }
+
+  @Override
+  public boolean hasPolledRights() {
+    return true;
   }
 }

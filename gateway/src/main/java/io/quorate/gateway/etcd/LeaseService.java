@@ -34,6 +34,7 @@ import java.util.function.Function;
 record LeaseService(TenantStore store, LeaseOperations leases, DataPlane plane) {
   private static final long MIN_TTL_SECONDS = 2;
   private static final int MAX_RENEWALS_IN_FLIGHT = 256;
+  private static final int ENDING_POLL_MS = 20;
 
   void bind(List<Endpoint<?>> all) {
     Endpoint.Service lease = new Endpoint.Service("etcdserverpb.Lease", RouteClass.LEASE, all);
@@ -106,8 +107,22 @@ record LeaseService(TenantStore store, LeaseOperations leases, DataPlane plane) 
     return requireRights(call, request.getID())
         .compose(
             may -> store.retried(deadline -> leases.revoke(unnamed, request.getID(), deadline)))
-        .compose(deleted -> afterWrite(store.revision(call.tenantId())))
+        .compose(
+            deleted ->
+                deleted < Limits.MAX_DELETE_STEP
+                    ? Future.succeededFuture()
+                    : afterWrite(untilEnded(call, request.getID())))
+        .compose(ended -> afterWrite(store.revision(call.tenantId())))
         .map(call::response);
+  }
+
+  /** Waits for the further steps in which the group deletes the keys of a large lease. */
+  private Future<Void> untilEnded(EtcdCall call, long id) {
+    return Loops.whileTrue(
+        () ->
+            call.responses().isOver()
+                ? EtcdError.STOPPED.failure()
+                : store.after(ENDING_POLL_MS).compose(due -> store.isEnding(call.tenantId(), id)));
   }
 
   private Future<LeaseResponse> renew(EtcdCall call, long id) {

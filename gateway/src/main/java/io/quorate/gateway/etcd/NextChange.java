@@ -68,4 +68,9 @@ final class NextChange implements WatchSink {
   public void whenDrained(Runnable task) {
     throw new IllegalStateException("this sink is never full");
   }
+
+  @Override
+  public boolean hasPolledRights() {
+    return true;
+  }
 }

@@ -1,7 +1,10 @@
 package io.quorate.gateway.etcd;
 
 import io.quorate.gateway.etcd.rpc.EtcdError;
+import io.quorate.gateway.etcd.rpc.EtcdException;
 import io.quorate.gateway.etcd.rpc.Responses;
+import io.quorate.gateway.problem.Problems;
+import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.RangeQuery;
@@ -9,6 +12,7 @@ import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.StepResult;
 import io.vertx.core.Future;
+import io.vertx.grpc.common.GrpcStatus;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
@@ -16,7 +20,7 @@ import java.util.function.LongFunction;
 
 /**
  * Reads the first rows of a range page by page, all at the revision of the first page, and then
- * counts the rest. On its event loop only.
+ * counts the rest. A compaction by the tenant does not interrupt it. On its event loop only.
  */
 final class RangePages {
   /** The rows of larger pages outlive young collections, at the node and here. */
@@ -55,6 +59,7 @@ final class RangePages {
   RangePages again() {
     RangePages again = new RangePages(store, tenantId, query, requested);
     again.revision = revision;
+    again.tenantRevision = tenantRevision;
     return again;
   }
 
@@ -104,7 +109,15 @@ final class RangePages {
 
   private Future<ReadResult> read(LongFunction<ReadOperation> read) {
     return store
-        .readKeys(tenantId, requested, read)
+        .readKeys(tenantId, requested, tenantRevision != 0, read)
+        .recover(
+            failure ->
+                Future.failedFuture(
+                    requested == 0 && Problems.codeOf(failure) == ErrorCode.REVISION_COMPACTED
+                        ? EtcdException.own(
+                            GrpcStatus.UNAVAILABLE,
+                            "the group was compacted while the range was read; retry")
+                        : failure))
         .map(
             found -> {
               tenantRevision = tenantRevision == 0 ? found.tenantRevision() : tenantRevision;

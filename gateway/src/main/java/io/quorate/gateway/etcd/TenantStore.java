@@ -10,6 +10,7 @@ import io.quorate.gateway.problem.Problems;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.op.LeaseKey;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Operation.Revise.Action;
 import io.quorate.proto.op.Outcome;
@@ -147,13 +148,19 @@ final class TenantStore {
         : requested(tenantId, revision);
   }
 
-  /** Reads keys, and fails if the read's revision is above the tenant's. */
+  /**
+   * Reads keys, and fails if the read's revision is above the tenant's.
+   *
+   * @param isContinued whether the request has already read at this revision
+   */
   Future<ReadResult.AtRevision> readKeys(
-      int tenantId, long requested, LongFunction<ReadOperation> read) {
+      int tenantId, long requested, boolean isContinued, LongFunction<ReadOperation> read) {
     return read(
             ReadResult.AtRevision.class,
             tenantId,
-            epoch -> new ReadOperation.WithRevision(read.apply(epoch)))
+            epoch ->
+                new ReadOperation.WithRevision(
+                    read.apply(epoch), isContinued && hasContinuedReads()))
         .map(
             result -> {
               if (requested > result.tenantRevision()) {
@@ -164,11 +171,32 @@ final class TenantStore {
             });
   }
 
+  private boolean hasContinuedReads() {
+    return dispatcher.routing().table().hasContinuedReads();
+  }
+
+  /**
+   * Whether keys of a revoked lease are still to be deleted. Nodes of earlier versions can't tell.
+   */
+  Future<Boolean> isEnding(int tenantId, long leaseId) {
+    if (!hasContinuedReads()) {
+      return Future.succeededFuture(false);
+    }
+    return readKeys(
+            tenantId,
+            0,
+            true,
+            epoch -> new ReadOperation.Lease(tenantId, 0, epoch, leaseId, 0, LeaseKey.FIRST))
+        .map(true)
+        .recover(Problems.on(ErrorCode.LEASE_NOT_FOUND, Future.succeededFuture(false)));
+  }
+
   /** Reads one key at a revision, or at the current one for 0. */
   Future<ReadResult.AtRevision> get(int tenantId, byte[] key, long revision, boolean withoutValue) {
     return readKeys(
         tenantId,
         revision,
+        false,
         epoch -> new ReadOperation.Get(tenantId, 0, epoch, revision, withoutValue, key));
   }
 

@@ -100,8 +100,7 @@ record UserService(CatalogClient catalog, SecretSignIn signIn, Callers callers) 
           GrpcStatus.INVALID_ARGUMENT, "authentication failed: the user name must be TENANT/USER");
     }
     return signIn
-        .accessToken(
-            tenant.get(), name.substring(slash + 1), request.getPassword(), transport.origin())
+        .token(tenant.get(), name.substring(slash + 1), request.getPassword(), transport.origin())
         .recover(Problems.on(ErrorCode.UNAUTHENTICATED, EtcdError.AUTHENTICATION_FAILED.failure()))
         .map(
             token ->

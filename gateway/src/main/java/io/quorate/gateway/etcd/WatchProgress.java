@@ -1,6 +1,5 @@
 package io.quorate.gateway.etcd;
 
-import io.quorate.etcd.v3.WatchResponse;
 import io.quorate.gateway.etcd.rpc.EtcdError;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.proto.error.ErrorCode;
@@ -17,9 +16,49 @@ final class WatchProgress {
   /** A request is dropped after this long, as etcd drops one for a watch that is behind. */
   private static final int MAX_ATTEMPTS = 12;
 
-  private final EtcdCall call;
-  private final TenantStore store;
-  private final Collection<EtcdWatch> watches;
+  /** The attempts before a stream ends, which pause for half a second in all. */
+  private static final int LAST_ATTEMPTS = 11;
+
+  /** The stream, and its tenant. */
+  interface Source {
+    /** Reads the tenant's revision; a recent one may be a second old. */
+    Future<Long> revision(boolean mayBeRecent);
+
+    Future<Void> after(long delayMs);
+
+    boolean isOver();
+
+    boolean isFull();
+
+    void notify(long watchId, long revision);
+
+    void fail(Throwable failure);
+  }
+
+  /** One watch of the stream. */
+  interface Watch {
+    long id();
+
+    /** The revision up to which all events were sent; 0 while that is not known. */
+    long sentUpTo();
+
+    /** Makes {@link #sentUpTo} catch up with the group soon. */
+    Future<?> advance();
+
+    /** Whether a notification at a revision would make its client resume too early. */
+    boolean startsAfter(long revision);
+
+    /** Returns whether the watch wants notifications, and has had no event since the last call. */
+    boolean endInterval();
+
+    /** The highest revision that the client has received, and would resume after. */
+    long reported();
+
+    void reported(long revision);
+  }
+
+  private final Source source;
+  private final Collection<? extends Watch> watches;
   private int requests;
   private boolean isResponding;
 
@@ -28,9 +67,8 @@ final class WatchProgress {
    *
    * @param watches a view of the stream's watches
    */
-  WatchProgress(EtcdCall call, TenantStore store, Collection<EtcdWatch> watches) {
-    this.call = call;
-    this.store = store;
+  WatchProgress(Source source, Collection<? extends Watch> watches) {
+    this.source = source;
     this.watches = watches;
   }
 
@@ -47,14 +85,14 @@ final class WatchProgress {
   private void respond() {
     isResponding = true;
     int served = requests;
-    store
-        .revision(call.tenantId())
+    source
+        .revision(false)
         .compose(revision -> respondAt(revision, 0))
         // Clients repeat a request that is dropped, for whatever reason.
         .onComplete(
             ended -> {
               isResponding = false;
-              if (requests != served && !call.responses().isOver()) {
+              if (requests != served && !source.isOver()) {
                 respond();
               }
             });
@@ -66,25 +104,54 @@ final class WatchProgress {
         watches.stream().mapToLong(watch -> watch.reported()).reduce(tenantRevision, Math::max);
     if (attempt == MAX_ATTEMPTS
         || watches.isEmpty()
-        || call.responses().isFull()
+        || source.isFull()
         || watches.stream().anyMatch(watch -> watch.startsAfter(revision))) {
       return Future.succeededFuture();
     }
-    List<EtcdWatch> behind = watches.stream().filter(watch -> watch.sentUpTo() < revision).toList();
-    if (behind.isEmpty()) {
-      watches.forEach(watch -> watch.reported(revision));
-      var unused =
-          call.responses()
-              .send(
-                  WatchResponse.newBuilder()
-                      .setHeader(call.header(revision))
-                      .setWatchId(WatchStream.NO_WATCH)
-                      .build());
-      return Future.succeededFuture();
+    if (!haveReached(revision)) {
+      return advance(revision, attempt).compose(paused -> respondAt(tenantRevision, attempt + 1));
     }
-    return Future.join(behind.stream().map(EtcdWatch::advance).toList())
-        .compose(advanced -> store.after(1L << Math.max(0, attempt - 2)))
-        .compose(paused -> respondAt(tenantRevision, attempt + 1));
+    watches.forEach(watch -> watch.reported(revision));
+    source.notify(WatchStream.NO_WATCH, revision);
+    return Future.succeededFuture();
+  }
+
+  private boolean haveReached(long revision) {
+    return watches.stream().allMatch(watch -> watch.sentUpTo() >= revision);
+  }
+
+  private Future<Void> advance(long revision, int attempt) {
+    return Future.join(
+            watches.stream()
+                .filter(watch -> watch.sentUpTo() < revision)
+                .map(Watch::advance)
+                .toList())
+        .compose(advanced -> source.after(1L << Math.max(0, attempt - 2)));
+  }
+
+  /**
+   * Notifies each watch that is ahead of what its client knows, before the stream ends. The client
+   * would otherwise resume a quiet watch where it began, which may have left the history.
+   */
+  Future<?> finish() {
+    return source.revision(false).compose(revision -> finishAt(revision, 0));
+  }
+
+  private Future<?> finishAt(long tenantRevision, int attempt) {
+    if (attempt < LAST_ATTEMPTS && !haveReached(tenantRevision)) {
+      return advance(tenantRevision, attempt)
+          .transform(paused -> finishAt(tenantRevision, attempt + 1));
+    }
+    List.copyOf(watches).forEach(watch -> notify(watch, tenantRevision, watch.reported() + 1));
+    return Future.succeededFuture();
+  }
+
+  private void notify(Watch watch, long tenantRevision, long leastRevision) {
+    long revision = Math.min(watch.sentUpTo(), Math.max(tenantRevision, watch.reported()));
+    if (revision >= leastRevision && !watch.startsAfter(revision)) {
+      watch.reported(revision);
+      source.notify(watch.id(), revision);
+    }
   }
 
   /**
@@ -96,26 +163,28 @@ final class WatchProgress {
     var unused =
         Loops.whileTrue(
             () ->
-                store
+                source
                     .after(intervalMs)
                     .compose(
                         due ->
-                            call.responses().isOver()
+                            source.isOver()
                                 ? Future.succeededFuture(false)
                                 : notifyIdle(needsLeader).map(true)));
   }
 
   private Future<?> notifyIdle(boolean needsLeader) {
-    return store
-        .recentRevision(call.tenantId())
+    return source
+        .revision(true)
         .transform(
             read -> {
-              if (read.succeeded() && !call.responses().isFull()) {
-                List.copyOf(watches).forEach(watch -> watch.notifyIfIdle(read.result()));
+              if (read.succeeded() && !source.isFull()) {
+                List.copyOf(watches).stream()
+                    .filter(Watch::endInterval)
+                    .forEach(watch -> notify(watch, read.result(), Math.max(1, watch.reported())));
               } else if (read.failed()
                   && needsLeader
                   && Problems.codeOf(read.cause()) != ErrorCode.OVERLOADED) {
-                call.responses().fail(EtcdError.NO_LEADER.exception());
+                source.fail(EtcdError.NO_LEADER.exception());
               }
               return Future.succeededFuture();
             });

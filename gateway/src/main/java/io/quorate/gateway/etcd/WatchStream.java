@@ -3,11 +3,14 @@ package io.quorate.gateway.etcd;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import io.quorate.etcd.v3.ResponseHeader;
 import io.quorate.etcd.v3.WatchCreateRequest;
 import io.quorate.etcd.v3.WatchRequest;
 import io.quorate.etcd.v3.WatchResponse;
+import io.quorate.gateway.etcd.rpc.CallTransport;
 import io.quorate.gateway.etcd.rpc.EtcdError;
 import io.quorate.gateway.etcd.rpc.EtcdException;
+import io.quorate.gateway.etcd.rpc.Responses;
 import io.quorate.gateway.metrics.RouteClass;
 import io.quorate.gateway.problem.ProblemException;
 import io.quorate.gateway.problem.Problems;
@@ -65,9 +68,31 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
     this.store = shared.store();
     this.call = call;
     this.past = new PastChanges(store, shared.hub().budget());
-    this.progress = new WatchProgress(call, store, watches.values());
+    this.progress = new WatchProgress(new CallProgress(call, store), watches.values());
+    call.responses().beforeStop(progress::finish);
     call.responses().whenOver(() -> List.copyOf(watches.keySet()).forEach(this::remove));
     progress.start(shared.progressMs(), call.transport().needsLeader());
+  }
+
+  /**
+   * Serves a stream without a valid token as etcd does, by cancelling each watch at its creation.
+   * Some clients sign in again only after that response.
+   */
+  static void rejectAll(CallTransport transport, Throwable failure) {
+    WatchResponse rejection =
+        WatchResponse.newBuilder()
+            .setHeader(ResponseHeader.newBuilder().setRaftTerm(EtcdCall.RAFT_TERM))
+            .setWatchId(NO_WATCH)
+            .setCreated(true)
+            .setCanceled(true)
+            .setCancelReason(reason(failure))
+            .build();
+    Responses responses = transport.responses();
+    transport.receiveSmall(
+        WatchRequest.getDefaultInstance(),
+        request ->
+            request.hasCreateRequest() ? responses.send(rejection) : Future.succeededFuture(),
+        responses::end);
   }
 
   @Override
@@ -152,7 +177,10 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
     return switch (error.status()) {
       case PERMISSION_DENIED -> "rpc error: code = PermissionDenied desc = " + error.text();
       case UNAUTHENTICATED -> "rpc error: code = Unauthenticated desc = " + error.text();
-      default -> error.text();
+      default ->
+          EtcdError.USER_EMPTY.matches(error)
+              ? "rpc error: code = InvalidArgument desc = " + error.text()
+              : error.text();
     };
   }
 
@@ -227,9 +255,11 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
         remove(id);
         var unused = send(response(0, id).setCanceled(true).setCancelReason(reason(why)));
       }
-      default ->
-          call.responses()
-              .fail(new EtcdException(GrpcStatus.UNAVAILABLE, EtcdError.of(why).text()));
+      default -> {
+        var unused =
+            call.responses()
+                .stop(new EtcdException(GrpcStatus.UNAVAILABLE, EtcdError.of(why).text()));
+      }
     }
   }
 

@@ -113,6 +113,18 @@ public final class GatewayConfigFile {
             "tracing.instance_id",
             "The `service.instance.id` of this gateway's spans; default: its host name and port"),
         Setting.number("tracing.percent", 1, 1, 100).means("Of requests that are traced"),
+        Setting.number(
+                "auth.access_token_ms",
+                AUTH.lifetimes().accessMs(),
+                5_000,
+                AUTH.lifetimes().accessMs())
+            .means("Lifetime of the access tokens that this gateway issues"),
+        Setting.number(
+                "auth.session_ms",
+                AUTH.lifetimes().sessionMs(),
+                10_000,
+                AUTH.lifetimes().sessionMs())
+            .means("How long a sign-in by password can be renewed"),
         Setting.number("auth.login_workers", AUTH.loginWorkers(), 1, 64)
             .means("Threads that verify passwords, which takes about 50 ms of CPU time each"),
         Setting.number("auth.login_queue", AUTH.loginQueue(), 0, 10_000)
@@ -207,6 +219,8 @@ public final class GatewayConfigFile {
             Set.copyOf(settings.list("auth.issuer_hosts")),
             settings.flag("auth.issuer_private_addresses"),
             settings.text("auth.issuer_ca").map(name -> settings.file("auth.issuer_ca"))),
-        settings.masterKeys());
+        settings.masterKeys(),
+        new AuthConfig.TokenLifetimes(
+            settings.integer("auth.access_token_ms"), settings.integer("auth.session_ms")));
   }
 }

@@ -67,6 +67,7 @@ final class GatewayVerticle extends VerticleBase {
   private @Nullable HttpServer server;
 
   private Supplier<Future<?>> closeEtcd = Future::succeededFuture;
+  private Supplier<Future<?>> stopEtcdStreams = Future::succeededFuture;
   private Supplier<Future<?>> shutdown = Future::succeededFuture;
 
   /**
@@ -147,7 +148,8 @@ final class GatewayVerticle extends VerticleBase {
             rates.close();
           }
           Future<?> etcdClosed = closeEtcd.get();
-          services.close();
+          // The last progress of etcd's watches needs the hub.
+          stopEtcdStreams.get().onComplete(stopped -> services.close());
           return Future.join(etcdClosed, listening.shutdown(SHUTDOWN_SECONDS, TimeUnit.SECONDS))
               .eventually(
                   () -> deletions.close().timeout(AUDIT_DELETIONS_MS, TimeUnit.MILLISECONDS))
@@ -179,12 +181,8 @@ final class GatewayVerticle extends VerticleBase {
             },
             admission);
 
-    closeEtcd =
-        () -> {
-          Future<?> closed = listening.shutdown(SHUTDOWN_SECONDS, TimeUnit.SECONDS);
-          port.close();
-          return closed;
-        };
+    closeEtcd = () -> listening.shutdown(SHUTDOWN_SECONDS, TimeUnit.SECONDS);
+    stopEtcdStreams = port::close;
     return listening
         .listen()
         .recover(failure -> Gateway.notBound("etcd.listen", config.listen(), failure))

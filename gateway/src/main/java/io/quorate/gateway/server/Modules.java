@@ -93,7 +93,7 @@ final class Modules implements GatewayModules {
 
   @Override
   public SecretSignIn secretSignIn(Parts parts, Access access) {
-    return auth(parts, access);
+    return auth(parts, access).secretSignIn(parts.config().etcd().orElseThrow().tokenIdleMs());
   }
 
   private AuthRoutes auth(Parts parts, Access access) {

@@ -32,4 +32,17 @@ public interface WatchSink {
 
   /** Runs a task once, when the write queue has drained. */
   void whenDrained(Runnable task);
+
+  /** Whether the client may stop reading for any time, while its tenant's buffer has room. */
+  default boolean mayStall() {
+    return false;
+  }
+
+  /**
+   * Whether the caller's rights are polled, and so may be seconds old. Access is then checked more
+   * often.
+   */
+  default boolean hasPolledRights() {
+    return false;
+  }
 }

@@ -265,7 +265,7 @@ final class Watcher implements OpenWatch {
       hub.remove(this);
       return;
     }
-    if (nowNanos - checkedNanos >= ACCESS_NANOS) {
+    if (sink.hasPolledRights() || nowNanos - checkedNanos >= ACCESS_NANOS) {
       checkedNanos = nowNanos;
       try {
         access.run();
@@ -283,7 +283,8 @@ final class Watcher implements OpenWatch {
       }
     } else if (stalledNanos.isEmpty()) {
       stalledNanos = OptionalLong.of(nowNanos);
-    } else if (nowNanos - stalledNanos.getAsLong() >= STALLED_NANOS) {
+    } else if (nowNanos - stalledNanos.getAsLong() >= STALLED_NANOS
+        && !(sink.mayStall() && hub.budget().of(keys.tenantId()).hasRoom(0))) {
       end(
           ErrorCode.SLOW_CONSUMER.error(
               "the client has read nothing for a minute; resume by the last event's id"));

@@ -92,7 +92,8 @@ final class ExternalSignInTest {
                 10,
                 new IssuerAccess(
                     Set.of(issuer.host()), true, Optional.of(TestIssuer.file("issuer.pem"))),
-                MasterKeySource.NONE),
+                MasterKeySource.NONE,
+                AuthConfig.TokenLifetimes.LONGEST),
             access,
             clock,
             metrics);

@@ -1,12 +1,15 @@
 package io.quorate.gateway.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.gateway.fake.MovableClock;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SignInThrottleTest {
@@ -18,7 +21,9 @@ class SignInThrottleTest {
   /** One wrong password; false when it was not even looked at. */
   private boolean guess(String account, String address, List<String> usual) {
     try {
-      throttle.begin(account, address).requireUsual(usual);
+      SignInThrottle.Attempt attempt = throttle.begin(account, address);
+      attempt.requireUsual(usual);
+      attempt.verified(false);
       return true;
     } catch (QuorateException refused) {
       assertThat(refused.code()).isEqualTo(ErrorCode.TOO_MANY_REQUESTS);
@@ -37,7 +42,7 @@ class SignInThrottleTest {
   @Test
   void aClockThatGoesBackDelaysSignInsOnlyBriefly() {
     clock.advance(Duration.ofHours(1));
-    throttle.begin("ada", "192.0.2.1").forgiven();
+    throttle.begin("ada", "192.0.2.1").verified(false);
     clock.advance(Duration.ofHours(-1));
     for (int i = 0; i < 11; i++) {
       guess("ada", "192.0.2.1", HOME);
@@ -61,7 +66,7 @@ class SignInThrottleTest {
     for (int i = 0; i < 100; i++) {
       SignInThrottle.Attempt attempt = throttle.begin("ada", "192.0.2.1");
       attempt.requireUsual(List.of());
-      attempt.forgiven();
+      attempt.verified(true);
     }
     assertThat(guesses(10, "ada", "192.0.2.1", HOME)).isEqualTo(3);
   }
@@ -104,5 +109,34 @@ class SignInThrottleTest {
     assertThat(SignInThrottle.network("2001:db8:1:2:3:4:5:6")).isEqualTo("2001:db8:1:2");
     assertThat(SignInThrottle.network("0:0:0:0:0:0:0:1")).isEqualTo("0:0:0:0");
     assertThat(SignInThrottle.network("192.0.2.1")).isEqualTo("192.0.2.1");
+  }
+
+  @Test
+  void attemptsInFlightAreNotLimitedButTheirResultsAre() {
+    List<SignInThrottle.Attempt> inFlight =
+        Stream.generate(() -> throttle.begin("ada", "192.0.2.1")).limit(50).toList();
+    inFlight.subList(0, 45).forEach(attempt -> attempt.verified(true));
+    inFlight.subList(45, 48).forEach(attempt -> attempt.verified(false));
+
+    assertThatThrownBy(() -> inFlight.get(48).verified(false))
+        .isInstanceOf(ThrottledException.class);
+    assertThatThrownBy(() -> inFlight.get(49).verified(true))
+        .isInstanceOf(ThrottledException.class);
+  }
+
+  @Test
+  void guessesBehindALoadBalancerStopNeitherKnownUsersNorTheKeysOfOtherTenants() {
+    throttle.begin("ada", "192.0.2.1").verified(true);
+    for (int i = 0; i < 30; i++) {
+      throttle.begin("user" + i, "192.0.2.1").verified(false);
+      throttle.beginById(7, "key" + i, "192.0.2.1").verified(false);
+    }
+
+    assertThat(guess("bob", "192.0.2.1", HOME)).isFalse();
+    assertThatThrownBy(() -> throttle.beginById(7, "key", "192.0.2.1"))
+        .isInstanceOf(ThrottledException.class);
+    assertThat(guess("ada", "192.0.2.1", HOME)).isTrue();
+    assertThatCode(() -> throttle.beginById(8, "key", "192.0.2.1").verified(true))
+        .doesNotThrowAnyException();
   }
 }

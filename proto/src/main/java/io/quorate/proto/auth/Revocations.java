@@ -20,7 +20,11 @@ public final class Revocations {
   }
 
   public boolean revokes(Principal caller) {
-    Integer below = belowGeneration.get(caller.sessionId());
-    return below != null && caller.generation() < below;
+    return revokes(caller.sessionId(), caller.generation());
+  }
+
+  boolean revokes(String sessionId, int generation) {
+    Integer below = belowGeneration.get(sessionId);
+    return below != null && generation < below;
   }
 }

@@ -28,4 +28,11 @@ public final class RoleNames {
         Role.ofId(role).isPresent() ? WIDER.getOrDefault(role, List.of()) : WIDER_THAN_CUSTOM;
     return wider.stream().anyMatch(held::contains);
   }
+
+  /**
+   * The roles of an API key: those that its user still has, or all of the user's if it names none.
+   */
+  public static List<String> ofKey(List<String> named, List<String> held) {
+    return named.isEmpty() ? held : named.stream().filter(role -> covers(held, role)).toList();
+  }
 }

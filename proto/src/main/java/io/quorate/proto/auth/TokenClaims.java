@@ -21,7 +21,7 @@ public final class TokenClaims {
   public static final String SESSION = "sid";
   public static final String GENERATION = "gen";
 
-  /** The lifetime of an access token, and so how long a revocation must be kept. */
+  /** The longest lifetime of an access token, and so how long a revocation must be kept. */
   public static final int ACCESS_SECONDS = 900;
 
   /** The lifetime of a refresh token: the longest time for which a signature must verify. */

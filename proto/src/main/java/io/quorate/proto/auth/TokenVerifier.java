@@ -148,6 +148,12 @@ public final class TokenVerifier {
     return new Principal(subject, tenantId, tenant, roles, custom, data, Long.MAX_VALUE, "", "", 1);
   }
 
+  /** Whether the newest catalog lists a generation of a session as revoked. */
+  public boolean isRevoked(String sessionId, int generation) {
+    refresh();
+    return revocations.revokes(sessionId, generation);
+  }
+
   /** Parses a token without checking its claims; empty unless a key of the cluster signed it. */
   public Optional<SignedToken> signed(String text) {
     refresh();

@@ -14,10 +14,16 @@ public enum FormatLevel {
   /** Incremental snapshots, bulk ingestion, and compaction of one tenant's history. */
   LARGE_DATA(4),
   /** Values above 1 MiB, ranges and nesting in transactions, and the revisions of tenants. */
-  ETCD_API(5);
+  ETCD_API(5),
+
+  /**
+   * Sliding sessions, continued reads, proven and reserved client CAs, and the setting {@code etcd}
+   * of tenants.
+   */
+  ETCD_ACCESS(6);
 
   /** The highest level that this version understands. */
-  public static final FormatLevel SUPPORTED = ETCD_API;
+  public static final FormatLevel SUPPORTED = ETCD_ACCESS;
 
   private final int number;
 

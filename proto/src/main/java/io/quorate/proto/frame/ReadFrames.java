@@ -32,6 +32,7 @@ import java.util.List;
  *           | 8 operation (1, 2 or 7, with the tenant's revision)
  *           | 9 tenant:varint shard:varint epoch:varint withOldest:u8
  *           | 10 tenant:varint epoch:varint start:bytes end:bytes
+ *           | 11 operation (1, 2, 4 or 7; as 8, and it continues a request)
  * response  = as in {@link WriteFrames}, with results
  * result    = 0 entry | 1 revision:varint | 2 revision:varint more:u8 count:varint entry{count}
  *           | 3 error:u8 detail:string | 4 upTo:varint count:varint change{count}
@@ -61,6 +62,7 @@ public final class ReadFrames {
   private static final int WITH_REVISION = 8;
   private static final int STATE = 9;
   private static final int END_POLLS = 10;
+  private static final int CONTINUED = 11;
   private static final int FOUND = 0;
   private static final int ABSENT = 1;
   private static final int PAGE = 2;
@@ -139,7 +141,7 @@ public final class ReadFrames {
     } else if (operation instanceof ReadOperation.Count count) {
       TenantFrames.write(count, out.u8(COUNT));
     } else if (operation instanceof ReadOperation.WithRevision wrapped) {
-      writeOperation(wrapped.read(), out.u8(WITH_REVISION));
+      writeOperation(wrapped.read(), out.u8(wrapped.isContinued() ? CONTINUED : WITH_REVISION));
     } else if (operation instanceof ReadOperation.TenantState state) {
       TenantFrames.write(state, out.u8(STATE));
     } else if (operation instanceof ReadOperation.EndPolls polls) {
@@ -165,14 +167,17 @@ public final class ReadFrames {
 
   private static ReadOperation readOperation(ByteReader in) {
     int kind = in.u8();
-    if (kind != WITH_REVISION) {
+    if (kind != WITH_REVISION && kind != CONTINUED) {
       return readOperation(kind, in);
     }
     int wrapped = in.u8();
-    if (wrapped != GET && wrapped != SCAN && wrapped != COUNT) {
+    if (wrapped != GET
+        && wrapped != SCAN
+        && wrapped != COUNT
+        && !(wrapped == LEASE && kind == CONTINUED)) {
       throw new MalformedException("read kind " + wrapped + " has no revision");
     }
-    return new ReadOperation.WithRevision(readOperation(wrapped, in));
+    return new ReadOperation.WithRevision(readOperation(wrapped, in), kind == CONTINUED);
   }
 
   private static ReadOperation readOperation(int kind, ByteReader in) {

@@ -96,10 +96,23 @@ public sealed interface ReadOperation {
   record Count(int tenantId, int shard, long epoch, long revision, byte[] start, byte[] end)
       implements ReadOperation {}
 
-  /** Runs a {@link Get}, a {@link Scan} or a {@link Count}, and adds the tenant's revision. */
-  record WithRevision(ReadOperation read) implements ReadOperation {
+  /**
+   * Runs a {@link Get}, a {@link Scan} or a {@link Count}, and adds the tenant's revision.
+   *
+   * @param isContinued whether the read continues a request that has begun. It then sees revisions
+   *     that the tenant has compacted since, while the group keeps them. It may also be a {@link
+   *     Lease}, which finds the lease only while its keys are being deleted.
+   */
+  record WithRevision(ReadOperation read, boolean isContinued) implements ReadOperation {
+    public WithRevision(ReadOperation read) {
+      this(read, false);
+    }
+
     public WithRevision {
-      if (!(read instanceof Get || read instanceof Scan || read instanceof Count)) {
+      if (!(read instanceof Get
+          || read instanceof Scan
+          || read instanceof Count
+          || (isContinued && read instanceof Lease))) {
         throw new IllegalArgumentException(
             "not a read of keys: " + read.getClass().getSimpleName());
       }

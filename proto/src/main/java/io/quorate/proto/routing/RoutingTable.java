@@ -28,6 +28,7 @@ public final class RoutingTable {
   private final boolean hasCutsAndTimes;
   private final boolean hasIngestion;
   private final boolean hasEtcdApi;
+  private final boolean hasContinuedReads;
   private final Map<String, HostPort> nodes = new HashMap<>();
   private final Map<String, GroupRoute> groups = new HashMap<>();
   private final Map<Integer, TenantRoute> tenants = new HashMap<>();
@@ -39,6 +40,7 @@ public final class RoutingTable {
     this.epoch = view.getEpoch();
     this.hasCutsAndTimes = FormatLevel.RECOVERY.isActiveIn(view);
     this.hasIngestion = FormatLevel.LARGE_DATA.isActiveIn(view);
+    this.hasContinuedReads = FormatLevel.ETCD_ACCESS.isActiveIn(view);
     this.hasEtcdApi = FormatLevel.ETCD_API.isActiveIn(view);
   }
 
@@ -92,6 +94,11 @@ public final class RoutingTable {
   /** Whether all nodes can apply sorted blocks. */
   public boolean hasIngestion() {
     return hasIngestion;
+  }
+
+  /** Whether all nodes have the format level {@link FormatLevel#ETCD_ACCESS}. */
+  public boolean hasContinuedReads() {
+    return hasContinuedReads;
   }
 
   /** Whether all nodes have the format level {@link FormatLevel#ETCD_API}. */

@@ -66,6 +66,7 @@ final class ApiKeys {
     identity.auditAs("api_key.delete", "api-key/" + request.getKeyId());
     ApiKeyRecord key = key(identity, request.getKeyId());
     delete(identity, key);
+    SlidingSessions.endAllOf(identity, key);
     return key;
   }
 
@@ -101,10 +102,10 @@ final class ApiKeys {
 
   /** Assumes a token was just issued: the last use is only accurate to ten minutes. */
   private static void revoke(Identity identity, ApiKeyRecord key, int below) {
-    RevocationList.add(identity.catalog(), key.getKeyId(), below, identity.nowMs());
+    RevocationList.add(identity, key.getKeyId(), below, identity.nowMs());
   }
 
-  private static ApiKeyRecord key(Identity identity, String keyId) {
+  static ApiKeyRecord key(Identity identity, String keyId) {
     String name = CatalogKeys.apiKey(identity.tenantId(), keyId);
     return identity.catalog().require(name, ApiKeyRecord.parser(), "API key");
   }

@@ -20,6 +20,10 @@ final class IdentityChanges {
       case START_SESSION -> answer.setSession(Sessions.start(identity, change.getStartSession()));
       case RENEW_SESSION ->
           Sessions.renew(identity, change.getRenewSession()).ifPresent(answer::setSession);
+      case SHARE_SESSION ->
+          answer.setSession(SlidingSessions.share(identity, change.getShareSession()));
+      case EXTEND_SESSION ->
+          answer.setSession(SlidingSessions.extend(identity, change.getExtendSession()));
       case END_SESSIONS -> answer.setEnded(Sessions.end(identity, change.getEndSessions()));
       case CREATE_API_KEY -> answer.setApiKey(ApiKeys.create(identity, change.getCreateApiKey()));
       case DELETE_API_KEY -> answer.setApiKey(ApiKeys.delete(identity, change.getDeleteApiKey()));

@@ -5,6 +5,7 @@ import io.quorate.proto.auth.TokenClaims;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import java.util.List;
 
 /**
  * Revoked sessions and API keys, pushed to all gateways and nodes, which reject their access
@@ -16,8 +17,11 @@ final class RevocationList {
   /** An access token's lifetime, plus two minutes for clock skew. */
   static final long RETENTION_MS = (TokenClaims.ACCESS_SECONDS + 120) * 1_000L;
 
-  /** At this size, users can't end their own sessions; user administrators still can. */
+  /** The entries that all tenants share, see {@link #requireRoom}. Administrators can exceed it. */
   static final int ROOM = 10_000;
+
+  /** The entries that a tenant may have even if the others have filled the list. */
+  private static final int GUARANTEED = 16;
 
   private static final int PRUNED_AT_ONCE = 1_000;
 
@@ -28,7 +32,8 @@ final class RevocationList {
    *
    * @param issuedAtMs when the last token was issued
    */
-  static void add(CatalogTransaction catalog, String id, int belowGeneration, long issuedAtMs) {
+  static void add(Identity identity, String id, int belowGeneration, long issuedAtMs) {
+    CatalogTransaction catalog = identity.catalog();
     if (issuedAtMs + RETENTION_MS <= catalog.nowMs()) {
       return;
     }
@@ -42,6 +47,7 @@ final class RevocationList {
         name,
         RevocationRecord.newBuilder()
             .setSessionId(id)
+            .setTenantId(identity.tenantId())
             .setBelowGeneration(Math.max(known, belowGeneration))
             .setUntilMs(catalog.nowMs() + RETENTION_MS)
             .build());
@@ -56,14 +62,24 @@ final class RevocationList {
   }
 
   /**
-   * Keeps users who repeatedly sign in and out from filling the list.
+   * Keeps users who repeatedly sign in and out from filling the list. A tenant may have as many
+   * entries as remain free, so some always remain for another.
    *
    * @throws QuorateException OVERLOADED
    */
-  static void requireRoom(CatalogTransaction catalog) {
-    if (catalog.names(CatalogKeys.REVOCATIONS, ROOM).size() >= ROOM) {
+  static void requireRoom(Identity identity) {
+    int tenantId = identity.tenantId();
+    List<RevocationRecord> live =
+        identity
+            .catalog()
+            .list(CatalogKeys.REVOCATIONS, 2 * ROOM, RevocationRecord.parser())
+            .stream()
+            .filter(record -> record.getUntilMs() > identity.nowMs())
+            .toList();
+    long own = live.stream().filter(record -> record.getTenantId() == tenantId).count();
+    if (own >= Math.max(GUARANTEED, ROOM - live.size())) {
       throw ErrorCode.OVERLOADED.error(
-          "too many sessions were revoked in the last minutes; retry later");
+          "too many sessions of this tenant were revoked in the last minutes; retry later");
     }
   }
 }

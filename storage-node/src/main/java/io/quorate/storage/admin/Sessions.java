@@ -34,6 +34,11 @@ final class Sessions {
 
   static SessionRecord start(Identity identity, StartSessionRequest request) {
     identity.auditAs("session.start", "user/" + request.getUsername());
+    return put(identity, create(identity, byPassword(identity, request), request));
+  }
+
+  /** The user whose password the gateway has verified, if that password still signs in. */
+  static UserRecord byPassword(Identity identity, StartSessionRequest request) {
     UserRecord user = identity.user(request.getUsername());
     if (user.getDisabled() || !user.getPasswordHash().equals(request.getVerifiedHash())) {
       throw Identity.unauthenticated();
@@ -42,21 +47,33 @@ final class Sessions {
       throw ErrorCode.PASSWORD_CHANGE_NEEDED.error(
           "this is a one-time password; set a new password to sign in");
     }
-    makeRoom(identity, user);
     remember(identity, user);
+    return user;
+  }
+
+  /** Makes room for a new session, and returns its record without writing it. */
+  static SessionRecord.Builder create(
+      Identity identity, UserRecord user, StartSessionRequest request) {
+    makeRoom(identity, user);
     long nowMs = identity.nowMs();
-    SessionRecord session =
-        SessionRecord.newBuilder()
-            .setSessionId(request.getSessionId())
-            .setTenantId(user.getTenantId())
-            .setUsername(user.getUsername())
-            .setGeneration(1)
-            .setCreatedAtMs(nowMs)
-            .setRenewedAtMs(nowMs)
-            .setEndsAtMs(nowMs + SESSION_MS)
-            .setAddress(identity.catalog().actor().getAddress())
-            .addAllRoles(user.getRolesList())
-            .build();
+    return SessionRecord.newBuilder()
+        .setSessionId(request.getSessionId())
+        .setTenantId(user.getTenantId())
+        .setUsername(user.getUsername())
+        .setGeneration(1)
+        .setCreatedAtMs(nowMs)
+        .setRenewedAtMs(nowMs)
+        .setEndsAtMs(nowMs + lifetimeMs(request.getLifetimeMs()))
+        .setAddress(identity.catalog().actor().getAddress())
+        .addAllRoles(user.getRolesList());
+  }
+
+  static long lifetimeMs(long requestedMs) {
+    return requestedMs > 0 ? Math.min(requestedMs, SESSION_MS) : SESSION_MS;
+  }
+
+  static SessionRecord put(Identity identity, SessionRecord.Builder record) {
+    SessionRecord session = record.build();
     identity.catalog().put(name(session), session);
     return session;
   }
@@ -106,12 +123,11 @@ final class Sessions {
     boolean isOwn =
         actor.getTenant().equals(identity.tenant()) && actor.getSubject().equals(username);
     if (isOwn) {
-      RevocationList.requireRoom(identity.catalog());
+      RevocationList.requireRoom(identity);
     }
     if (isOwn && !sessionId.isEmpty() && identity.findUser(username).isEmpty()) {
       // A user of an external issuer has no records here.
-      RevocationList.add(
-          identity.catalog(), sessionId, RevocationList.ALL_GENERATIONS, identity.nowMs());
+      RevocationList.add(identity, sessionId, RevocationList.ALL_GENERATIONS, identity.nowMs());
       return 1;
     }
     UserRecord user = identity.user(username);
@@ -125,8 +141,7 @@ final class Sessions {
     return 1;
   }
 
-  private static Optional<SessionRecord> find(
-      Identity identity, UserRecord user, String sessionId) {
+  static Optional<SessionRecord> find(Identity identity, UserRecord user, String sessionId) {
     String name = CatalogKeys.session(user.getTenantId(), user.getUsername(), sessionId);
     return identity.catalog().get(name, SessionRecord.parser());
   }
@@ -138,22 +153,30 @@ final class Sessions {
   }
 
   /** Revokes the user's access tokens, so that clients renew them and get the current roles. */
-  static void voidTokens(Identity identity, String username) {
-    for (SessionRecord session : of(identity, username)) {
+  static void voidTokens(Identity identity, UserRecord user) {
+    for (SessionRecord session : of(identity, user.getUsername())) {
+      if (session.hasSliding()) {
+        SlidingSessions.updateRoles(identity, user, session);
+      }
       revoke(identity, session, session.getGeneration() + 1);
     }
   }
 
-  private static void end(Identity identity, SessionRecord session) {
+  static void end(Identity identity, SessionRecord session) {
     identity.catalog().delete(name(session));
     revoke(identity, session, RevocationList.ALL_GENERATIONS);
   }
 
   private static void revoke(Identity identity, SessionRecord session, int below) {
-    RevocationList.add(identity.catalog(), session.getSessionId(), below, session.getRenewedAtMs());
+    // The tokens of a sliding session are issued without a write, until it ends.
+    long issuedAtMs = session.hasSliding() ? session.getEndsAtMs() : session.getRenewedAtMs();
+    RevocationList.add(identity, session.getSessionId(), below, issuedAtMs);
   }
 
-  /** Evicts expired sessions and, at the limit, the least recently renewed ones. */
+  /**
+   * Evicts expired sessions and, at the limit, the least recently renewed ones. Sliding sessions
+   * come last, since many clients share each.
+   */
   private static void makeRoom(Identity identity, UserRecord user) {
     List<SessionRecord> live = new ArrayList<>();
     for (SessionRecord session : of(identity, user.getUsername())) {
@@ -163,8 +186,13 @@ final class Sessions {
         live.add(session);
       }
     }
+    if (live.size() >= MAX_PER_USER) {
+      RevocationList.requireRoom(identity);
+    }
     live.stream()
-        .sorted(Comparator.comparingLong(SessionRecord::getRenewedAtMs))
+        .sorted(
+            Comparator.comparing(SessionRecord::hasSliding)
+                .thenComparingLong(SessionRecord::getRenewedAtMs))
         .limit(Math.max(0, live.size() - MAX_PER_USER + 1))
         .forEach(session -> end(identity, session));
   }
@@ -186,7 +214,7 @@ final class Sessions {
     identity.put(changed.build());
   }
 
-  private static List<SessionRecord> of(Identity identity, String username) {
+  static List<SessionRecord> of(Identity identity, String username) {
     String prefix = CatalogKeys.sessions(identity.tenantId(), username);
     return identity.catalog().list(prefix, MAX_PER_USER + 1, SessionRecord.parser());
   }

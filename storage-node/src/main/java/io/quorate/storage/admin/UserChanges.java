@@ -92,7 +92,7 @@ final class UserChanges {
     if (next.getDisabled()) {
       Sessions.endAll(identity, next.getUsername());
     } else {
-      Sessions.voidTokens(identity, next.getUsername());
+      Sessions.voidTokens(identity, next);
     }
     ApiKeys.voidTokens(identity, next.getUsername());
     return next;

@@ -19,8 +19,9 @@ import java.util.List;
  * reported as not found.
  *
  * @param nowMs the group's time
+ * @param findsEnding whether a read of one lease finds only one that is ending instead
  */
-record LeaseReader(StateView view, long nowMs, int maxBytes) {
+record LeaseReader(StateView view, long nowMs, int maxBytes, boolean findsEnding) {
   private static final ScanBudget RECORDS = new ScanBudget(256, 1 << 20, false, false);
 
   ReadResult read(ReadOperation.OfLeases operation) {
@@ -36,7 +37,7 @@ record LeaseReader(StateView view, long nowMs, int maxBytes) {
     byte[] storeKey = LeaseRow.storeKey(operation.tenantId(), operation.leaseId());
     Version version = view.get(storeKey, view.position().revision());
     LeaseRow lease = version == null ? null : LeaseRow.read(storeKey, version.value());
-    if (lease == null || lease.isDraining()) {
+    if (lease == null || lease.isDraining() != findsEnding) {
       return new ReadResult.Refused(
           ErrorCode.LEASE_NOT_FOUND, "there is no lease " + operation.leaseId());
     }

@@ -81,7 +81,7 @@ final class ReadExecutor {
     }
     for (int attempt = 1; ; attempt++) {
       try (StateView view = machine.view()) {
-        return read(view, operation, maxBytes);
+        return read(view, operation, maxBytes, false);
       } catch (RevisionException e) {
         // A concurrent compaction can remove the revision of a read of the latest state, or
         // the time marks that a search was reading.
@@ -94,9 +94,10 @@ final class ReadExecutor {
     }
   }
 
-  private ReadResult read(StateView view, ReadOperation operation, int maxBytes) {
+  private ReadResult read(
+      StateView view, ReadOperation operation, int maxBytes, boolean isContinued) {
     if (operation instanceof ReadOperation.WithRevision wrapped) {
-      ReadResult result = read(view, wrapped.read(), maxBytes);
+      ReadResult result = read(view, wrapped.read(), maxBytes, wrapped.isContinued());
       return result instanceof ReadResult.Refused
           ? result
           : new ReadResult.AtRevision(
@@ -128,7 +129,7 @@ final class ReadExecutor {
               compact,
               windows.oldestReadable(view, operation.tenantId(), Math.max(wanted, compact)));
       revision = history.retained(wanted, oldest);
-      long ownCompact = history.record().compactRevision();
+      long ownCompact = isContinued ? 0 : history.record().compactRevision();
       if (revision == RevisionHistory.COMPACTED || wanted < ownCompact) {
         return compacted(wanted, Math.max(oldest, ownCompact));
       }
@@ -143,7 +144,7 @@ final class ReadExecutor {
         || operation instanceof ReadOperation.EndPolls) {
       return refused(ErrorCode.INVALID_ARGUMENT, "changes are asked for one at a time");
     } else if (operation instanceof ReadOperation.OfLeases leases) {
-      return new LeaseReader(view, clock.nowMs(position), maxBytes).read(leases);
+      return new LeaseReader(view, clock.nowMs(position), maxBytes, isContinued).read(leases);
     }
     return scan(view, (ReadOperation.Scan) operation, revision, maxBytes);
   }

@@ -47,7 +47,14 @@ public final class ChangePages {
     int previousBytes = request.filter().previousValues() ? Limits.MAX_PREVIOUS_BYTES : 0;
     ChangeBudget budget = new ChangeBudget(Limits.MAX_CHANGES, request.maxBytes(), previousBytes);
     try {
-      long retained = history.retained(after, view.compactRevision(request.tenantId()));
+      long oldest = view.compactRevision(request.tenantId());
+      long retained = history.retained(after, oldest);
+      if (retained == RevisionHistory.COMPACTED
+          && history.record().isTracked()
+          && after >= compactedUpTo
+          && isUnchangedKey(view, request, after, oldest)) {
+        retained = oldest;
+      }
       ChangePage page = view.changes(ranges(request), Math.max(after, retained), budget);
       List<Change> changes = new ArrayList<>(page.changes().size());
       for (MvccStore.Change change : page.changes()) {
@@ -65,6 +72,21 @@ public final class ChangePages {
           ? new ReadResult.Compacted(after, e.position().compactRevision())
           : inFuture(after, e.position());
     }
+  }
+
+  /**
+   * Whether the request is for one key, whose version at {@code oldest} already existed at {@code
+   * after}. etcd's clients resume a quiet watch where it began, such as the wait for a lock.
+   */
+  private static boolean isUnchangedKey(
+      StateView view, ReadOperation.Changes request, long after, long oldest) {
+    byte[] key = request.start();
+    if (request.shards().length != 1
+        || !Arrays.equals(request.end(), Arrays.copyOf(key, key.length + 1))) {
+      return false;
+    }
+    Version then = view.get(StoreKeys.of(request.tenantId(), request.shards()[0], key), oldest);
+    return then != null && then.modRevision() <= after;
   }
 
   /** An empty page at the view's revision, for watches that start from now. */

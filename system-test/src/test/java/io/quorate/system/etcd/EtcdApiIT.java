@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.client.QuorateClient;
 import io.quorate.etcd.v3.CampaignRequest;
 import io.quorate.etcd.v3.CampaignResponse;
+import io.quorate.etcd.v3.CompactionRequest;
 import io.quorate.etcd.v3.DeleteRangeRequest;
 import io.quorate.etcd.v3.DeleteRangeResponse;
 import io.quorate.etcd.v3.EmptyRequest;
@@ -23,6 +24,8 @@ import io.quorate.etcd.v3.ProclaimRequest;
 import io.quorate.etcd.v3.RangeRequest;
 import io.quorate.etcd.v3.RangeResponse;
 import io.quorate.etcd.v3.RangeStreamResponse;
+import io.quorate.etcd.v3.TxnRequest;
+import io.quorate.etcd.v3.TxnResponse;
 import io.quorate.etcd.v3.WatchCancelRequest;
 import io.quorate.etcd.v3.WatchCreateRequest;
 import io.quorate.etcd.v3.WatchRequest;
@@ -37,6 +40,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -375,5 +379,77 @@ class EtcdApiIT {
     List<String> command =
         Stream.concat(Stream.of("curl", "-s", etcd.url() + path), Stream.of(options)).toList();
     return Command.run(command, Map.of(), Await.PATIENCE).orFail().out();
+  }
+
+  @Test
+  void aRangeIsNotInterruptedByACompaction() throws Exception {
+    try (EtcdClient client = tenant("maintained")) {
+      IntStream.range(0, 12).forEach(i -> client.put("a/" + i, "v".repeat(500_000)));
+      CompletableFuture<Void> reads =
+          CompletableFuture.runAsync(
+              () ->
+                  IntStream.range(0, 5)
+                      .forEach(
+                          i -> assertThat(client.range(prefix("a")).getKvsCount()).isEqualTo(12)));
+      while (!reads.isDone()) {
+        client.call(
+            "etcdserverpb.KV/Compact",
+            CompactionRequest.newBuilder().setRevision(client.put("k", "v")).build(),
+            HeaderResponse.getDefaultInstance());
+      }
+      reads.join();
+    }
+  }
+
+  @Test
+  void allKeysOfALargeLeaseAreGoneWhenItsRevocationReturns() throws IOException {
+    try (EtcdClient client = tenant("leased")) {
+      client.call(
+          "etcdserverpb.Lease/LeaseGrant",
+          LeaseGrantRequest.newBuilder().setID(1).setTTL(600).build(),
+          LeaseResponse.getDefaultInstance());
+      for (int batch = 0; batch < 50; batch++) {
+        TxnRequest.Builder puts = TxnRequest.newBuilder();
+        for (int i = 0; i < 100; i++) {
+          puts.addSuccessBuilder()
+              .getRequestPutBuilder()
+              .setKey(bytes("a/" + batch + "/" + i))
+              .setLease(1);
+        }
+        client.call("etcdserverpb.KV/Txn", puts.build(), TxnResponse.getDefaultInstance());
+      }
+
+      client.call(
+          "etcdserverpb.Lease/LeaseRevoke",
+          LeaseRequest.newBuilder().setID(1).build(),
+          HeaderResponse.getDefaultInstance());
+
+      assertThat(client.range(prefix("a").setCountOnly(true)).getCount()).isZero();
+    }
+  }
+
+  @Test
+  void aWatchOfAnUnchangedKeyResumesFromBeforeTheHistory() throws IOException {
+    try (EtcdClient client = tenant("resumed");
+        var stream = client.watches()) {
+      client.put("changed", "v");
+      long seen = client.put("holder", "v");
+      List.of("k", "changed", "k", "k").forEach(key -> client.put(key, "later"));
+      etcd.staff("compact g1 --yes").orFail();
+      long released = client.put("holder", "released");
+
+      for (String key : List.of("holder", "changed", "absent")) {
+        stream.send(
+            create(
+                "", watch -> watch.setKey(bytes(key)).clearRangeEnd().setStartRevision(seen + 1)));
+        assertThat(stream.next().getCreated()).isTrue();
+        WatchResponse first = stream.next();
+        if (key.equals("holder")) {
+          assertThat(first.getEvents(0).getKv().getModRevision()).isEqualTo(released);
+        } else {
+          assertThat(first.getCompactRevision()).as(key).isGreaterThan(seen);
+        }
+      }
+    }
   }
 }

@@ -1,7 +1,8 @@
 package io.quorate.gateway.etcd.auth;
 
+import io.quorate.gateway.auth.Caller;
+import io.quorate.gateway.auth.SlidingTokens;
 import io.quorate.gateway.catalog.CatalogClient;
-import io.quorate.gateway.etcd.rpc.Caller;
 import io.quorate.gateway.etcd.rpc.EtcdError;
 import io.quorate.gateway.etcd.rpc.EtcdException;
 import io.quorate.gateway.metrics.GatewayMetrics;
@@ -47,6 +48,7 @@ public final class Callers {
   private final CatalogClient catalog;
   private final ClientCertificates certificates;
   private final UserCache users;
+  private final SlidingTokens tokens;
   private final Optional<String> anonymousTenant;
 
   private @Nullable Principal anonymous;
@@ -59,11 +61,13 @@ public final class Callers {
   public Callers(
       TenantIndex tenants,
       CatalogClient catalog,
+      SlidingTokens tokens,
       GatewayMetrics metrics,
       Optional<String> anonymousTenant,
       Clock clock) {
     this.tenants = tenants;
     this.catalog = catalog;
+    this.tokens = tokens;
     this.anonymousTenant = anonymousTenant;
 
     this.verifier = new TokenVerifier(tenants::view, () -> clock.millis() / 1_000, metrics::token);
@@ -71,14 +75,17 @@ public final class Callers {
     this.users = new UserCache(catalog, tenants, verifier);
   }
 
-  /** Identifies a request's caller; the result is complete at once unless a user must be read. */
+  /**
+   * Identifies a request's caller; the result is complete at once unless the catalog must be read.
+   */
   public Future<Caller> identify(HttpServerRequest request) {
     try {
       String token = request.getHeader("token");
       token = token == null ? request.getHeader(HttpHeaders.AUTHORIZATION) : token;
       if (token != null && !token.isEmpty()) {
         boolean hasScheme = token.regionMatches(true, 0, BEARER, 0, BEARER.length());
-        return Future.succeededFuture(byToken(hasScheme ? token : BEARER + token));
+        return byToken(
+            hasScheme ? token.substring(BEARER.length()).stripLeading() : token, request);
       }
       // A page of any site can make a browser send a request, with its certificate or to loopback.
       if (request.headers().contains(HttpHeaders.ORIGIN)) {
@@ -110,23 +117,34 @@ public final class Callers {
     return anonymousTenant.filter(tenant::equals).isPresent();
   }
 
-  private Caller byToken(String header) {
-    // A stream outlives its token, and must end when that has expired or is revoked.
-    return () -> verifier.verify(header);
+  private Future<Caller> byToken(String token, HttpServerRequest request) {
+    return tokens
+        .identify(
+            token, request.remoteAddress().hostAddress(), () -> verifier.verify(BEARER + token))
+        .compose(caller -> caller.refresh().map(caller));
   }
 
   private Future<Caller> byCertificate(X509Certificate certificate, HttpServerRequest request) {
     ClientCertificates.Holder holder = holder(certificate, request);
     UserCache.User user = users.of(holder.tenantId(), holder.username());
     Caller caller =
-        () -> {
-          var unused = user.refresh();
-          if (!certificates.isValid(holder)) {
-            throw ErrorCode.UNAUTHENTICATED.error("the client certificate is no longer valid");
+        new Caller() {
+          @Override
+          public Future<?> refresh() {
+            return user.refresh();
           }
-          return user.principal()
-              .orElseThrow(
-                  () -> ErrorCode.PERMISSION_DENIED.error("the certificate's user does not exist"));
+
+          @Override
+          public Principal current() {
+            var unused = user.refresh();
+            if (!certificates.isValid(holder)) {
+              throw ErrorCode.UNAUTHENTICATED.error("the client certificate is no longer valid");
+            }
+            return user.principal()
+                .orElseThrow(
+                    () ->
+                        ErrorCode.PERMISSION_DENIED.error("the certificate's user does not exist"));
+          }
         };
     return user.refresh().map(caller);
   }

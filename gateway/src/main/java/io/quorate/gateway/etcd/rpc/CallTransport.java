@@ -26,6 +26,8 @@ public final class CallTransport {
   /** The name of Vert.x's idle timeout in a connection's pipeline. */
   private static final String IDLE_HANDLER = "idle";
 
+  private static final int SMALL_BYTES = 16 << 10;
+
   private final Exchange exchange;
   private final Wire wire;
   private final Responses responses;
@@ -65,6 +67,13 @@ public final class CallTransport {
     if ("100-continue".equalsIgnoreCase(request().getHeader(HttpHeaders.EXPECT))) {
       exchange.response().writeContinue();
     }
+  }
+
+  /** Reads the messages of a caller that has not signed in, each of which must be small. */
+  public <Q extends Message> void receiveSmall(
+      Q prototype, Function<Q, Future<?>> handler, Runnable whenEnded) {
+    // A share of a budget is half of it.
+    receive(new BufferBudget(2L * SMALL_BYTES).of(0), prototype, handler, whenEnded);
   }
 
   /** Whether the client wants its stream to fail while there is no leader. */

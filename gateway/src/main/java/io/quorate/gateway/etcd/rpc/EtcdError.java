@@ -52,6 +52,11 @@ public enum EtcdError {
     return new EtcdException(status, text);
   }
 
+  /** Whether a failure reaches the client as this error. */
+  public boolean matches(Throwable failure) {
+    return of(failure).text().equals(text);
+  }
+
   public <T> Future<T> failure() {
     return Future.failedFuture(exception());
   }

@@ -12,8 +12,11 @@ import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +30,8 @@ public final class Responses {
   /** A client that has not read the end of its response by then is disconnected. */
   private static final long UNREAD_END_MS = 30_000;
 
+  private static final long LAST_MESSAGES_MS = 3_000;
+
   private final Exchange exchange;
   private final HttpServerResponse response;
   private final Wire wire;
@@ -35,6 +40,8 @@ public final class Responses {
   private final List<Runnable> whenDrained = new ArrayList<>(0);
   private ObjIntConsumer<Future<Void>> meter = (written, bytes) -> {};
   private UnaryOperator<EtcdException> errors = error -> error;
+  private Supplier<Future<?>> beforeStop = Future::succeededFuture;
+  private @Nullable Future<?> stopped;
   private boolean hasBegun;
   private boolean isInMessage;
   private boolean isOver;
@@ -176,6 +183,27 @@ public final class Responses {
     Future<Void> written = wire.end(response, last);
     meter.accept(written, length);
     over();
+  }
+
+  /** Sets the task that sends the last messages of a stream that is stopped. */
+  public void beforeStop(Supplier<Future<?>> task) {
+    beforeStop = task;
+  }
+
+  /**
+   * Fails a stream that its client is to resume, after its last messages if they come in time.
+   * Idempotent.
+   */
+  public Future<?> stop(EtcdException why) {
+    if (stopped == null) {
+      stopped =
+          Future.succeededFuture()
+              .compose(now -> beforeStop.get())
+              .timeout(LAST_MESSAGES_MS, TimeUnit.MILLISECONDS)
+              .otherwiseEmpty()
+              .andThen(sent -> fail(why));
+    }
+    return stopped;
   }
 
   public void fail(Throwable failure) {

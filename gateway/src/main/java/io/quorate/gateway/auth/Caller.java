@@ -1,6 +1,7 @@
-package io.quorate.gateway.etcd.rpc;
+package io.quorate.gateway.auth;
 
 import io.quorate.proto.auth.Principal;
+import io.vertx.core.Future;
 
 /**
  * The authenticated client of a call. Tokens and roles can change during a stream, so each use
@@ -14,4 +15,9 @@ public interface Caller {
    * @throws io.quorate.proto.error.QuorateException UNAUTHENTICATED if it has lost its access
    */
   Principal current();
+
+  /** Completes when {@link #current} is recent enough for a new request; usually at once. */
+  default Future<?> refresh() {
+    return Future.succeededFuture();
+  }
 }

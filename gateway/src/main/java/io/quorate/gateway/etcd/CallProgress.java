@@ -1,0 +1,43 @@
+package io.quorate.gateway.etcd;
+
+import io.quorate.etcd.v3.WatchResponse;
+import io.vertx.core.Future;
+
+/** Connects {@link WatchProgress} to a call and to its tenant's group. */
+record CallProgress(EtcdCall call, TenantStore store) implements WatchProgress.Source {
+  @Override
+  public Future<Long> revision(boolean mayBeRecent) {
+    return mayBeRecent ? store.recentRevision(call.tenantId()) : store.revision(call.tenantId());
+  }
+
+  @Override
+  public Future<Void> after(long delayMs) {
+    return store.after(delayMs);
+  }
+
+  @Override
+  public boolean isOver() {
+    return call.responses().isOver();
+  }
+
+  @Override
+  public boolean isFull() {
+    return call.responses().isFull();
+  }
+
+  @Override
+  public void notify(long watchId, long revision) {
+    var unused =
+        call.responses()
+            .send(
+                WatchResponse.newBuilder()
+                    .setHeader(call.header(revision))
+                    .setWatchId(watchId)
+                    .build());
+  }
+
+  @Override
+  public void fail(Throwable failure) {
+    call.responses().fail(failure);
+  }
+}
