@@ -91,7 +91,8 @@ final class CallAdmission {
       reject(transport, endpoint, caller.cause());
     } else if (!transport.responses().isOver()) {
       try {
-        receive(endpoint, call(transport, caller.result()));
+        receive(
+            endpoint, call(transport, caller.result(), endpoint.shape() != Endpoint.Shape.UNARY));
       } catch (RuntimeException e) {
         reject(transport, endpoint, e);
       }
@@ -107,11 +108,11 @@ final class CallAdmission {
     }
   }
 
-  private EtcdCall call(CallTransport transport, Caller caller) {
+  private EtcdCall call(CallTransport transport, Caller caller, boolean isLong) {
     Principal principal = caller.current();
     int tenantId = principal.tenantId();
     store.requireServed(principal);
-    limits.requireConnection(tenantId, transport.request().connection());
+    limits.open(tenantId, transport.request(), isLong);
     // Clients reject a server of another cluster, so the id depends on nothing that a restore
     // changes.
     long clusterId = XxHash64.hash(principal.tenant().getBytes(UTF_8)) >>> 2;
@@ -134,6 +135,9 @@ final class CallAdmission {
     if (!isUnary) {
       transport.allowSilence();
     }
+    if (endpoint.shape() == Endpoint.Shape.EXCHANGE) {
+      transport.allowStreaming();
+    }
     Function<Q, Future<?>> handler = endpoint.handler().apply(call);
     transport.receive(
         requests.of(tenantId),
@@ -153,6 +157,8 @@ final class CallAdmission {
   }
 
   private Future<?> admit(Endpoint<?> endpoint, EtcdCall call, Message request) {
+    // A call that has its message is complete, even if its client does not end the request.
+    call.transport().allowStreaming();
     // Parsed operations take many times their bytes, so too many of them must not wait in a queue.
     if (request instanceof TxnRequest txn) {
       TxnRules.check(txn);

@@ -2,7 +2,6 @@ package io.quorate.gateway.etcd;
 
 import io.opentelemetry.api.trace.Span;
 import io.quorate.etcd.v3.AuthenticateRequest;
-import io.quorate.gateway.auth.Caller;
 import io.quorate.gateway.auth.SecretSignIn;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.data.DataPlane;
@@ -29,7 +28,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.json.JsonObject;
 import io.vertx.grpc.common.GrpcStatus;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -45,8 +43,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes the requests of the etcd port: gRPC, the JSON gateway, {@code /version} and {@code
- * /health}. One per event loop.
+ * Routes the requests of the etcd port: gRPC, the JSON gateway and the probes. One per event loop.
  */
 public final class EtcdPort implements Handler<HttpServerRequest> {
   private static final String AUTHENTICATE = "/etcdserverpb.Auth/Authenticate";
@@ -55,8 +52,7 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
   private static final Pattern JSON_ROOT = Pattern.compile("/v3(?:beta|alpha)?/(.*)");
 
   private final Parts parts;
-  private final TenantStore store;
-  private final Callers callers;
+  private final EtcdProbes probes;
   private final UserService users;
   private final CallAdmission admission;
 
@@ -89,8 +85,8 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
     DataPlane plane = parts.plane();
     TenantIndex tenants = new TenantIndex(parts.catalogs());
     this.parts = parts;
-    this.store = new TenantStore(plane);
-    this.callers =
+    TenantStore store = new TenantStore(plane);
+    Callers callers =
         new Callers(
             tenants,
             parts.catalog(),
@@ -98,6 +94,7 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
             parts.metrics(),
             config.anonymousTenant(),
             clock);
+    this.probes = new EtcdProbes(callers, store, parts.isReady());
     this.users = new UserService(parts.catalog(), parts.signIn(), callers);
     this.admission =
         new CallAdmission(
@@ -124,19 +121,8 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
     Exchange exchange = new Exchange(request, CorrelationId.next());
     String path = Objects.requireNonNullElse(request.path(), "");
     if (GrpcRequests.isCall(request)) {
-      if (GrpcRequests.rejectsCompressed(request)) {
-        exchange.dropBody();
-      } else {
-        serve(exchange, byGrpcPath.get(path), path.equals(AUTHENTICATE));
-      }
-    } else if (request.method().equals(HttpMethod.GET) && path.equals("/version")) {
-      exchange.json(
-          new JsonObject()
-              .put("etcdserver", ClusterService.VERSION)
-              .put("etcdcluster", ClusterService.CLUSTER_VERSION));
-    } else if (request.method().equals(HttpMethod.GET) && path.equals("/health")) {
-      health(exchange);
-    } else {
+      serve(exchange, byGrpcPath.get(path), path.equals(AUTHENTICATE));
+    } else if (!probes.serve(exchange, path)) {
       Matcher route = JSON_ROOT.matcher(path);
       String name =
           route.matches() && request.method().equals(HttpMethod.POST) ? route.group(1) : "";
@@ -150,7 +136,9 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
         new CallTransport(exchange, isStream, parts.plane().dispatcher().timer());
     Responses responses = transport.responses();
     measure(transport, endpoint == null ? RouteClass.AUTH : endpoint.kind());
-    if (isSignIn) {
+    if (EtcdProbes.GRPC_CHECK.equals(exchange.request().path())) {
+      probes.check(transport);
+    } else if (isSignIn) {
       transport.receiveSmall(
           AuthenticateRequest.getDefaultInstance(),
           request -> users.authenticate(transport, request).onSuccess(responses::end),
@@ -177,33 +165,6 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
           parts.metrics().request(kind, responses.status(), System.nanoTime() - begunNanos);
           if (span != null) {
             Traces.end(span, responses.status());
-          }
-        });
-  }
-
-  /** Reads from the caller's group. Without a caller, only the gateway's readiness is known. */
-  private void health(Exchange exchange) {
-    Future<?> checked =
-        !parts.isReady().getAsBoolean()
-            ? Future.failedFuture(
-                EtcdException.own(GrpcStatus.UNAVAILABLE, "the gateway is not ready"))
-            : callers
-                .identify(exchange.request())
-                .map(Caller::current)
-                .transform(
-                    caller ->
-                        caller.failed()
-                            ? Future.succeededFuture()
-                            : store.recentRevision(caller.result().tenantId()));
-    checked.onComplete(
-        result -> {
-          if (exchange.open()) {
-            exchange.response().setStatusCode(result.succeeded() ? 200 : 503);
-            String reason = result.succeeded() ? "" : EtcdError.of(result.cause()).text();
-            exchange.json(
-                new JsonObject()
-                    .put("health", Boolean.toString(result.succeeded()))
-                    .put("reason", reason));
           }
         });
   }

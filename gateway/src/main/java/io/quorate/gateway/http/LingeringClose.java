@@ -5,6 +5,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
+import java.lang.ref.WeakReference;
 
 /**
  * Lingering close: what happens to the rest of a body after an early response. It is read and
@@ -33,6 +34,8 @@ final class LingeringClose {
         });
     Context context = Vertx.currentContext();
     if (context != null) {
+      // The timer must not keep the headers of a stream that is closed meanwhile.
+      WeakReference<HttpServerRequest> lingering = new WeakReference<>(request);
       long timer =
           context
               .owner()
@@ -40,8 +43,9 @@ final class LingeringClose {
                   lingerMs,
                   ignored -> {
                     // If it has ended, the connection may be serving the next request.
-                    if (!request.isEnded()) {
-                      end(request);
+                    HttpServerRequest open = lingering.get();
+                    if (open != null && !open.isEnded()) {
+                      end(open);
                     }
                   });
       request.endHandler(over -> context.owner().cancelTimer(timer));

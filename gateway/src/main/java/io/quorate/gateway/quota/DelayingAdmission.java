@@ -11,6 +11,7 @@ import io.quorate.proto.error.QuorateException;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpServerRequest;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -114,17 +115,20 @@ public final class DelayingAdmission {
   }
 
   /**
-   * Counts a connection for a tenant.
+   * Counts a request and its connection for a tenant.
    *
-   * @throws QuorateException TOO_MANY_CONNECTIONS
+   * @param isLong whether the request may stay open for any time
+   * @throws QuorateException TOO_MANY_CONNECTIONS, TOO_MANY_REQUESTS
    */
-  public void requireConnection(int tenantId, HttpConnection connection) {
+  public void open(int tenantId, HttpServerRequest request, boolean isLong) {
+    HttpConnection connection = request.connection();
     if (!connections.connect(connection, meters.of(tenantId))) {
       metrics.shed(ShedReason.CONNECTIONS);
       // Otherwise the tenant would keep the excess connection.
       var unused = connection.shutdown();
       throw ErrorCode.TOO_MANY_CONNECTIONS.error("the tenant has reached its connection limit");
     }
+    connections.open().admit(request, tenantId, isLong);
   }
 
   /**

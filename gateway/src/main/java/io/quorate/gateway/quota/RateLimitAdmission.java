@@ -18,6 +18,8 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Admission control: enforces tenants' rate limits before a request's body is read, since rejected
@@ -27,10 +29,13 @@ import org.jspecify.annotations.Nullable;
  * rights. One per event loop, used there only.
  */
 public final class RateLimitAdmission {
+  private static final Logger log = LoggerFactory.getLogger(RateLimitAdmission.class);
+
   private final TenantMeters meters;
   private final Access access;
   private final GatewayMetrics metrics;
   private final int tenantConnections;
+  private final OpenRequests open;
   private final DelayedRejections late;
   private final Map<HttpConnection, Connected> connections = new HashMap<>();
   private final Set<Visit> streams = new HashSet<>();
@@ -49,11 +54,13 @@ public final class RateLimitAdmission {
       Access access,
       GatewayMetrics metrics,
       int tenantConnections,
+      OpenRequests open,
       LoopTimer timer) {
     this.meters = meters;
     this.access = access;
     this.metrics = metrics;
     this.tenantConnections = tenantConnections;
+    this.open = open;
     this.late = new DelayedRejections(timer);
   }
 
@@ -107,6 +114,7 @@ public final class RateLimitAdmission {
           isCall
               ? access.authenticator().authenticate(request.getHeader(HttpHeaders.AUTHORIZATION))
               : access.caller(request);
+      open.admit(request, caller.tenantId(), kind == RouteClass.WATCH);
     } catch (QuorateException e) {
       refuse(exchange, isCall, e);
       return null;
@@ -139,6 +147,19 @@ public final class RateLimitAdmission {
       streams.add(visit);
     }
     return visit;
+  }
+
+  /** Charges an exempt request to its tenant's open requests, if its caller is signed in. */
+  public void enterFree(HttpServerRequest request) {
+    try {
+      open.admit(request, access.caller(request).tenantId(), false);
+    } catch (QuorateException e) {
+      log.debug("request stays in the budget of unauthenticated callers reason={}", e.detail());
+    }
+  }
+
+  OpenRequests open() {
+    return open;
   }
 
   /** Whether a request is exempt from tenants' limits. */

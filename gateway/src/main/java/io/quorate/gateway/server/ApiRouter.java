@@ -9,12 +9,17 @@ import io.quorate.gateway.problem.CorrelationId;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClosedException;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.StreamResetException;
 import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BodyHandler;
+import java.io.IOException;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The router for all but data routes: sign-in, administration, the UI, metrics. It rejects
@@ -26,6 +31,15 @@ public final class ApiRouter {
   private ApiRouter() {}
 
   public static Router of(Vertx vertx, List<RouteModule> modules) {
+    return of(vertx, modules, request -> {});
+  }
+
+  /**
+   * Creates the router of a port with admin routes.
+   *
+   * @param admitAdmin gets each of their requests when its body has arrived
+   */
+  static Router of(Vertx vertx, List<RouteModule> modules, Consumer<HttpServerRequest> admitAdmin) {
     Router router = Router.router(vertx);
     router
         .route()
@@ -35,6 +49,15 @@ public final class ApiRouter {
               context.next();
             });
     router.route().handler(BodyHandler.create(false).setBodyLimit(MAX_BODY_BYTES));
+    router
+        .route()
+        .handler(
+            context -> {
+              if (context.request().path().startsWith("/admin/")) {
+                admitAdmin.accept(context.request());
+              }
+              context.next();
+            });
     modules.forEach(module -> module.mount(router));
     for (Route route : router.getRoutes()) {
       if (route.methods() != null && route.methods().contains(HttpMethod.GET)) {
@@ -61,6 +84,13 @@ public final class ApiRouter {
   private static void failed(RoutingContext context) {
     Exchange exchange = new Exchange(context.request(), CorrelationId.of(context.response()));
     Throwable failure = context.failure();
+    // The body was cut off, because its client has left or was evicted.
+    if (!context.request().isEnded()
+        && (failure instanceof HttpClosedException
+            || failure instanceof StreamResetException
+            || failure instanceof IOException)) {
+      return;
+    }
     switch (context.statusCode()) {
       case 413 ->
           exchange.fail(

@@ -42,6 +42,7 @@ import io.quorate.gateway.lock.QueueRoutes;
 import io.quorate.gateway.lock.Queues;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.quota.DelayingAdmission;
+import io.quorate.gateway.quota.OpenRequests;
 import io.quorate.gateway.quota.RateLimitAdmission;
 import io.quorate.gateway.quota.TenantMeters;
 import io.quorate.gateway.scan.ScanRoute;
@@ -71,6 +72,7 @@ final class DataServices {
   private final RangeDeletionJournal deletions;
   private final TxnRoute transactions;
   private final BufferBudget requestBudget;
+  private final OpenRequests openRequests;
 
   DataServices(
       Vertx vertx,
@@ -85,6 +87,7 @@ final class DataServices {
     this.vertx = vertx;
     this.limits = limits;
     this.requestBudget = new BufferBudget(bufferedBytes);
+    this.openRequests = new OpenRequests(bufferedBytes);
     this.leases = new LeaseOperations(dispatcher, random::nextLong);
     this.plane =
         new DataPlane(
@@ -150,6 +153,14 @@ final class DataServices {
             .on(DELETE, elections::leave),
         DataRoute.of("/livez", OTHER).on(GET, probe),
         DataRoute.of("/readyz", OTHER).on(GET, probe));
+  }
+
+  OpenRequests openRequests() {
+    return openRequests;
+  }
+
+  BufferBudget requestBudget() {
+    return requestBudget;
   }
 
   GrpcMethods grpc() {

@@ -9,6 +9,7 @@ import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
 import io.quorate.proto.config.ConfigException;
 import io.quorate.proto.config.HostPort;
+import io.quorate.proto.guard.PortGuard;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -74,7 +75,11 @@ public final class Gateway {
             config,
             catalog,
             health,
-            new ConnectionLimit(config.limits().maxConnections()),
+            new PortGuard(
+                PortGuard.Bounds.of(
+                    config.limits().maxConnections(),
+                    config.limits().eventLoops(),
+                    config.limits().bodyTimeoutMs())),
             certificates,
             modules,
             new TenantMeters(catalog, config.limits().tenantRates()),
@@ -89,9 +94,8 @@ public final class Gateway {
 
   public Future<Void> start() {
     catalog.start();
-    return operatorServer
-        .requestHandler(operatorRouter())
-        .listen()
+    return new PortGuard(PortGuard.Bounds.OPERATORS)
+        .listen(operatorServer, connection -> {}, operatorRouter())
         .recover(e -> notBound("gateway.metrics_listen", config.metricsListen(), e))
         .onSuccess(
             bound -> {

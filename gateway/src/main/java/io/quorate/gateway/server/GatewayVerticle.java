@@ -19,14 +19,14 @@ import io.quorate.gateway.upstream.NodeDirectory;
 import io.quorate.gateway.upstream.UpstreamOptions;
 import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.guard.PortGuard;
 import io.quorate.proto.rpc.ConnectionKeepAlive;
 import io.quorate.proto.rpc.SharedFlush;
 import io.vertx.core.Future;
-import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.http.HttpServerRequest;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +55,7 @@ final class GatewayVerticle extends VerticleBase {
       GatewayConfig config,
       CatalogWatcher catalog,
       HealthProbes health,
-      ConnectionLimit connections,
+      PortGuard guard,
       Certificates certificates,
       GatewayModules modules,
       TenantMeters meters,
@@ -127,6 +127,7 @@ final class GatewayVerticle extends VerticleBase {
             access,
             modules.metrics(),
             config.limits().tenantConnections(),
+            services.openRequests(),
             LoopTimer.of(vertx));
     vertx.setPeriodic(CHARGE_STREAMS_MS, ignored -> admission.chargeStreams());
     RateExchange rates =
@@ -135,12 +136,13 @@ final class GatewayVerticle extends VerticleBase {
         new RequestRouter(
             services.routes(shared.health()),
             services.grpc(),
-            ApiRouter.of(vertx, modules.routes(parts, access)),
+            services.requestBudget(),
+            ApiRouter.of(vertx, modules.routes(parts, access), admission::enterFree),
             modules.metrics(),
             admission,
             shared.traces());
     HttpServerOptions options = certificates.secure(HttpOptions.edge(config));
-    HttpServer listening = server(options, door, admission);
+    HttpServer listening = server(options);
     server = listening;
     shutdown =
         () -> {
@@ -164,48 +166,50 @@ final class GatewayVerticle extends VerticleBase {
                 wanted ->
                     listenEtcd(wanted, services.etcd(wanted, shared, parts, admission), admission))
             .orElse(Future.succeededFuture());
-    return etcd.compose(open -> listening.listen())
+    return etcd.compose(
+            open ->
+                shared.guard().listen(listening, connection -> opened(connection, admission), door))
         .onSuccess(bound -> certificates.follow(bound, options));
   }
 
   private Future<?> listenEtcd(EtcdConfig config, EtcdPort port, RateLimitAdmission admission) {
     HttpServerOptions options =
         shared.certificates().secureWithClients(HttpOptions.etcd(config.listen(), shared.config()));
-    HttpServer listening =
-        server(
-            options,
+    HttpServer listening = server(options);
+
+    closeEtcd = () -> listening.shutdown(SHUTDOWN_SECONDS, TimeUnit.SECONDS);
+    stopEtcdStreams = port::close;
+    return shared
+        .guard()
+        .listen(
+            listening,
+            connection -> {
+              AnyAuthority.install(connection);
+              opened(connection, admission);
+            },
             request -> {
               if (!InvalidRequests.rejectsFraming(request)) {
                 port.handle(request);
               }
-            },
-            admission);
-
-    closeEtcd = () -> listening.shutdown(SHUTDOWN_SECONDS, TimeUnit.SECONDS);
-    stopEtcdStreams = port::close;
-    return listening
-        .listen()
+            })
         .recover(failure -> Gateway.notBound("etcd.listen", config.listen(), failure))
         .onSuccess(bound -> shared.certificates().follow(bound, options));
   }
 
-  private HttpServer server(
-      HttpServerOptions options, Handler<HttpServerRequest> handler, RateLimitAdmission admission) {
+  private HttpServer server(HttpServerOptions options) {
     return vertx
         .createHttpServer(options)
-        .requestHandler(handler)
         .invalidRequestHandler(InvalidRequests::handle)
-        .connectionHandler(
-            connection -> {
-              SharedFlush.install(connection);
-              ConnectionKeepAlive.install(connection, shared.config().limits().idleTimeoutMs());
-              PendingResponses.install(connection);
-              SendBufferLimit.bound(connection);
-              HeaderTimeout.watch(connection, HeaderTimeout.LOOK_MS);
-              admission.opened(connection);
-              shared.connections().accept(connection, () -> admission.closed(connection));
-            })
         .exceptionHandler(failure -> log.debug("a connection failed", failure));
+  }
+
+  private void opened(HttpConnection connection, RateLimitAdmission admission) {
+    SharedFlush.install(connection);
+    ConnectionKeepAlive.install(connection, shared.config().limits().idleTimeoutMs());
+    PendingResponses.install(connection);
+    SendBufferLimit.bound(connection);
+    admission.opened(connection);
+    connection.closeHandler(closed -> admission.closed(connection));
   }
 
   /**

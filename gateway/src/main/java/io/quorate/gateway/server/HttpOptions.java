@@ -16,7 +16,10 @@ final class HttpOptions {
   private static final int MAX_CHUNK_BYTES = 64 << 10;
 
   private static final int MAX_CONCURRENT_STREAMS = 256;
-  private static final int MAX_ETCD_STREAMS = 2_048;
+
+  /** In effect none: the memory of open requests is bounded for each tenant instead. */
+  private static final int MAX_ETCD_STREAMS = 1 << 20;
+
   private static final int MAX_ETCD_RESETS = 20_000;
   private static final int STREAM_WINDOW_BYTES = 1 << 20;
   private static final int CONNECTION_WINDOW_BYTES = 8 << 20;
@@ -31,7 +34,10 @@ final class HttpOptions {
   static HttpServerOptions etcd(HostPort address, GatewayConfig config) {
     HttpServerOptions options =
         edge(address, config).setHttp2RstFloodMaxRstFramePerWindow(MAX_ETCD_RESETS);
-    options.getInitialSettings().setMaxConcurrentStreams(MAX_ETCD_STREAMS);
+    options
+        .getInitialSettings()
+        .setMaxConcurrentStreams(MAX_ETCD_STREAMS)
+        .setMaxHeaderListSize(MAX_HEADER_BYTES);
     return options;
   }
 

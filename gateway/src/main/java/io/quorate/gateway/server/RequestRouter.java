@@ -1,6 +1,7 @@
 package io.quorate.gateway.server;
 
 import io.opentelemetry.api.trace.Span;
+import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.HeadRequest;
 import io.quorate.gateway.metrics.GatewayMetrics;
@@ -8,6 +9,7 @@ import io.quorate.gateway.metrics.RouteClass;
 import io.quorate.gateway.problem.CorrelationId;
 import io.quorate.gateway.quota.RateLimitAdmission;
 import io.quorate.gateway.trace.Traces;
+import io.quorate.proto.guard.GuardedConnection;
 import io.quorate.proto.rpc.GrpcRequests;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpHeaders;
@@ -50,6 +52,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
   private final GatewayMetrics metrics;
   private final RateLimitAdmission admission;
   private final Traces traces;
+  private final BufferBudget bodies;
 
   /**
    * For one event loop.
@@ -59,12 +62,14 @@ final class RequestRouter implements Handler<HttpServerRequest> {
   RequestRouter(
       List<DataRoute> data,
       Handler<HttpServerRequest> grpc,
+      BufferBudget bodies,
       Handler<HttpServerRequest> router,
       GatewayMetrics metrics,
       RateLimitAdmission admission,
       Traces traces) {
     this.data = data.toArray(new DataRoute[0]);
     this.grpc = grpc;
+    this.bodies = bodies;
     this.router = router;
     this.metrics = metrics;
     this.admission = admission;
@@ -107,7 +112,11 @@ final class RequestRouter implements Handler<HttpServerRequest> {
         exchange.dropBody();
       } else {
         GrpcRequests.cancelOnDisconnect(request);
-        grpc.handle(request);
+        if (GrpcRequests.streamsRequests(request) && ending.visit != null) {
+          GuardedConnection.of(request.connection()).allowStreaming(request);
+        }
+        ending.uploads = new GrpcUploads(exchange, bodies.of(exchange.tenantId()));
+        grpc.handle(ending.uploads);
       }
     } else if (dataRoute != null) {
       request.exceptionHandler(
@@ -146,6 +155,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
     private final long begunNanos;
     private final @Nullable Span span;
     private RateLimitAdmission.@Nullable Visit visit;
+    private @Nullable GrpcUploads uploads;
 
     Ending(HttpServerRequest request, RouteClass route, long begunNanos) {
       this.request = request;
@@ -166,6 +176,9 @@ final class RequestRouter implements Handler<HttpServerRequest> {
       metrics.request(route, status, nowNanos - begunNanos);
       if (span != null) {
         Traces.end(span, status);
+      }
+      if (uploads != null) {
+        uploads.close();
       }
       if (visit != null) {
         visit.over(nowNanos);

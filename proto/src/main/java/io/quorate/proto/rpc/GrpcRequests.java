@@ -111,4 +111,9 @@ public final class GrpcRequests {
         .putHeader("quorate-code", code)
         .end();
   }
+
+  /** Whether a call of the public services may send messages for any time. */
+  public static boolean streamsRequests(HttpServerRequest request) {
+    return request.path() != null && request.path().endsWith("/KeepAlive");
+  }
 }

@@ -2,6 +2,7 @@ package io.quorate.storage.metrics;
 
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.proto.config.HostPort;
+import io.quorate.proto.guard.PortGuard;
 import io.quorate.proto.tls.LiveCredentials;
 import io.quorate.storage.health.Readiness;
 import io.vertx.core.Future;
@@ -56,12 +57,12 @@ public final class MetricsServer {
             .setHttp2ClearTextEnabled(false);
     // Scrapers and health probes need no cluster certificate.
     tls.ifPresent(credentials -> credentials.server(options).setClientAuth(ClientAuth.NONE));
-    this.server = vertx.createHttpServer(options).requestHandler(this::handle);
+    this.server = vertx.createHttpServer(options);
   }
 
   public Future<Integer> start() {
-    return server
-        .listen()
+    return new PortGuard(PortGuard.Bounds.OPERATORS)
+        .listen(server, connection -> {}, this::handle)
         .onSuccess(bound -> tls.ifPresent(credentials -> credentials.follow(bound, options)))
         .map(HttpServer::actualPort);
   }

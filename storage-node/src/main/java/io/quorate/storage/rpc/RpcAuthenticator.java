@@ -1,6 +1,7 @@
 package io.quorate.storage.rpc;
 
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.guard.GuardedConnection;
 import io.quorate.proto.rpc.GrpcRequests;
 import io.quorate.proto.tls.ClusterCertificate;
 import io.quorate.storage.identity.ClusterKey;
@@ -41,6 +42,7 @@ final class RpcAuthenticator implements Handler<HttpServerRequest> {
 
   @Override
   public void handle(HttpServerRequest request) {
+    GuardedConnection guard = GuardedConnection.of(request.connection());
     GrpcRequests.cancelOnDisconnect(request);
     if (!GrpcRequests.isCall(request)
         || !MEDIA_TYPES.contains(request.getHeader(HttpHeaders.CONTENT_TYPE))) {
@@ -48,10 +50,15 @@ final class RpcAuthenticator implements Handler<HttpServerRequest> {
     } else if (GrpcRequests.rejectsCompressed(request)) {
       LOG.debug("rejected a compressed call from {}", request.remoteAddress());
     } else if (!request.path().startsWith(INTERNAL)) {
+      if (GrpcRequests.streamsRequests(request)) {
+        guard.allowStreaming(request);
+      }
       publicServices.handle(request);
     } else if (request.isSSL()
         ? ClusterCertificate.ofPeer(request.sslSession()).isPresent()
         : key.matches(request.getHeader(ClusterKey.HEADER))) {
+      guard.authenticated();
+      guard.allowStreaming(request);
       internalServices.handle(request);
     } else {
       LOG.warn("rejected {} from {}", request.path(), request.remoteAddress());

@@ -1,6 +1,7 @@
 package io.quorate.storage.rpc;
 
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.quorate.proto.guard.PortGuard;
 import io.quorate.proto.rpc.ConnectionKeepAlive;
 import io.quorate.proto.rpc.SharedFlush;
 import io.quorate.proto.tls.LiveCredentials;
@@ -43,11 +44,20 @@ public final class RpcServer {
   /** A connection with open streams detects a dead client within this time. */
   private static final int KEEP_ALIVE_MS = 75_000;
 
+  /**
+   * Far more than {@link ClientLimits} allows, which leaves the rest to the cluster's own
+   * processes.
+   */
+  private static final int MAX_CONNECTIONS = 12_000;
+
+  private static final int REQUEST_TIMEOUT_MS = 30_000;
+
   private final Vertx vertx;
   private final NodeConfig config;
   private final Optional<LiveCredentials> tls;
   private final Consumer<HttpServerOptions> tuning;
   private final ClientLimits clientLimits = new ClientLimits();
+  private final PortGuard guard;
   private @Nullable String deployment;
 
   /**
@@ -63,6 +73,9 @@ public final class RpcServer {
     this.config = config;
     this.tls = tls;
     this.tuning = tuning;
+    this.guard =
+        new PortGuard(
+            PortGuard.Bounds.of(MAX_CONNECTIONS, config.node().eventLoops(), REQUEST_TIMEOUT_MS));
   }
 
   /** Binds the port; the result is the port's number. */
@@ -144,19 +157,18 @@ public final class RpcServer {
               request -> internal.handle(WholeMessages.of(request, MAX_INTERNAL_MESSAGE_BYTES)),
               grpcServer(MAX_PUBLIC_MESSAGE_BYTES, publicServices));
       HttpServerOptions httpOptions = httpOptions();
-      HttpServer http =
-          vertx
-              .createHttpServer(httpOptions)
-              .connectionHandler(
-                  connection -> {
-                    SharedFlush.install(connection);
-                    ConnectionKeepAlive.install(connection, KEEP_ALIVE_MS);
-                    joinWithoutCopies(connection);
-                    clientLimits.accept(connection);
-                  })
-              .requestHandler(authenticator);
+      HttpServer http = vertx.createHttpServer(httpOptions);
       server = http;
-      return http.listen()
+      return guard
+          .listen(
+              http,
+              connection -> {
+                SharedFlush.install(connection);
+                ConnectionKeepAlive.install(connection, KEEP_ALIVE_MS);
+                joinWithoutCopies(connection);
+                clientLimits.accept(connection);
+              },
+              authenticator)
           .onSuccess(bound -> tls.ifPresent(credentials -> credentials.follow(bound, httpOptions)))
           .onSuccess(bound -> boundPort.tryComplete(bound.actualPort()));
     }

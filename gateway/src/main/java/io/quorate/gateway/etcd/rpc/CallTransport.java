@@ -5,6 +5,7 @@ import io.quorate.gateway.batch.LoopTimer;
 import io.quorate.gateway.catalog.RequestOrigin;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.http.Exchange;
+import io.quorate.proto.guard.GuardedConnection;
 import io.quorate.proto.rpc.GrpcRequests;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
@@ -39,7 +40,10 @@ public final class CallTransport {
    */
   public CallTransport(Exchange exchange, boolean isStream, LoopTimer timer) {
     this.exchange = exchange;
-    this.wire = GrpcRequests.isCall(exchange.request()) ? new GrpcWire() : new JsonWire(isStream);
+    this.wire =
+        GrpcRequests.isCall(exchange.request())
+            ? new GrpcWire(exchange.request().getHeader("grpc-encoding"))
+            : new JsonWire(isStream);
     this.responses = new Responses(exchange, wire, timer);
   }
 
@@ -72,8 +76,16 @@ public final class CallTransport {
   /** Reads the messages of a caller that has not signed in, each of which must be small. */
   public <Q extends Message> void receiveSmall(
       Q prototype, Function<Q, Future<?>> handler, Runnable whenEnded) {
+    if (wire instanceof GrpcWire grpc) {
+      grpc.limitInflation(SMALL_BYTES);
+    }
     // A share of a budget is half of it.
     receive(new BufferBudget(2L * SMALL_BYTES).of(0), prototype, handler, whenEnded);
+  }
+
+  /** Lifts the deadline for the end of the request. */
+  public void allowStreaming() {
+    GuardedConnection.of(request().connection()).allowStreaming(request());
   }
 
   /** Whether the client wants its stream to fail while there is no leader. */

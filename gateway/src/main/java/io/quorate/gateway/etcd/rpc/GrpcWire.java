@@ -2,11 +2,13 @@ package io.quorate.gateway.etcd.rpc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
 import io.netty.buffer.Unpooled;
 import io.quorate.proto.rpc.GrpcRequests;
 import io.vertx.core.Future;
@@ -17,9 +19,11 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.grpc.common.GrpcStatus;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
+import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
 /** gRPC's framing: each message follows its length, and the status comes in trailers. */
@@ -32,6 +36,23 @@ final class GrpcWire implements Wire {
   private static final CharSequence OK = HttpHeaders.createOptimized("0");
 
   private final PendingBytes pending = new PendingBytes();
+  private final @Nullable String encoding;
+  private int maxInflatedBytes = MAX_REQUEST_BYTES;
+  private int inflatedBytes;
+
+  GrpcWire() {
+    this(null);
+  }
+
+  /** Creates the framing of a call whose requests may be compressed. Responses never are. */
+  GrpcWire(@Nullable String encoding) {
+    this.encoding = encoding;
+  }
+
+  @Override
+  public int inflatedBytes() {
+    return inflatedBytes;
+  }
 
   @Override
   public void append(Buffer bytes) {
@@ -56,8 +77,11 @@ final class GrpcWire implements Wire {
     if (length > MAX_REQUEST_BYTES) {
       throw EtcdError.TOO_LARGE.exception();
     }
-    CodedInputStream in =
-        pending.take(PREFIX_BYTES + (int) length).substring(PREFIX_BYTES).newCodedInput();
+    boolean isCompressed = pending.at(0) != 0;
+    ByteString sent = pending.take(PREFIX_BYTES + (int) length).substring(PREFIX_BYTES);
+    ByteString message = isCompressed ? inflate(sent) : sent;
+    inflatedBytes = isCompressed ? message.size() : 0;
+    CodedInputStream in = message.newCodedInput();
     in.enableAliasing(true);
     try {
       return (Q) DiscardUnknownFieldsParser.wrap(prototype.getParserForType()).parseFrom(in);
@@ -69,9 +93,26 @@ final class GrpcWire implements Wire {
     }
   }
 
+  private ByteString inflate(ByteString compressed) {
+    try (InputStream in = new GZIPInputStream(compressed.newInput())) {
+      byte[] message = in.readNBytes(maxInflatedBytes + 1);
+      if (message.length > maxInflatedBytes) {
+        throw EtcdError.TOO_LARGE.exception();
+      }
+      return UnsafeByteOperations.unsafeWrap(message);
+    } catch (IOException e) {
+      throw malformed("the message is not valid gzip: " + e.getMessage());
+    }
+  }
+
+  /** Lowers the size that a compressed message may have. */
+  void limitInflation(int bytes) {
+    maxInflatedBytes = bytes;
+  }
+
   private long length() {
-    if (pending.at(0) != 0) {
-      throw malformed("the message is compressed");
+    if (pending.at(0) != 0 && !"gzip".equals(encoding)) {
+      throw EtcdException.own(GrpcStatus.UNIMPLEMENTED, "the only supported compression is gzip");
     }
     long length = 0;
     for (int i = 1; i < PREFIX_BYTES; i++) {

@@ -60,14 +60,9 @@ final class Requests<Q extends Message> {
   }
 
   private void arrived(Buffer bytes) {
-    if (responses.isOver()) {
+    if (responses.isOver() || !charge(bytes.length())) {
       return;
     }
-    if (!room.reserve(bytes.length())) {
-      responses.fail(EtcdError.TOO_MANY_REQUESTS.exception());
-      return;
-    }
-    chargedBytes += bytes.length();
     wire.append(bytes);
     if (!isHandling) {
       handleNext();
@@ -86,7 +81,9 @@ final class Requests<Q extends Message> {
           awaitMore();
           return;
         }
-        handle(message);
+        if (wire.inflatedBytes() == 0 || charge(wire.inflatedBytes())) {
+          handle(message);
+        }
       }
     } catch (RuntimeException e) {
       responses.fail(e);
@@ -114,6 +111,16 @@ final class Requests<Q extends Message> {
       isPaused = false;
       request.resume();
     }
+  }
+
+  /** Returns false if the call has failed because the budget is full. */
+  private boolean charge(int bytes) {
+    if (!room.reserve(bytes)) {
+      responses.fail(EtcdError.TOO_MANY_REQUESTS.exception());
+      return false;
+    }
+    chargedBytes += bytes;
+    return true;
   }
 
   private void release(long bytes) {

@@ -5,11 +5,11 @@ import io.netty.buffer.Unpooled;
 import io.quorate.gateway.batch.LoopTimer;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.guard.GuardedConnection;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.internal.buffer.BufferInternal;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class Responses {
   private static final Logger log = LoggerFactory.getLogger(Responses.class);
 
-  /** A client that has not read the end of its response by then is disconnected. */
+  /** A stream whose client has not read its end by then is reset. */
   private static final long UNREAD_END_MS = 30_000;
 
   private static final long LAST_MESSAGES_MS = 3_000;
@@ -230,9 +230,7 @@ public final class Responses {
 
   private void breakOffUnless(Future<Void> written) {
     if (!written.isComplete()) {
-      // Vert.x can't reset a stream that has ended, and only a reset would drop its queued data.
-      var unused =
-          ((ConnectionBase) exchange.request().connection()).channelHandlerContext().close();
+      GuardedConnection.of(exchange.request().connection()).breakOff(exchange.request());
     }
   }
 

@@ -21,6 +21,11 @@ interface Wire {
   /** The bytes that have arrived and are not part of a message that was taken. */
   int pendingBytes();
 
+  /** The size of the last message that was taken, if it was compressed; else 0. */
+  default int inflatedBytes() {
+    return 0;
+  }
+
   /**
    * Takes the next message.
    *

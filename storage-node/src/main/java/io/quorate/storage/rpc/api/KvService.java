@@ -10,6 +10,7 @@ import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.auth.TokenVerifier;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.guard.GuardedConnection;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
@@ -169,6 +170,7 @@ public final class KvService implements Service {
       calls.increment();
       Supplier<Principal> callerNow = () -> verifier.verify(grpc.headers().get("authorization"));
       Principal caller = callerNow.get();
+      GuardedConnection.of(grpc.connection()).authenticated();
       if (!permission.grantedTo(caller)) {
         throw ErrorCode.PERMISSION_DENIED.error("your roles do not allow this");
       }

@@ -1,4 +1,4 @@
-package io.quorate.gateway.server;
+package io.quorate.proto.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,9 +19,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A server that looks every 200 ms. */
+/** A server with a header timeout of 200 ms. */
 class HeaderTimeoutTest {
-  private static final int LOOK_MS = 200;
+  private static final int TIMEOUT_MS = 200;
   private static final String REQUEST = "PUT / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\n";
 
   private final Vertx vertx = Vertx.vertx();
@@ -35,11 +35,15 @@ class HeaderTimeoutTest {
 
   private void connect(boolean mayBeHttp2) throws IOException {
     HttpServer server =
-        vertx
-            .createHttpServer(new HttpServerOptions().setHttp2ClearTextEnabled(mayBeHttp2))
-            .connectionHandler(connection -> HeaderTimeout.watch(connection, LOOK_MS))
-            .requestHandler(this::respond)
-            .listen(0, "127.0.0.1")
+        new PortGuard(new PortGuard.Bounds(10, 10, 1 << 20, TIMEOUT_MS, 60_000))
+            .listen(
+                vertx.createHttpServer(
+                    new HttpServerOptions()
+                        .setHost("127.0.0.1")
+                        .setPort(0)
+                        .setHttp2ClearTextEnabled(mayBeHttp2)),
+                connection -> {},
+                this::respond)
             .toCompletionStage()
             .toCompletableFuture()
             .join();
@@ -49,7 +53,7 @@ class HeaderTimeoutTest {
 
   private void respond(HttpServerRequest request) {
     if (request.path().equals("/slow")) {
-      vertx.setTimer(4 * LOOK_MS, due -> request.response().end());
+      vertx.setTimer(4 * TIMEOUT_MS, due -> request.response().end());
     } else {
       request.body().onSuccess(body -> request.response().end());
     }
@@ -77,7 +81,15 @@ class HeaderTimeoutTest {
   }
 
   @Test
-  void whoSendsNothingIsSentAway() throws IOException {
+  void theFirstHeadOfAPlaintextConnectionHasTheTimeoutToo() throws IOException {
+    socket.close();
+    connect(true);
+    send("GET / HTTP/1.1\r\nHost: ");
+    assertThat(next()).isEqualTo(-1);
+  }
+
+  @Test
+  void aSilentConnectionIsClosed() throws IOException {
     assertThat(next()).isEqualTo(-1);
   }
 
@@ -114,12 +126,12 @@ class HeaderTimeoutTest {
   @Test
   void bodiesAndPausesBetweenRequestsMayTakeLonger() throws Exception {
     send(REQUEST);
-    TimeUnit.MILLISECONDS.sleep(4 * LOOK_MS);
+    TimeUnit.MILLISECONDS.sleep(4 * TIMEOUT_MS);
     send("o");
-    TimeUnit.MILLISECONDS.sleep(4 * LOOK_MS);
+    TimeUnit.MILLISECONDS.sleep(4 * TIMEOUT_MS);
     send("k");
     readAnswer();
-    TimeUnit.MILLISECONDS.sleep(4 * LOOK_MS);
+    TimeUnit.MILLISECONDS.sleep(4 * TIMEOUT_MS);
     send(REQUEST + "ok");
     readAnswer();
   }

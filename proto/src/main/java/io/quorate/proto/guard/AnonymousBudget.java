@@ -1,0 +1,155 @@
+package io.quorate.proto.guard;
+
+import io.netty.channel.EventLoop;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The connections of one event loop, and the memory that their unauthenticated requests hold.
+ *
+ * <p>A full budget evicts instead of rejecting, since strangers could otherwise keep everybody from
+ * signing in. It evicts the connection that has held the most for the longest time; a real sign-in
+ * is small and brief. On its event loop only.
+ */
+final class AnonymousBudget {
+  private static final Logger log = LoggerFactory.getLogger(AnonymousBudget.class);
+  private static final long LONGEST_TICK_MS = 1_000;
+  private static final long WARN_EVERY_MS = 60_000;
+
+  private final PortGuard.Bounds bounds;
+  private final AtomicInteger open;
+  private final EventLoop loop;
+  private final long tickMs;
+  private final Set<GuardedConnection> connections = new HashSet<>();
+
+  /** The connections that have had no authenticated request, the oldest first. */
+  private final Set<GuardedConnection> anonymous = new LinkedHashSet<>();
+
+  private final Map<GuardedConnection, Charge> charges = new HashMap<>();
+  private long usedBytes;
+
+  /** Held by closed connections until the event loop has told their handlers. */
+  private long closingBytes;
+
+  private boolean isTicking;
+
+  /** Counts ticks, so that a pause of the process lets no deadline pass. */
+  private long nowMs;
+
+  private long nextWarningMs;
+  private long evictions;
+
+  private record Charge(long bytes, long sinceMs) {}
+
+  AnonymousBudget(PortGuard.Bounds bounds, AtomicInteger open, EventLoop loop) {
+    this.bounds = bounds;
+    this.open = open;
+    this.loop = loop;
+    this.tickMs = Math.min(LONGEST_TICK_MS, bounds.headTimeoutMs() / 2);
+  }
+
+  long nowMs() {
+    return nowMs;
+  }
+
+  boolean isHeadOverdue(long sinceMs) {
+    return nowMs - sinceMs > bounds.headTimeoutMs();
+  }
+
+  /** It waits two ticks longer, so that a route with its own timeout can respond with an error. */
+  boolean isBodyOverdue(long sinceMs) {
+    return nowMs - sinceMs > bounds.bodyTimeoutMs() + 2 * tickMs;
+  }
+
+  void add(GuardedConnection connection) {
+    connections.add(connection);
+    anonymous.add(connection);
+    if (open.incrementAndGet() > bounds.connections()
+        || anonymous.size() > bounds.anonymousConnections()) {
+      evict(anonymous.iterator().next(), "connections");
+    }
+    scheduleTick();
+  }
+
+  void authenticated(GuardedConnection connection) {
+    anonymous.remove(connection);
+  }
+
+  void remove(GuardedConnection connection) {
+    if (connections.remove(connection)) {
+      open.decrementAndGet();
+    }
+    anonymous.remove(connection);
+    set(connection, 0);
+  }
+
+  /** Sets what a connection holds now, and evicts until the budget is kept. */
+  void charge(GuardedConnection connection, long bytes) {
+    set(connection, bytes);
+    while (usedBytes > bounds.anonymousBytes()) {
+      evict(
+          Collections.max(
+                  charges.entrySet(),
+                  Comparator.comparingLong(
+                      entry ->
+                          entry.getValue().bytes() * (nowMs - entry.getValue().sinceMs() + tickMs)))
+              .getKey(),
+          "memory");
+    }
+  }
+
+  private void set(GuardedConnection connection, long bytes) {
+    Charge before = charges.remove(connection);
+    usedBytes += bytes - (before == null ? 0 : before.bytes());
+    if (bytes > 0) {
+      charges.put(connection, new Charge(bytes, before == null ? nowMs : before.sinceMs()));
+    }
+  }
+
+  void closing(long bytes) {
+    closingBytes += bytes;
+  }
+
+  /** Whether evicted connections must release their memory before more is parsed for strangers. */
+  boolean isCongested() {
+    return closingBytes > bounds.anonymousBytes();
+  }
+
+  private void evict(GuardedConnection connection, String limit) {
+    evictions++;
+    if (nowMs >= nextWarningMs) {
+      nextWarningMs = nowMs + WARN_EVERY_MS;
+      log.warn(
+          "evicting unauthenticated clients limit={} client={} evictions={}",
+          limit,
+          connection.address(),
+          evictions);
+    }
+    set(connection, 0);
+    connection.evict();
+  }
+
+  private void scheduleTick() {
+    if (!isTicking && !connections.isEmpty()) {
+      isTicking = true;
+      var unused = loop.schedule(this::tick, tickMs, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void tick() {
+    nowMs += tickMs;
+    isTicking = false;
+    scheduleTick();
+    List.copyOf(connections).forEach(GuardedConnection::tick);
+  }
+}

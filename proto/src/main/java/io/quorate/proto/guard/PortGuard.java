@@ -1,0 +1,142 @@
+package io.quorate.proto.guard;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.net.impl.ConnectionBase;
+import java.lang.reflect.Field;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Guards ports that share a connection limit and a budget for unauthenticated callers. A request
+ * counts against that budget until its handler calls {@link GuardedConnection#authenticated}.
+ * Thread-safe.
+ */
+public final class PortGuard {
+  private static final String ACCEPTOR = "guard";
+
+  /**
+   * The limits of the ports.
+   *
+   * @param connections over all event loops
+   * @param anonymousConnections of these, the ones without an authenticated request yet, for each
+   *     event loop
+   * @param anonymousBytes what unauthenticated requests may hold, for each event loop
+   * @param headTimeoutMs for the handshakes and each request head of HTTP/1
+   * @param bodyTimeoutMs for the rest of a request
+   */
+  public record Bounds(
+      int connections,
+      int anonymousConnections,
+      long anonymousBytes,
+      long headTimeoutMs,
+      long bodyTimeoutMs) {
+    /** More than one HTTP/2 connection can send while its caller is looked up. */
+    private static final long ANONYMOUS_BYTES = 12 << 20;
+
+    private static final long HEAD_TIMEOUT_MS = 15_000;
+    private static final int LEAST_ANONYMOUS_CONNECTIONS = 64;
+
+    /** For a port with metrics and health probes, where nobody signs in. */
+    public static final Bounds OPERATORS =
+        new Bounds(256, 256, ANONYMOUS_BYTES, HEAD_TIMEOUT_MS, HEAD_TIMEOUT_MS);
+
+    /** The usual bounds, which leave a quarter of the connections to unauthenticated callers. */
+    public static Bounds of(int connections, int eventLoops, long bodyTimeoutMs) {
+      return new Bounds(
+          connections,
+          Math.max(LEAST_ANONYMOUS_CONNECTIONS, connections / 4 / eventLoops),
+          ANONYMOUS_BYTES,
+          HEAD_TIMEOUT_MS,
+          bodyTimeoutMs);
+    }
+  }
+
+  private final Bounds bounds;
+  private final AtomicInteger open = new AtomicInteger();
+  private final Map<EventLoop, AnonymousBudget> budgets = new ConcurrentHashMap<>();
+
+  public PortGuard(Bounds bounds) {
+    this.bounds = bounds;
+  }
+
+  /** Sets the handlers of a server, and binds its port. */
+  public Future<HttpServer> listen(
+      HttpServer server, Handler<HttpConnection> connections, Handler<HttpServerRequest> requests) {
+    return server
+        .connectionHandler(
+            connection -> {
+              if (attach((ConnectionBase) connection)) {
+                connections.handle(connection);
+              }
+            })
+        .requestHandler(
+            request -> GuardedConnection.of(request.connection()).dispatch(request, requests))
+        .listen()
+        .map(
+            bound -> {
+              guardAccepted(listeningChannel(bound));
+              return bound;
+            });
+  }
+
+  /** Returns whether the connection is still open. */
+  private boolean attach(ConnectionBase connection) {
+    Channel channel = connection.channel();
+    if (!channel.hasAttr(GuardedConnection.KEY)) {
+      // It was accepted in the moment before the listening channel was guarded.
+      GuardedConnection.install(channel, this::budget);
+    }
+    return channel
+        .attr(GuardedConnection.KEY)
+        .get()
+        .established(connection.channelHandlerContext());
+  }
+
+  private AnonymousBudget budget(EventLoop loop) {
+    return budgets.computeIfAbsent(loop, first -> new AnonymousBudget(bounds, open, first));
+  }
+
+  /** The servers of all event loops share one listening channel. */
+  private synchronized void guardAccepted(Channel listening) {
+    if (listening.pipeline().get(ACCEPTOR) == null) {
+      listening
+          .pipeline()
+          .addFirst(
+              ACCEPTOR,
+              new ChannelInboundHandlerAdapter() {
+                @Override
+                public void channelRead(ChannelHandlerContext context, Object accepted) {
+                  GuardedConnection.install((Channel) accepted, PortGuard.this::budget);
+                  context.fireChannelRead(accepted);
+                }
+              });
+    }
+  }
+
+  /**
+   * Vert.x reports a connection only after its TLS handshake, or else after its first request head.
+   */
+  private static Channel listeningChannel(HttpServer server) {
+    Object value = server;
+    try {
+      for (String name : List.of("tcpServer", "actualServer", "bindFuture")) {
+        Field field = value.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        value = field.get(value);
+      }
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("this version of Vert.x keeps its listening channel elsewhere", e);
+    }
+    return (Channel) ((Future<?>) value).result();
+  }
+}
