@@ -35,7 +35,8 @@ nodes:
 
 gateways:
   replicas: 2
-  service: {type: ClusterIP, port: 8443, annotations: {}}
+  # With the type LoadBalancer or NodePort, "externalTrafficPolicy: Local" keeps the clients' addresses, by which sign-ins are throttled.
+  service: {type: ClusterIP, port: 8443, externalTrafficPolicy: "", annotations: {}}
   # Whether the service has a port for etcd's API too: docs/ETCD.md
   etcd: {enabled: false, port: 2379}
   # 128 MB for each event loop: see config.

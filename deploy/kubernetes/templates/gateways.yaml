@@ -39,6 +39,9 @@ metadata:
   {{- end }}
 spec:
   type: {{ .Values.gateways.service.type }}
+  {{- with .Values.gateways.service.externalTrafficPolicy }}
+  externalTrafficPolicy: {{ . }}
+  {{- end }}
   selector: {{- include "quorate.labels" . | nindent 4 }}
     app.kubernetes.io/component: gateway
   ports:

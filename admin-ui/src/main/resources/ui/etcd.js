@@ -10,7 +10,8 @@ import { copyButton, table } from './parts.js';
 
 /**
  * @typedef {{subject: string, fingerprint: string, expires_at: string, pem: string}} ClientCa
- * @typedef {{tenant: string, shards: number, port: number | null, tls: boolean, advertise_urls: string[], client_cas: ClientCa[]}} EtcdAccess
+ * @typedef {{tenant: string, shards: number, port: number | null, tls: boolean, advertise_urls: string[], client_cas: ClientCa[],
+ *   enabled: boolean, proof_name: string}} EtcdAccess
  */
 
 class Etcd extends Page {
@@ -54,8 +55,13 @@ class Etcd extends Page {
     this.open(plainAction('Trust an authority', 'A certificate that it has issued signs in as the user that its common name names.', 'PUT', this.path('/client-cas'),
       `etcd trust --add FILE${this.of()}`, {
         body: {},
-        fields: [{ label: 'Its certificate in PEM form, without the private key', member: 'pem', kind: 'lines', required: true }],
-        shape: ({ pem }) => ({ pem: present.map((ca) => ca.pem).join('') + (pem ?? '') }),
+        fields: [
+          { label: 'Its certificate in PEM form, without the private key', member: 'pem', kind: 'lines', required: true },
+          this.session.isStaff()
+            ? { label: 'Take it over from a tenant that has removed it', member: 'take_over', kind: 'check' }
+            : { label: `Proof of its key: a certificate from it with the common name ${this.access?.proof_name}`, member: 'proof', kind: 'lines', required: true },
+        ],
+        shape: ({ pem, ...others }) => ({ ...others, pem: present.map((ca) => ca.pem).join('') + (pem ?? '') }),
       }));
   }
 
@@ -64,6 +70,12 @@ class Etcd extends Page {
     const pem = present.filter((ca) => ca !== removed).map((ca) => ca.pem).join('');
     this.open(plainAction('Remove the authority', `Clients with a certificate from ${removed.subject} lose their access at once.`, 'PUT', this.path('/client-cas'),
       `etcd trust ${pem ? 'FILE...' : '--none'}${this.of()}`, { body: pem ? { pem } : {} }));
+  }
+
+  /** @param {boolean} etcd */
+  turn(etcd) {
+    this.open(plainAction(`Turn etcd's API ${etcd ? 'on' : 'off'}`, etcd ? 'The etcd port then serves this tenant.' : 'Its clients of that API lose their access. Its keys stay.',
+      'PATCH', `/admin/v1/tenants/${this.tenant}`, `tenant update ${this.tenant} --${etcd ? '' : 'no-'}etcd`, { body: { etcd } }));
   }
 
   /** Names and command lines. Private keys stay with their owner, so the CLI issues certificates. @param {EtcdAccess} access */
@@ -84,9 +96,11 @@ class Etcd extends Page {
     const cas = access.client_cas;
     return html`<section>
       <div class="section-head"><h2 id="etcd">Access by etcd's API</h2>
-        ${isChanging ? html`<button @click=${() => this.trust(cas)}>Trust an authority…</button>` : nothing}</div>
+        <span>${this.session.mayAdminister() ? html`<button @click=${() => this.turn(!access.enabled)}>Turn ${access.enabled ? 'off' : 'on'}…</button>` : nothing}
+          ${isChanging ? html`<button @click=${() => this.trust(cas)}>Trust an authority…</button>` : nothing}</span></div>
       ${this.notices()}
-      ${access.port === null ? html`<p class="empty">This gateway does not serve etcd's API. An operator turns it on with <code>etcd.listen</code>.</p>`
+      ${!access.enabled ? html`<p class="empty">etcd's API is off for this tenant. Staff can turn it on.</p>`
+        : access.port === null ? html`<p class="empty">This gateway does not serve etcd's API. An operator turns it on with <code>etcd.listen</code>.</p>`
         : html`${this.commands(access).map(([name, line]) => html`<div class="command"><span>${name}</span><code>${line}</code>${copyButton(`${name} command`, line)}</div>`)}
           <p>${access.tls ? "CA_FILE holds the authority of the gateway's certificate." : 'Kubernetes signs in by client certificate, which needs a gateway with TLS.'}</p>`}
       ${cas.length === 0 ? nothing : table('etcd', [

@@ -22,7 +22,7 @@ import { ApiError, UI_HEADERS, errorOf } from './api.js';
  * @typedef {{bytes_done: number, bytes_total: number, bytes_per_second: number, seconds_left: number | null}} Transfer
  * @typedef {{cluster_id: string, name: string, state: string, version: string, epoch: number, nodes: number,
  *   nodes_up: number, groups: number, groups_healthy: number, groups_serving: number, failures_tolerated: number}} Cluster
- * @typedef {{checked_at: string, cluster: Cluster, health: {state: string, findings: Finding[]}, nodes: Node[],
+ * @typedef {{checked_at: string, cluster: Cluster, health: {state: string, findings: Finding[], notices?: Finding[]}, nodes: Node[],
  *   groups: Group[], jobs: Job[]}} Overview
  */
 

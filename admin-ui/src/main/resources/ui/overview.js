@@ -47,6 +47,10 @@ class Overview extends LitElement {
         <h2 id="findings">Needs attention <span class="number">${health.findings.length}</span></h2>
         ${findingList(health.findings)}
       </section>` : nothing}
+      ${health.notices?.length ? html`<section aria-labelledby="notices">
+        <h2 id="notices">Notices</h2>
+        ${findingList(health.notices)}
+      </section>` : nothing}
       ${jobs.length > 0 ? html`<section aria-labelledby="jobs">
         <h2 id="jobs">Running jobs <span class="number">${jobs.length}</span></h2>
         ${jobTable(jobs, null)}

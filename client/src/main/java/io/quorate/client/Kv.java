@@ -151,7 +151,7 @@ public final class Kv {
   }
 
   /**
-   * Moves the tenant's revision above any that another store can have given its clients, and
+   * Moves the tenant's revision to at least 10^12, above those that etcd has given its clients, and
    * compacts the history before it.
    *
    * @return the new revision in each group

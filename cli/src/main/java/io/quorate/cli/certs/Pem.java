@@ -15,6 +15,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
@@ -60,10 +61,15 @@ final class Pem {
 
   static PrivateKey privateKey(Path file) throws IOException {
     try (PEMParser parser = new PEMParser(new StringReader(TextFile.read(file)))) {
-      if (parser.readObject() instanceof PrivateKeyInfo key) {
-        return new JcaPEMKeyConverter().getPrivateKey(key);
+      for (Object read = parser.readObject(); read != null; read = parser.readObject()) {
+        if (read instanceof PrivateKeyInfo key) {
+          return new JcaPEMKeyConverter().getPrivateKey(key);
+        } else if (read instanceof PEMKeyPair pair) {
+          return new JcaPEMKeyConverter().getPrivateKey(pair.getPrivateKeyInfo());
+        }
       }
     }
-    throw new CliException(ExitCode.ERROR, file + " holds no private key (PKCS #8)");
+    throw new CliException(
+        ExitCode.ERROR, file + " holds no private key in PEM form without a passphrase");
   }
 }

@@ -8,6 +8,8 @@ import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.EdECKey;
+import java.security.interfaces.RSAKey;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
@@ -130,9 +132,28 @@ final class Signer {
       throws GeneralSecurityException, OperatorCreationException {
     return new Signed(
         new JcaX509CertificateConverter()
-            .getCertificate(
-                builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(by))),
+            .getCertificate(builder.build(new JcaContentSignerBuilder(algorithm(by)).build(by))),
         keys.getPrivate());
+  }
+
+  private static String algorithm(PrivateKey key) {
+    if (key instanceof EdECKey edwards) {
+      return edwards.getParams().getName();
+    }
+    return key instanceof RSAKey ? "SHA256withRSA" : "SHA256withECDSA";
+  }
+
+  /** Issues a certificate that has only a common name, and discards its key. */
+  static X509Certificate named(Signed authority, String name, Duration lifetime)
+      throws IOException, GeneralSecurityException, OperatorCreationException {
+    KeyPair keys = newKeys();
+    X500Name issuer =
+        X500Name.getInstance(authority.certificate().getSubjectX500Principal().getEncoded());
+    return sign(
+            builder(issuer, new X500Name(CertificateKind.CLIENT.subject(name)), keys, lifetime),
+            keys,
+            authority.key())
+        .certificate();
   }
 
   private static KeyPair newKeys() throws GeneralSecurityException {

@@ -347,7 +347,7 @@ public final class ClusterCommand extends CommandGroup {
   }
 
   private String text(Health health) {
-    return Colours.state(shell, health.state()) + text(health.findings());
+    return Colours.state(shell, health.state()) + text(health.findings()) + text(health.notices());
   }
 
   private String text(List<Finding> findings) {

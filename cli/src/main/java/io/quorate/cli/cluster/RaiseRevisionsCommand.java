@@ -6,6 +6,7 @@ import io.quorate.cli.context.ResultCommand;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MemberRequests.RaiseRevisions;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -25,13 +26,21 @@ final class RaiseRevisionsCommand extends ResultCommand {
   @Option(names = "--dry-run", description = "Only show the new revision.")
   boolean dryRun;
 
+  @Option(
+      names = "--above",
+      paramLabel = "REVISION",
+      description = "Also raise them above this revision, which clients have seen elsewhere.")
+  @Nullable Long above;
+
   @Mixin WaitOption waitOption = new WaitOption();
 
   @Override
   public Integer call() {
     Admin admin = admin();
     if (dryRun) {
-      print(admin.call(new RaiseRevisions(true)), planned -> String.valueOf(planned.progress()));
+      print(
+          admin.call(new RaiseRevisions(true, above)),
+          planned -> String.valueOf(planned.progress()));
       return ExitCode.OK;
     }
     confirmation.ask(
@@ -39,7 +48,7 @@ final class RaiseRevisionsCommand extends ResultCommand {
         "All groups lose their history: watches and scans must start again, locks get new fencing"
             + " tokens, and restores to a later time need a new backup.",
         "raise");
-    JobInfo job = admin.call(new RaiseRevisions(false));
+    JobInfo job = admin.call(new RaiseRevisions(false, above));
     return new JobWait(shell, admin).report(this, JobCommand.table(), job, waitOption.waits);
   }
 }

@@ -111,6 +111,11 @@ public record EtcdClientSetup(Connection connection, @Nullable String tenant) {
           ExitCode.CONFLICT,
           "etcd's API needs a tenant with one shard, and %s has %s; create one with: quorate tenant create NAME --etcd"
               .formatted(access.tenant(), access.shards()));
+    } else if (Boolean.FALSE.equals(access.enabled())) {
+      throw new CliException(
+          ExitCode.CONFLICT,
+          "etcd's API is off for this tenant; staff turn it on with: quorate tenant update %s --etcd"
+              .formatted(access.tenant()));
     } else if (user.equals("ca")) {
       throw new CliException(
           ExitCode.USAGE, "the user can't be named ca, since ca.pem is the authority's file");
@@ -163,7 +168,14 @@ public record EtcdClientSetup(Connection connection, @Nullable String tenant) {
     ClientCa signing = ClientCa.parse(Files.readAllBytes(authority.certificateFile())).get(0);
     if (isNew) {
       try {
-        var unused = admin.call(new SetClientCas(trustedPem(access) + signing.pem(), tenant));
+        var unused =
+            admin.call(
+                new SetClientCas(
+                    trustedPem(access) + signing.pem(),
+                    tenant,
+                    new ProofOptions()
+                        .pem(access, List.of(signing), List.of(authority.certificateFile())),
+                    null));
       } catch (QuorateException e) {
         // The next attempt would take the authority for one that was removed.
         if (e.code() != ErrorCode.OUTCOME_UNKNOWN) {

@@ -103,7 +103,8 @@ public final class EtcdCommand extends CommandGroup {
       description = {
         "A certificate's common name must be a user of the tenant. Give the authority that has issued",
         "it, not one further up its chain. Without --add, the files replace all authorities, and the",
-        "command asks before it removes one. To rotate an authority, trust both for a while."
+        "command asks before it removes one. To rotate an authority, trust both for a while.",
+        "An owner must prove the key of a new authority, with --key or --proof."
       },
       footer = {
         "  quorate etcd trust --add etcd-ca.crt --tenant k8s",
@@ -121,6 +122,12 @@ public final class EtcdCommand extends CommandGroup {
       @Option(names = "--add", description = "Keep the authorities that are trusted now.")
           boolean add,
       @Option(names = "--none", description = "Trust no authority.") boolean none,
+      @Mixin ProofOptions proof,
+      @Option(
+              names = "--take-over",
+              description =
+                  "For staff: register an authority that another tenant has removed. Its clients then reach this tenant.")
+          boolean takeOver,
       @Mixin Confirmation confirmation,
       @Mixin DryRun dryRun)
       throws IOException {
@@ -171,7 +178,12 @@ public final class EtcdCommand extends CommandGroup {
         (add ? EtcdClientSetup.trustedPem(before) : "")
             + given.stream().map(ClientCa::pem).collect(Collectors.joining());
     options.print(
-        admin.call(new SetClientCas(none ? null : pem, tenant.name)),
+        admin.call(
+            new SetClientCas(
+                none ? null : pem,
+                tenant.name,
+                files == null ? null : proof.pem(before, given, files),
+                takeOver ? true : null)),
         access -> describe(setup, access));
   }
 
@@ -180,11 +192,17 @@ public final class EtcdCommand extends CommandGroup {
     StringBuilder text = new StringBuilder("tenant     " + access.tenant());
     text.append(
         access.shards() == 1 ? "" : " (not served: etcd's API needs a tenant with one shard)");
+    if (access.shards() == 1 && Boolean.FALSE.equals(access.enabled())) {
+      text.append(" (not served: etcd's API is off for it)");
+    }
     text.append("\nendpoints  ")
         .append(
             endpoints.isEmpty()
                 ? "none; the gateway has no etcd.listen"
                 : String.join(",", endpoints));
+    if (access.proofName() != null) {
+      text.append("\nproof CN   ").append(access.proofName());
+    }
     for (ClientCaInfo ca : access.clientCas()) {
       text.append(
           "\nclient CA  %s, until %s, SHA-256 %s"

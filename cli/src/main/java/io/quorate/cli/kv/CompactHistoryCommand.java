@@ -38,7 +38,7 @@ public final class CompactHistoryCommand extends ResultCommand {
   @Option(
       names = "--raise",
       description =
-          "First move the revision above any that clients can have seen in another store.")
+          "First move the revision to at least 10^12, above those that clients have seen in etcd.")
   boolean raise;
 
   private record Compacted(Map<String, Long> revisions) {}

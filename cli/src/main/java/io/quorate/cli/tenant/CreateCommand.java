@@ -7,6 +7,7 @@ import io.quorate.cli.context.ConnectionOptions;
 import io.quorate.cli.context.ResultCommand;
 import io.quorate.cli.etcd.EtcdClientSetup;
 import io.quorate.client.admin.NewTenant;
+import io.quorate.client.admin.TenantRequests.CreateTenant;
 import io.quorate.proto.auth.Role;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -72,10 +73,16 @@ final class CreateCommand extends ResultCommand {
           "Create a tenant with one shard for etcd's API, with a user and its credentials in ./NAME-etcd, and print the flags of etcdctl and kube-apiserver.")
   boolean etcd;
 
+  @Option(
+      names = "--no-etcd",
+      description = "Keep etcd's API from serving the tenant even if it has one shard.")
+  boolean noEtcd;
+
   @Override
   public Integer call() throws IOException {
     UsageChecks.check(
         !etcd || shards == null || shards == 1, "--etcd needs a tenant with one shard");
+    UsageChecks.check(!(etcd && noEtcd), "--etcd excludes --no-etcd");
     NewTenant tenant =
         new NewTenant(
             name,
@@ -88,7 +95,17 @@ final class CreateCommand extends ResultCommand {
       createForEtcd(tenant);
     } else {
       print(
-          admin().createTenant(tenant),
+          admin()
+              .call(
+                  new CreateTenant(
+                      name,
+                      shards,
+                      groups,
+                      historyWindow,
+                      tenant.quota(),
+                      null,
+                      tenant.owner(),
+                      noEtcd ? false : null)),
           made -> "made " + made.name() + " with " + made.shards() + " shards");
     }
     return ExitCode.OK;

@@ -3,10 +3,12 @@ package io.quorate.cli.tenant;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.DryRun;
+import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Table;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.TenantInfo;
+import io.quorate.client.admin.TenantRequests.UpdateTenant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -63,7 +65,8 @@ public final class TenantCommand extends CommandGroup {
       },
       footer = {
         "  quorate tenant update default --history-window 2m",
-        "  quorate tenant update default --history-window cluster"
+        "  quorate tenant update default --history-window cluster",
+        "  quorate tenant update small --no-etcd"
       })
   void update(
       @Mixin ResultOptions options,
@@ -71,13 +74,23 @@ public final class TenantCommand extends CommandGroup {
       @Option(
               names = "--history-window",
               paramLabel = "TIME",
-              required = true,
               description = "How far back its users can read, such as 90s or 2m, or \"cluster\".")
-          String historyWindow) {
-    @Nullable String window = historyWindow.equals(CLUSTERS) ? null : historyWindow;
+          @Nullable String historyWindow,
+      @Option(
+              names = "--etcd",
+              negatable = true,
+              description = "Whether etcd's API serves the tenant, which needs one shard.")
+          @Nullable Boolean etcd) {
+    UsageChecks.check(
+        historyWindow != null || etcd != null, "give --history-window, --etcd or --no-etcd");
+    @Nullable String window = CLUSTERS.equals(historyWindow) ? "" : historyWindow;
     options.print(
-        options.admin().setHistoryWindow(tenant.name, window),
-        info -> info.name() + " can read back: " + window(info));
+        options.admin().call(new UpdateTenant(tenant.name, window, null, null, etcd)),
+        info ->
+            info.name()
+                + (window == null ? "" : " can read back: " + window(info))
+                + (window != null && etcd != null ? ", and" : "")
+                + (etcd == null ? "" : " has etcd's API " + (info.etcd() ? "on" : "off")));
   }
 
   @Command(
@@ -161,6 +174,7 @@ public final class TenantCommand extends CommandGroup {
     tenant    %s (%s)
     state     %s
     shards    %s
+    etcd API  %s
     groups    %s
     history   %s
     quota     %s
@@ -171,6 +185,7 @@ public final class TenantCommand extends CommandGroup {
             tenant.tenantId(),
             state(tenant),
             tenant.shards(),
+            tenant.etcd() ? "on" : "off",
             tenant.groups().isEmpty() ? "-" : String.join(", ", tenant.groups()),
             window(tenant),
             Quantities.text(tenant.quota()),

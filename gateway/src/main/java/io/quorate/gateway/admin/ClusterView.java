@@ -72,7 +72,12 @@ record ClusterView(
             catalog.getCluster().getFormatLevel(),
             holdingFormatBack(observation));
     return new ClusterView(
-        checkedAt, cluster, new Health(state, checkedAt, findings), nodes, groups, jobs);
+        checkedAt,
+        cluster,
+        new Health(state, checkedAt, findings, RevisionAssessment.notices(catalog, groups)),
+        nodes,
+        groups,
+        jobs);
   }
 
   /** The nodes that lack a format level that another node has, and the cluster does not. */

@@ -52,6 +52,7 @@ import io.quorate.proto.time.TimeSpan;
 import io.vertx.core.Future;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -245,6 +246,7 @@ record MemberActions(
     return newestViews
         .get()
         .map(view -> view.groups().stream().mapToLong(GroupInfo::revision).max().orElse(0))
+        .map(highest -> Math.max(highest, Objects.requireNonNullElse(call.request().above(), 0L)))
         .map(highest -> RaiseRevisionsRequest.newBuilder().setHighestRevision(highest))
         .compose(raise -> begin(call, CatalogChange.newBuilder().setRaiseRevisions(raise)));
   }

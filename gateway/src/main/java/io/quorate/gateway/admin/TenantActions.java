@@ -39,6 +39,8 @@ import io.quorate.internal.v1.UndeleteTenantRequest;
 import io.quorate.internal.v1.UpdateTenantRequest;
 import io.quorate.internal.v1.UsageTotals;
 import io.quorate.proto.auth.Principal;
+import io.quorate.proto.catalog.EtcdTenants;
+import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.time.TimeSpan;
 import io.vertx.core.Future;
@@ -168,7 +170,9 @@ record TenantActions(
             .setName(request.name())
             .setShards(Objects.requireNonNullElse(request.shards(), 0))
             .addAllAllowedGroups(request.allowedGroups())
-            .setSettings(settings(request.historyWindow(), request.quota(), request.rates()));
+            .setSettings(
+                settings(
+                    request.historyWindow(), request.quota(), request.rates(), request.etcd()));
     NewTenant.Owner owner = request.owner();
     if (owner == null) {
       return change(call, CatalogChange.newBuilder().setCreateTenant(create));
@@ -185,15 +189,25 @@ record TenantActions(
 
   private Future<TenantInfo> update(Call<UpdateTenant> call) {
     UpdateTenant request = call.request();
-    var update = settings(request.historyWindow(), request.quota(), request.rates());
+    var update =
+        settings(request.historyWindow(), request.quota(), request.rates(), request.etcd());
     return change(
         call, CatalogChange.newBuilder().setUpdateTenant(update.setName(request.tenant())));
   }
 
   /** Builds an update in which null settings stay unchanged. */
-  private static UpdateTenantRequest.Builder settings(
-      @Nullable String historyWindow, @Nullable StorageQuota quota, @Nullable TenantRates rates) {
+  private UpdateTenantRequest.Builder settings(
+      @Nullable String historyWindow,
+      @Nullable StorageQuota quota,
+      @Nullable TenantRates rates,
+      @Nullable Boolean etcd) {
     UpdateTenantRequest.Builder settings = UpdateTenantRequest.newBuilder();
+    if (etcd != null) {
+      if (!FormatLevel.ETCD_ACCESS.isActiveIn(catalogs.current())) {
+        throw ErrorCode.CONFLICT.error("the setting etcd needs all storage nodes to be upgraded");
+      }
+      settings.setEtcd(etcd);
+    }
     if (historyWindow != null) {
       settings.setHistoryWindowMs(TimeSpan.parseMs(historyWindow).orElse(0));
     }
@@ -277,7 +291,8 @@ record TenantActions(
         tenant.getAllowedGroupsList(),
         Timestamps.orNull(removeAtMs),
         Timestamps.orNull(tenant.getExpiresAtMs()),
-        List.copyOf(groups.getOrDefault(tenant.getTenantId(), Set.of())));
+        List.copyOf(groups.getOrDefault(tenant.getTenantId(), Set.of())),
+        EtcdTenants.isServed(tenant));
   }
 
   private static @Nullable StorageQuota quota(TenantRecord tenant) {

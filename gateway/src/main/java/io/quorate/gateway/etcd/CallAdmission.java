@@ -111,12 +111,12 @@ final class CallAdmission {
   private EtcdCall call(CallTransport transport, Caller caller, boolean isLong) {
     Principal principal = caller.current();
     int tenantId = principal.tenantId();
-    store.requireServed(principal);
+    store.requireServed(principal, callers.tenant(tenantId));
     limits.open(tenantId, transport.request(), isLong);
     // Clients reject a server of another cluster, so the id depends on nothing that a restore
     // changes.
     long clusterId = XxHash64.hash(principal.tenant().getBytes(UTF_8)) >>> 2;
-    return new EtcdCall(transport, caller, tenantId, clusterId, plane);
+    return new EtcdCall(transport, callers.whileServed(caller), tenantId, clusterId, plane);
   }
 
   private <Q extends Message> void receive(Endpoint<Q> endpoint, EtcdCall call) {

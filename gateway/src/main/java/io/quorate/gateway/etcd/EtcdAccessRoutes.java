@@ -17,14 +17,17 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.ClientCas;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UpdateTenantRequest;
+import io.quorate.proto.catalog.EtcdTenants;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.tls.ClientCa;
+import io.quorate.proto.tls.KeyProof;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -54,21 +57,28 @@ public record EtcdAccessRoutes(
 
   private Future<EtcdAccess> setClientCas(ActionRoutes.Call<SetClientCas> call) {
     TenantRecord tenant = catalogs.tenantOf(call.caller(), call.request().tenant());
-    if (!FormatLevel.ETCD_API.isActiveIn(catalogs.current())) {
-      throw ErrorCode.CONFLICT.error("client CAs need all storage nodes to be upgraded");
-    }
     String pem = call.request().pem();
     List<ByteString> certificates =
         pem == null
             ? List.of()
             : ClientCa.parse(pem.getBytes(UTF_8)).stream().map(ClientCa::der).distinct().toList();
+    // Nodes of an earlier version would not check the proofs.
+    boolean needsProof =
+        !call.caller().isStaff() && !tenant.getClientCasList().containsAll(certificates);
+    if (!(needsProof ? FormatLevel.ETCD_ACCESS : FormatLevel.ETCD_API)
+        .isActiveIn(catalogs.current())) {
+      throw ErrorCode.CONFLICT.error("client CAs need all storage nodes to be upgraded");
+    }
+    byte[] proofs = Objects.requireNonNullElse(call.request().proof(), "").getBytes(UTF_8);
     UpdateTenantRequest.Builder update =
         UpdateTenantRequest.newBuilder()
             .setName(tenant.getName())
             .setClientCas(
                 ClientCas.newBuilder()
                     .setTenantId(tenant.getTenantId())
-                    .addAllCertificates(certificates));
+                    .addAllCertificates(certificates)
+                    .addAllProofs(KeyProof.parse(proofs).stream().map(KeyProof::der).toList())
+                    .setTakeOver(Boolean.TRUE.equals(call.request().takeOver())));
     return client
         .change(call.actor(), CatalogChange.newBuilder().setUpdateTenant(update))
         .map(changed -> describe(changed.getTenant()));
@@ -84,7 +94,9 @@ public record EtcdAccessRoutes(
         tenant.getClientCasList().stream()
             .map(ClientCa::of)
             .map(EtcdAccessRoutes::describe)
-            .toList());
+            .toList(),
+        EtcdTenants.isServed(tenant),
+        KeyProof.name(catalogs.current().getCluster().getClusterId(), tenant.getTenantId()));
   }
 
   private static ClientCaInfo describe(ClientCa ca) {

@@ -7,7 +7,9 @@ import io.quorate.gateway.batch.WriteOrigin;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.etcd.rpc.EtcdException;
 import io.quorate.gateway.problem.Problems;
+import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.auth.Principal;
+import io.quorate.proto.catalog.EtcdTenants;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.LeaseKey;
@@ -21,6 +23,7 @@ import io.quorate.proto.routing.RoutingTable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.grpc.common.GrpcStatus;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -62,12 +65,18 @@ final class TenantStore {
    *
    * @throws EtcdException if it does not
    */
-  void requireServed(Principal caller) {
+  void requireServed(Principal caller, Optional<TenantRecord> tenant) {
     RoutingTable table = dispatcher.routing().table();
     if (caller.isStaff() || table.tenant(caller.tenantId()).shards() != 1) {
       throw EtcdException.own(
           GrpcStatus.FAILED_PRECONDITION,
           "etcd's API needs a tenant with one shard, which %s is not; create one with: quorate tenant create NAME --etcd"
+              .formatted(caller.tenant()));
+    }
+    if (tenant.isPresent() && !EtcdTenants.isServed(tenant.get())) {
+      throw EtcdException.own(
+          GrpcStatus.FAILED_PRECONDITION,
+          "etcd's API is off for this tenant; staff turn it on with: quorate tenant update %s --etcd"
               .formatted(caller.tenant()));
     }
     if (!table.hasEtcdApi()) {

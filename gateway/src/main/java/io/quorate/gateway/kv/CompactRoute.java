@@ -14,12 +14,12 @@ import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Operation.Revise.Action;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.Refusals;
+import io.quorate.proto.op.RevisionLimits;
 import io.quorate.proto.routing.TenantRoute.GroupShards;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * {@code POST /v1/compact}: makes a tenant's earlier revisions unreadable, and can raise its
@@ -91,11 +91,13 @@ public record CompactRoute(DataPlane plane, RangeDeletionJournal journal) {
   /** Returns a revision from which on the tenant's keys in the group can be read. */
   private Future<Long> compact(RequestKey requestKey, GroupShards group, Request request) {
     int shard = group.shards()[0];
-    // Microseconds pass faster than any revision rises, and recoveries count by them too.
-    long floor = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
     Future<Long> raised =
         request.raise
-            ? revise(WriteOrigin.of(requestKey.tenantId()), shard, Action.RAISE, floor)
+            ? revise(
+                WriteOrigin.of(requestKey.tenantId()),
+                shard,
+                Action.RAISE,
+                RevisionLimits.IMPORT_FLOOR)
             : Future.succeededFuture();
     return raised
         .compose(done -> revise(requestKey.part(shard), shard, Action.COMPACT, request.revision))

@@ -76,9 +76,11 @@ public final class GatewayConfigFile {
             .means("A request's body must have arrived by then"),
         Setting.number("limits.idle_timeout_ms", 75_000, 1_000, 60 * MINUTE_MS)
             .means("Connections without traffic are closed after this"),
-        Setting.number("limits.max_connections", 10_000, 1, 10_000_000).means("Of clients"),
+        Setting.number("limits.max_connections", 10_000, 1, 10_000_000)
+            .means("Of clients, on both ports; a quarter is open to those that have not signed in"),
         Setting.number("limits.buffered_bytes", 64L << 20, 10 << 20, 1L << 40)
-            .means("Of request bodies, and as much of responses, for each event loop"),
+            .means(
+                "Of request bodies, and as much of responses and of the headers of open requests, for each event loop"),
         EVENT_LOOPS,
         Setting.number("limits.shutdown_wait_ms", 500, 0, 10 * MINUTE_MS)
             .means("On shutdown, how long requests are accepted after `/readyz` has begun to fail"),

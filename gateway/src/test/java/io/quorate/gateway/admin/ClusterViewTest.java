@@ -16,6 +16,7 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MemberStatus;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.op.RevisionLimits;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -463,5 +464,27 @@ final class ClusterViewTest {
                 + " Add one: quorate cluster add g1 n3");
     GroupRecord changing = two.toBuilder().setChange(GroupChange.getDefaultInstance()).build();
     assertThat(GroupAssessment.assess(changing, cluster.observe()).findings()).isEmpty();
+  }
+
+  @Test
+  void longRevisionsOfAnEtcdTenantAreANoticeOnly() {
+    TestCluster cluster =
+        new TestCluster(1)
+            .replica("g1", "n1", replica -> replica.setRevision(RevisionLimits.SHORT));
+    for (boolean etcd : List.of(true, false)) {
+      var health =
+          cluster
+              .view(
+                  catalog -> {
+                    catalog.addTenantsBuilder().setTenantId(9).setShards(1).setEtcd(etcd);
+                    catalog.addRoutesBuilder().setTenantId(9).setGroupId("g1");
+                  })
+              .health();
+
+      assertThat(health.healthy()).isTrue();
+      assertThat(health.notices())
+          .extracting(notice -> notice.code() + " " + notice.subject())
+          .isEqualTo(etcd ? List.of("long_revisions g1") : List.of());
+    }
   }
 }

@@ -17,7 +17,22 @@ public interface EtcdRequests {
       @Schema("The URLs of all gateways' etcd ports, if they are configured")
           List<String> advertiseUrls,
       @Schema("The authorities whose certificates sign in to the tenant")
-          List<ClientCaInfo> clientCas) {
+          List<ClientCaInfo> clientCas,
+      @Schema("The tenant's setting `etcd`; null from an older gateway") @Nullable Boolean enabled,
+      @Schema(
+              "The common name of a certificate that proves an authority's key; null from an older gateway")
+          @Nullable String proofName) {
+    /** As an older gateway reports it. */
+    public EtcdAccess(
+        String tenant,
+        int shards,
+        @Nullable Integer port,
+        boolean tls,
+        List<String> advertiseUrls,
+        List<ClientCaInfo> clientCas) {
+      this(tenant, shards, port, tls, advertiseUrls, clientCas, null, null);
+    }
+
     public EtcdAccess {
       advertiseUrls = Lists.copyOrEmpty(advertiseUrls);
       clientCas = Lists.copyOrEmpty(clientCas);
@@ -42,10 +57,22 @@ public interface EtcdRequests {
       summary = "Replace a tenant's client CAs",
       description =
           "A client certificate that one of them has issued signs in at the etcd port, as the user that its common name names."
-              + " No two tenants can have the same authority.")
+              + " No two tenants can have the same authority, and a removed one stays reserved for its tenant.")
   record SetClientCas(
       @Schema(value = "Up to 4 certificates in PEM form; absent: none", maxLength = 24_000)
           @Nullable String pem,
-      @Schema(value = Schema.TENANT, example = "default") @Nullable String tenant)
-      implements AdminRequest<EtcdAccess> {}
+      @Schema(value = Schema.TENANT, example = "default") @Nullable String tenant,
+      @Schema(
+              value =
+                  "For each new authority, a certificate from it with the common name `proof_name`, in PEM form; staff need none",
+              maxLength = 24_000)
+          @Nullable String proof,
+      @Schema("For staff: whether to end another tenant's reservation of an authority")
+          @Nullable Boolean takeOver)
+      implements AdminRequest<EtcdAccess> {
+    /** Without proofs. */
+    public SetClientCas(@Nullable String pem, @Nullable String tenant) {
+      this(pem, tenant, null, null);
+    }
+  }
 }

@@ -9,9 +9,16 @@ public record Health(
             values = {"healthy", "degraded", "no_quorum", "unreachable"})
         String state,
     @Schema(format = "date-time") String checkedAt,
-    List<Finding> findings) {
+    List<Finding> findings,
+    @Schema("Lasting conditions that don't affect the state") List<Finding> notices) {
   public Health {
     findings = Lists.copyOrEmpty(findings);
+    notices = Lists.copyOrEmpty(notices);
+  }
+
+  /** Without notices. */
+  public Health(String state, String checkedAt, List<Finding> findings) {
+    this(state, checkedAt, findings, List.of());
   }
 
   public boolean healthy() {

@@ -185,8 +185,14 @@ public interface MemberRequests {
               + " fencing tokens. The job ends when every group has its new revision.",
       status = 201)
   record RaiseRevisions(
-      @Schema(value = "Only return the job, in state `planned`", example = "true") boolean dryRun)
-      implements AdminRequest<JobInfo> {}
+      @Schema(value = "Only return the job, in state `planned`", example = "true") boolean dryRun,
+      @Schema(value = "A revision that clients may have seen elsewhere", minimum = 1)
+          @Nullable Long above)
+      implements AdminRequest<JobInfo> {
+    public RaiseRevisions(boolean dryRun) {
+      this(dryRun, null);
+    }
+  }
 
   @RequiredPermission(Permission.CLUSTER_OPERATE)
   @AdminRoute(

@@ -21,10 +21,41 @@ public record TenantInfo(
             value = "When a tenant that an owner restored is deleted automatically",
             format = "date-time")
         @Nullable String expiresAt,
-    @Schema("The groups that have its keys") List<String> groups) {
+    @Schema("The groups that have its keys") List<String> groups,
+    @Schema("Whether etcd's API serves it") boolean etcd) {
   public TenantInfo {
     allowedGroups = Lists.copyOrEmpty(allowedGroups);
     groups = Lists.copyOrEmpty(groups);
+  }
+
+  /** With the default of {@code etcd}. */
+  public TenantInfo(
+      String name,
+      int tenantId,
+      String state,
+      int shards,
+      String createdAt,
+      @Nullable String historyWindow,
+      @Nullable StorageQuota quota,
+      @Nullable TenantRates rates,
+      List<String> allowedGroups,
+      @Nullable String removedAt,
+      @Nullable String expiresAt,
+      List<String> groups) {
+    this(
+        name,
+        tenantId,
+        state,
+        shards,
+        createdAt,
+        historyWindow,
+        quota,
+        rates,
+        allowedGroups,
+        removedAt,
+        expiresAt,
+        groups,
+        shards == 1);
   }
 
   /** Without its groups. */

@@ -70,10 +70,24 @@ public interface TenantRequests {
           @Nullable String historyWindow,
       @Schema("null: no limits") @Nullable StorageQuota quota,
       @Nullable TenantRates rates,
-      @Schema("Its first user") NewTenant.@Nullable Owner owner)
+      @Schema("Its first user") NewTenant.@Nullable Owner owner,
+      @Schema("Whether etcd's API serves it, which needs one shard; null: if it has one")
+          @Nullable Boolean etcd)
       implements AdminRequest<TenantInfo> {
     public CreateTenant {
       allowedGroups = Lists.copyOrEmpty(allowedGroups);
+    }
+
+    /** Creates a request with the default of {@code etcd}. */
+    public CreateTenant(
+        String name,
+        @Nullable Integer shards,
+        List<String> allowedGroups,
+        @Nullable String historyWindow,
+        @Nullable StorageQuota quota,
+        @Nullable TenantRates rates,
+        NewTenant.@Nullable Owner owner) {
+      this(name, shards, allowedGroups, historyWindow, quota, rates, owner, null);
     }
   }
 
@@ -85,7 +99,7 @@ public interface TenantRequests {
   @RequiredPermission(Permission.TENANT_MANAGE)
   @AdminRoute(
       value = "PATCH /admin/v1/tenants/{tenant}",
-      summary = "Change a tenant's quota, rate limits or history window",
+      summary = "Change a tenant's quota, rate limits, history window or access by etcd's API",
       description = "Omitted settings are unchanged. Applies on all nodes within about a second.")
   record UpdateTenant(
       @Schema(example = "acme") String tenant,
@@ -98,8 +112,18 @@ public interface TenantRequests {
           @Nullable String historyWindow,
       @Schema(value = "Replaces the whole quota; null: no limits", clearable = true)
           @Nullable StorageQuota quota,
-      @Schema(value = "null removes all rate limits", clearable = true) @Nullable TenantRates rates)
-      implements AdminRequest<TenantInfo> {}
+      @Schema(value = "null removes all rate limits", clearable = true) @Nullable TenantRates rates,
+      @Schema("Whether etcd's API serves it, which needs one shard") @Nullable Boolean etcd)
+      implements AdminRequest<TenantInfo> {
+    /** Creates a request that leaves {@code etcd} unchanged. */
+    public UpdateTenant(
+        String tenant,
+        @Nullable String historyWindow,
+        @Nullable StorageQuota quota,
+        @Nullable TenantRates rates) {
+      this(tenant, historyWindow, quota, rates, null);
+    }
+  }
 
   @RequiredPermission(Permission.TENANT_MANAGE)
   @AdminRoute(

@@ -13,6 +13,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.PKIXParameters;
 import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
 import java.security.interfaces.RSAKey;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -91,14 +92,20 @@ public record ClientCa(X509Certificate certificate) {
     return HexFormat.of().formatHex(Sha256.of(der().toByteArray()));
   }
 
-  /** Whether both have one key, so that each verifies what the other has signed. */
-  public boolean hasKeyOf(ClientCa other) {
+  /**
+   * A digest that is equal for authorities with one key, each of which verifies what the other has
+   * signed.
+   */
+  public ByteString keyDigest() {
     PublicKey key = certificate.getPublicKey();
-    PublicKey otherKey = other.certificate.getPublicKey();
-    // One RSA key has several encodings.
-    return (key instanceof RSAKey rsa && otherKey instanceof RSAKey otherRsa)
-        ? rsa.getModulus().equals(otherRsa.getModulus())
-        : key.equals(otherKey);
+    // One key can have several encodings.
+    byte[] identity =
+        key instanceof RSAKey rsa
+            ? rsa.getModulus().toByteArray()
+            : key instanceof ECPublicKey curve
+                ? curve.getW().getAffineX().toByteArray()
+                : key.getEncoded();
+    return ByteString.copyFrom(Sha256.of(identity));
   }
 
   /**

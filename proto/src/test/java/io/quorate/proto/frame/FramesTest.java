@@ -152,6 +152,15 @@ class FramesTest {
         List.of(new Outcome.ConditionFailed(42)), new NodeTimes(70_311, 3, 300, 70_000));
   }
 
+  private static ReadFrames.Request continuedReads() {
+    return new ReadFrames.Request(
+        "g1",
+        false,
+        List.of(
+            new ReadOperation.WithRevision(
+                new ReadOperation.Lease(7, 0, 2, 9, 0, LeaseKey.FIRST), true)));
+  }
+
   private static ReadFrames.Request tenantReads() {
     return new ReadFrames.Request(
         "g1",
@@ -214,6 +223,8 @@ class FramesTest {
     frames.put("read-reply-lease", take(out));
     WriteFrames.writeReply(timed(), out);
     frames.put("write-reply-times", take(out));
+    ReadFrames.writeRequest(continuedReads(), out);
+    frames.put("read-request-continued", take(out));
     ReadFrames.writeRequest(tenantReads(), out);
     frames.put("read-request-tenant", take(out));
     ReadFrames.writeReply(tenantResults(), out);
@@ -239,6 +250,7 @@ class FramesTest {
           entry("write-reply-ingest", WriteFrames::readReply),
           entry("write-reply-times", WriteFrames::readReply),
           entry("write-reply-nested", WriteFrames::readReply),
+          entry("read-request-continued", continuedReads()),
           entry("read-request-tenant", bytes -> ReadFrames.readRequest(new ByteReader(bytes))),
           entry("read-reply-tenant", ReadFrames::readReply),
           entry("read-request-lease", bytes -> ReadFrames.readRequest(new ByteReader(bytes))),

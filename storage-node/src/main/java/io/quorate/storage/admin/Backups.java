@@ -18,6 +18,7 @@ import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.EtcdTenants;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.backup.BackupId;
 import java.util.List;
@@ -139,6 +140,12 @@ final class Backups {
       } else if (request.getByOwner()) {
         // Generate the name: choosing one would let owners probe which tenants exist.
         create.setName(request.getSource() + "-r" + job.getJobId());
+      }
+      if (catalog
+          .findTenant(request.getSource())
+          .filter(source -> source.getShards() == 1 && !EtcdTenants.isServed(source))
+          .isPresent()) {
+        create.getSettingsBuilder().setEtcd(false);
       }
       TenantRecord.Builder made =
           TenantCreation.apply(create.build(), catalog, rules.historyMs()).toBuilder()

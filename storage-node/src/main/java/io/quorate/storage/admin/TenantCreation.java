@@ -53,6 +53,7 @@ final class TenantCreation {
             .setTenantId(nextId(catalog))
             .setName(name)
             .setShards(shards)
+            .setEtcd(shards == 1)
             .addAllAllowedGroups(new TreeSet<>(request.getAllowedGroupsList()))
             .setCreatedAtMs(catalog.nowMs());
     TenantRecord made =

@@ -53,6 +53,12 @@ final class TenantUpdate {
         next.setStorageQuota(quota);
       }
     }
+    if (request.hasEtcd()) {
+      if (request.getEtcd() && present.getShards() != 1) {
+        throw invalid("etcd's API needs a tenant with one shard");
+      }
+      next.setEtcd(request.getEtcd());
+    }
     if (request.hasRates()) {
       next.setRates(present.getRates().toBuilder().mergeFrom(request.getRates()));
     }

@@ -8,6 +8,7 @@ import io.quorate.internal.v1.HistoryPoint;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.EtcdTenants;
 import io.quorate.proto.catalog.FormatLevel;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.key.Shards;
@@ -15,6 +16,7 @@ import io.quorate.proto.key.XxHash64;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Operation.Revise.Action;
+import io.quorate.proto.op.RevisionLimits;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.backup.WriteBatch.Destination;
@@ -115,32 +117,46 @@ public final class BackupReader {
     if (work.getOverwrite()) {
       var inPlace = new InPlaceRestore(this, backup, group.groupId(), savedRevision);
       store.run(() -> inPlace.run(ranges));
-      compact(singleShards(catalog).filter(this::isTracked));
+      compact(etcdTenants(catalog).filter(this::isTracked));
       return;
     }
     boolean isNewTenant = work.getTenant().getShards() > 0 && !work.getTrial();
     if (isNewTenant) {
-      long floor = CounterFloors.revision(0, System.currentTimeMillis());
-      singleShards(catalog).forEach(shard -> batch.revise(shard, Action.RAISE, floor));
+      long floor = CounterFloors.revision(sourceRevision(backup), System.currentTimeMillis());
+      etcdTenants(catalog).forEach(shard -> batch.revise(shard, Action.RAISE, floor));
     }
     addAll(backup, ranges);
     if (isNewTenant) {
-      compact(singleShards(catalog));
+      compact(etcdTenants(catalog));
     }
   }
 
   /**
-   * The restored tenants that can have clients of etcd's API. Their caches outlive a restore. They
-   * reload only if the tenant's revision is above theirs, and their own revision is compacted.
+   * The restored tenants that are served by etcd's API. Their caches outlive a restore. They reload
+   * only if the tenant's revision is above theirs, and their own revision is compacted.
    */
-  private Stream<Destination> singleShards(CatalogView catalog) {
+  private Stream<Destination> etcdTenants(CatalogView catalog) {
     return targets.values().stream()
         .filter(
-            target -> target.tenant().getShards() == 1 && FormatLevel.ETCD_API.isActiveIn(catalog))
+            target ->
+                EtcdTenants.isServed(target.tenant()) && FormatLevel.ETCD_API.isActiveIn(catalog))
         .map(
             target ->
                 new Destination(
                     target.tenant().getTenantId(), 0, target.routes().get(0).getEpoch()));
+  }
+
+  /**
+   * The highest revision of the backup. An owner's restore must not bring long revisions to another
+   * group.
+   */
+  private long sourceRevision(BackupInfo backup) {
+    long highest =
+        Stream.concat(
+                backup.parts().stream().map(BackupInfo.Part::revision),
+                work.getRevisionsMap().values().stream())
+            .reduce(0L, Math::max);
+    return work.getTenant().getRestoredBy() != 0 && highest >= RevisionLimits.SHORT ? 0 : highest;
   }
 
   private boolean isTracked(Destination shard) {

@@ -7,6 +7,7 @@ import static io.quorate.storage.admin.IdentityFixture.start;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.CatalogChanged;
+import io.quorate.internal.v1.RevocationRecord;
 import io.quorate.internal.v1.SessionRecord;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.catalog.CatalogKeys;
@@ -172,5 +173,27 @@ class SessionsTest {
     assertThat(ada.getAddressesList())
         .hasSize(Sessions.MAX_ADDRESSES)
         .startsWith("10.0.0.9", "10.0.0.8");
+  }
+
+  @Test
+  void aTenantFillsOnlyItsShareOfTheRevocationList() {
+    acme.actor = "ada";
+    fillRevocations(IdentityFixture.TENANT_ID + 1, RevocationList.ROOM);
+    assertThat(acme.change(end("ada", acme.signIn("ada").getSessionId())).getEnded()).isEqualTo(1);
+
+    fillRevocations(IdentityFixture.TENANT_ID, RevocationList.ROOM / 2);
+    acme.refused(ErrorCode.OVERLOADED, end("ada", acme.signIn("ada").getSessionId()));
+  }
+
+  private void fillRevocations(int tenantId, int count) {
+    for (int i = 0; i < count; i++) {
+      acme.catalog.put(
+          CatalogKeys.revocation("r" + i),
+          RevocationRecord.newBuilder()
+              .setSessionId("r" + i)
+              .setTenantId(tenantId)
+              .setUntilMs(Long.MAX_VALUE)
+              .build());
+    }
   }
 }

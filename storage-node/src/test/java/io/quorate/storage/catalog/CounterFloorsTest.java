@@ -3,6 +3,7 @@ package io.quorate.storage.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.proto.op.RevisionLimits;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +15,7 @@ class CounterFloorsTest {
     long later = NOW_MS + 10_000;
 
     assertThat(CounterFloors.revision(5, later))
-        .isGreaterThan(CounterFloors.revision(900, NOW_MS) + 9_000_000);
+        .isGreaterThan(CounterFloors.revision(900, NOW_MS) + 900_000);
     assertThat(CounterFloors.epochOrJobId(5, later))
         .isGreaterThan(CounterFloors.epochOrJobId(900, NOW_MS) + 9_000);
     assertThat(CounterFloors.tenantId(5, later))
@@ -26,7 +27,7 @@ class CounterFloorsTest {
     long known = CounterFloors.revision(0, NOW_MS);
 
     assertThat(CounterFloors.revision(known, NOW_MS - 1)).isEqualTo(known + (1L << 32));
-    assertThat(CounterFloors.revision(100, 60_000)).isGreaterThan(1L << 50);
+    assertThat(CounterFloors.revision(100, 60_000)).isGreaterThan(RevisionLimits.IMPORT_FLOOR);
     assertThat(CounterFloors.epochOrJobId(7, 0)).isEqualTo(1_007);
     assertThat(CounterFloors.tenantId(7, 0)).isEqualTo(1_007);
   }
@@ -39,5 +40,17 @@ class CounterFloorsTest {
         .hasMessageContaining("check the clock");
     assertThatThrownBy(() -> CounterFloors.revision(Long.MAX_VALUE, NOW_MS))
         .hasMessageContaining("2^53");
+  }
+
+  @Test
+  void revisionsKeepFourteenDigitsForThirtyYears() {
+    assertThat(CounterFloors.revision(5, Instant.parse("2057-01-01T00:00:00Z").toEpochMilli()))
+        .isLessThan(RevisionLimits.SHORT);
+  }
+
+  @Test
+  void aGroupThatCountsMicrosecondsKeepsCountingThem() {
+    assertThat(CounterFloors.revision((NOW_MS - 86_400_000) * 1_000, NOW_MS))
+        .isEqualTo(NOW_MS * 1_000);
   }
 }

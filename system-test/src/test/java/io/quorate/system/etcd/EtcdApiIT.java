@@ -30,6 +30,7 @@ import io.quorate.etcd.v3.WatchCancelRequest;
 import io.quorate.etcd.v3.WatchCreateRequest;
 import io.quorate.etcd.v3.WatchRequest;
 import io.quorate.etcd.v3.WatchResponse;
+import io.quorate.proto.op.RevisionLimits;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.Programs;
@@ -450,6 +451,34 @@ class EtcdApiIT {
           assertThat(first.getCompactRevision()).as(key).isGreaterThan(seen);
         }
       }
+    }
+  }
+
+  @Test
+  void aTenantRaisesItsGroupOnlyOnceAndNotFar() {
+    try (QuorateClient owner = etcd.cluster().client("etcd")) {
+      long first = owner.kv().raiseRevision().get("g1");
+      long second = owner.kv().raiseRevision().get("g1");
+
+      assertThat(first).isBetween(RevisionLimits.IMPORT_FLOOR, RevisionLimits.SHORT);
+      assertThat(second - first).isLessThan(100);
+    }
+  }
+
+  @Test
+  void staffTurnTheApiOffAndOn() throws IOException {
+    try (EtcdClient client = tenant("switched");
+        var stream = client.watches()) {
+      stream.send(create("a", watch -> watch));
+      assertThat(stream.next().getCreated()).isTrue();
+
+      etcd.staff("tenant update switched --no-etcd").orFail();
+      assertThatThrownBy(() -> client.put("k", "v")).hasMessageContaining("etcd's API is off");
+      assertThat(stream.next().getCanceled()).isTrue();
+
+      etcd.staff("tenant update switched --etcd").orFail();
+      assertThat(client.put("k", "v")).isPositive();
+      assertThat(etcd.staff("tenant update default --etcd").err()).contains("one shard");
     }
   }
 }

@@ -3,6 +3,7 @@ package io.quorate.system.etcd;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.http.Session;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -41,8 +42,17 @@ public record EtcdCluster(DevCluster cluster, URI url) implements AutoCloseable 
 
   /** Runs a line of the CLI as staff. */
   Command.Ended staff(String line) throws IOException {
+    return run(cluster.signIn("system"), line);
+  }
+
+  /** Runs a line of the CLI as the owner of a tenant from {@link #createTenant}. */
+  Command.Ended owner(String tenant, String line) throws IOException {
+    return run(new Session(cluster.url(), tenant, "ann", PASSWORD), line);
+  }
+
+  private Command.Ended run(Session session, String line) throws IOException {
     String trust = url.getScheme().equals("https") ? " --ca " + ca() : "";
-    return new Cli(cluster, cluster.signIn("system")).runInProcess((line + trust).split(" "));
+    return new Cli(cluster, session).runInProcess((line + trust).split(" "));
   }
 
   /** Creates a tenant with one shard, whose owner {@code ann} has {@link #PASSWORD}. */

@@ -6,6 +6,7 @@ import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.Programs;
 import io.quorate.testreport.SlowTest;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -14,6 +15,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** etcd's own client on a cluster with TLS, with each way to sign in. */
 @SlowTest(seconds = 40)
@@ -140,6 +143,55 @@ class EtcdctlIT {
     etcd.staff("user disable app --tenant two").orFail();
     assertThat(etcd.staff("etcd client app --tenant two --dir " + directory.resolve("two")).err())
         .contains("user app is disabled");
+  }
+
+  @Test
+  void anAuthorityBelongsToTheHolderOfItsKey() throws Exception {
+    etcd.createTenant("holder");
+    etcd.createTenant("thief");
+    Path files = directory.resolve("holder");
+    etcd.owner("holder", "etcd client app --dir " + files).orFail();
+    String add =
+        "etcd trust --add " + Files.copy(files.resolve("ca.pem"), directory.resolve("public.pem"));
+    String withKey = add + " --key " + files.resolve("ca.key");
+    assertThat(etcd.owner("thief", add).err()).contains("needs proof of its key");
+    etcd.owner("holder", "etcd trust --none --yes").orFail();
+
+    assertThat(etcd.owner("thief", add).err()).contains("needs proof of its key");
+    assertThat(etcd.owner("thief", add + " --proof " + files.resolve("app.pem")).err())
+        .contains("another common name");
+    assertThat(etcd.owner("thief", withKey).err()).contains("is reserved");
+    assertThat(etcd.owner("thief", withKey + " --take-over").err()).contains("only staff");
+    assertThat(etcd.staff(add + " --tenant thief").err()).contains("is reserved");
+
+    etcd.owner("holder", withKey).orFail();
+    assertThat(shell(certificate("holder"), "etcdctl put k v")).isEqualTo("OK\n");
+    etcd.owner("holder", "etcd trust --none --yes").orFail();
+    etcd.staff(add + " --tenant thief --take-over").orFail();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "rsa, genrsa -traditional, true",
+    "ec, ecparam -genkey -name secp384r1, true",
+    "ed, genpkey -algorithm ed25519, true",
+    "exponent, genrsa -3, false"
+  })
+  void theKeysOfOtherToolsAreProven(String tenant, String generate, boolean isAccepted)
+      throws Exception {
+    Programs.assume("openssl");
+    etcd.createTenant(tenant);
+    Path file = directory.resolve(tenant);
+    assertThat(
+            open(
+                "openssl %2$s >%1$s.key && openssl req -x509 -key %1$s.key -subj /CN=etcd-ca -out %1$s.crt && echo made"
+                    .formatted(file, generate)))
+        .endsWith("made\n");
+
+    Command.Ended added = etcd.owner(tenant, "etcd trust --add " + file + ".crt");
+
+    assertThat(added.out() + added.err())
+        .contains(isAccepted ? "client CA  CN=etcd-ca" : "only staff can register");
   }
 
   private static Map<String, String> certificate(String tenant) {

@@ -13,6 +13,7 @@ import io.quorate.proto.audit.KeyEvents;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.auth.TokenVerifier;
+import io.quorate.proto.catalog.EtcdTenants;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.rpc.GrpcRequests;
@@ -110,6 +111,31 @@ public final class Callers {
         .flatMap(certificate -> tenants.find(holder(certificate, request).tenantId()))
         .map(TenantRecord::getName)
         .or(() -> anonymousTenant);
+  }
+
+  public Optional<TenantRecord> tenant(int tenantId) {
+    return tenants.find(tenantId);
+  }
+
+  /**
+   * Makes the caller of an open call lose its access when etcd's API is turned off for its tenant.
+   */
+  public Caller whileServed(Caller caller) {
+    return new Caller() {
+      @Override
+      public Future<?> refresh() {
+        return caller.refresh();
+      }
+
+      @Override
+      public Principal current() {
+        Principal principal = caller.current();
+        if (tenant(principal.tenantId()).filter(EtcdTenants::isServed).isEmpty()) {
+          throw ErrorCode.PERMISSION_DENIED.error("etcd's API is off for this tenant");
+        }
+        return principal;
+      }
+    };
   }
 
   /** Whether requests without credentials are served for this tenant. */

@@ -10,7 +10,10 @@ import io.quorate.etcd.v3.PutRequest;
 import io.quorate.etcd.v3.RequestOp;
 import io.quorate.etcd.v3.TxnRequest;
 import io.vertx.core.buffer.Buffer;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.List;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 
 class WireTest {
@@ -94,5 +97,23 @@ class WireTest {
 
     assertThatThrownBy(() -> wire.next(TxnRequest.getDefaultInstance(), false))
         .hasMessageStartingWith("grpc: received message larger than max (4294967295");
+  }
+
+  @Test
+  void aCompressedRequestIsLimitedByItsRealSize() throws IOException {
+    ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+    try (var gzip = new GZIPOutputStream(compressed)) {
+      put(8 << 20).writeTo(gzip);
+    }
+    byte[] frame =
+        Buffer.buffer(new byte[] {1})
+            .appendInt(compressed.size())
+            .appendBytes(compressed.toByteArray())
+            .getBytes();
+
+    assertThat(WireFuzzTest.read(new GrpcWire("gzip"), frame, 100))
+        .containsExactly("etcdserver: request is too large");
+    assertThat(WireFuzzTest.read(new GrpcWire("zstd"), frame, 100))
+        .containsExactly("quorate: the only supported compression is gzip");
   }
 }
