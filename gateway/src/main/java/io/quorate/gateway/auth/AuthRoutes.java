@@ -49,6 +49,7 @@ public final class AuthRoutes implements RouteModule {
   private final SignIn signIn;
   private final ApiKeySignIn apiKeys;
   private final ExternalSignIn external;
+  private final UnverifiedLimit waitingKeys = new UnverifiedLimit();
 
   /**
    * The routes of one event loop.
@@ -156,7 +157,11 @@ public final class AuthRoutes implements RouteModule {
         answer(context, signIn.byRefreshToken(token, origin));
       }
       case "api_key" ->
-          answerOnce(context, apiKeys.byKey(required("api_key", request.apiKey()), origin));
+          answerOnce(
+              context,
+              waitingKeys.run(
+                  origin.address(),
+                  () -> apiKeys.byKey(required("api_key", request.apiKey()), origin)));
       case TOKEN_EXCHANGE -> {
         String token = required("subject_token", request.subjectToken());
         answerOnce(context, external.byToken(token, Optional.ofNullable(request.tenant()), origin));

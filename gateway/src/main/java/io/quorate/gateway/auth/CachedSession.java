@@ -26,15 +26,15 @@ import org.slf4j.LoggerFactory;
 /**
  * A gateway's copy of a sliding session, which it extends while the session is used. Each change of
  * a session comes with a revocation in the catalog's view, and the copy is then read again. While
- * the catalog is unavailable, a copy that is not revoked stays valid until its end. On its event
- * loop only.
+ * the catalog is unavailable, a copy that is in use and not revoked stays valid until its end. On
+ * its event loop only.
  */
 final class CachedSession implements Caller {
   private static final Logger log = LoggerFactory.getLogger(CachedSession.class);
   private static final long READ_EVERY_MS = 60_000;
 
-  /** An older copy waits for a read, long before it can have missed a revocation that expired. */
-  private static final long STALE_MS = 5 * READ_EVERY_MS;
+  /** A copy that was not used for this long may have missed a revocation that has expired. */
+  private static final long UNCHECKED_MS = 10 * READ_EVERY_MS;
 
   private static final long RETRY_MS = 1_000;
 
@@ -78,6 +78,7 @@ final class CachedSession implements Caller {
   private final Name name;
   private Future<?> reading = Future.succeededFuture();
   private long triedAtMs;
+  private long checkedAtMs;
   private boolean hasFailed;
   private boolean hasEnded;
   private SessionRecord record = SessionRecord.getDefaultInstance();
@@ -115,9 +116,9 @@ final class CachedSession implements Caller {
     long ageMs = Math.abs(source.clock().millis() - triedAtMs);
     if (isOutdated()) {
       return read(true);
-    } else if (ageMs >= STALE_MS) {
-      return read(true).otherwiseEmpty();
-    } else if (ageMs >= READ_EVERY_MS
+    }
+    checkedAtMs = source.clock().millis();
+    if (ageMs >= READ_EVERY_MS
         || (source.needsExtension(record) && (!hasFailed || ageMs >= RETRY_MS))) {
       var unused = read(true);
     }
@@ -125,7 +126,8 @@ final class CachedSession implements Caller {
   }
 
   private boolean isOutdated() {
-    return record.getEndsAtMs() <= source.clock().millis()
+    return Math.abs(source.clock().millis() - checkedAtMs) >= UNCHECKED_MS
+        || record.getEndsAtMs() <= source.clock().millis()
         || source.verifier().isRevoked(name.id(), record.getGeneration());
   }
 
@@ -216,6 +218,7 @@ final class CachedSession implements Caller {
             || !found.get().hasSliding()
             || !found.get().getSessionId().equals(name.id());
     record = found.orElse(record);
+    checkedAtMs = source.clock().millis();
     principalsView = null;
   }
 

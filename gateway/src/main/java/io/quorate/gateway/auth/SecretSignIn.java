@@ -30,7 +30,6 @@ import java.util.function.Function;
  * session. One per event loop.
  */
 public final class SecretSignIn {
-  private static final int MAX_IN_FLIGHT = 1_024;
   private static final int QUEUE_RETRY_MS = 100;
   private static final int QUEUE_RETRIES = 200;
   private static final int ID_PART_BYTES = 8;
@@ -41,7 +40,8 @@ public final class SecretSignIn {
   private final ApiKeySignIn apiKeys;
   private final SlidingTokens sliding;
   private final Map<Client, Future<String>> results = new HashMap<>();
-  private int inFlight;
+  private final UnverifiedLimit waitingKeys = new UnverifiedLimit();
+  private final UnverifiedLimit waitingPasswords = new UnverifiedLimit();
 
   /** Clients at other addresses have other limits, so they must not learn of a result. */
   private record Client(Credentials claimed, String address) {}
@@ -73,19 +73,15 @@ public final class SecretSignIn {
    * @return fails with UNAUTHENTICATED if the secret is not this user's
    */
   public Future<String> token(String tenant, String username, String secret, RequestOrigin origin) {
-    if (inFlight == MAX_IN_FLIGHT) {
-      return Future.failedFuture(
-          ErrorCode.UNAVAILABLE.error("too many sign-ins are in flight; retry later"));
-    }
     Client client = new Client(new Credentials(tenant, username, secret), origin.address());
-    Future<String> result =
-        results.computeIfAbsent(client, first -> token(first.claimed(), origin));
-    inFlight++;
-    return result.andThen(
-        ended -> {
-          inFlight--;
-          results.remove(client, result);
-        });
+    return (ApiKey.parse(secret).isPresent() ? waitingKeys : waitingPasswords)
+        .run(
+            origin.address(),
+            () -> {
+              Future<String> result =
+                  results.computeIfAbsent(client, first -> token(first.claimed(), origin));
+              return result.andThen(ended -> results.remove(client, result));
+            });
   }
 
   private Future<String> token(Credentials claimed, RequestOrigin origin) {
@@ -146,8 +142,7 @@ public final class SecretSignIn {
   }
 
   private Future<Void> whenQueueHasRoom(int retries) {
-    // Half of the sign-ins in flight stay free for API keys, which don't need that queue.
-    return retries > 0 && signIn.passwords().isFull() && inFlight < MAX_IN_FLIGHT / 2
+    return retries > 0 && signIn.passwords().isFull()
         ? vertx.timer(QUEUE_RETRY_MS).compose(due -> whenQueueHasRoom(retries - 1))
         : Future.succeededFuture();
   }

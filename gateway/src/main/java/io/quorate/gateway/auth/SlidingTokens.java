@@ -21,6 +21,7 @@ public final class SlidingTokens {
 
   private final CachedSession.Source source;
   private final SignInThrottle throttle;
+  private final UnverifiedLimit unverified = new UnverifiedLimit();
   private final Cache<String, Caller> verified =
       Caffeine.newBuilder().maximumSize(MAX_CACHED).executor(Runnable::run).build();
   private final Cache<CachedSession.Name, CachedSession> sessions =
@@ -75,8 +76,8 @@ public final class SlidingTokens {
     // The key is retired or the token is forged. Only the session can tell, which costs a lookup.
     SignInThrottle.Attempt attempt = throttle.beginById(tenantId, id, address);
     CachedSession session = session(name);
-    return session
-        .load(0)
+    return unverified
+        .run(address, () -> session.load(0).mapEmpty())
         .<Caller>map(
             loaded -> {
               boolean isGenuine = session.hasSigned(token);

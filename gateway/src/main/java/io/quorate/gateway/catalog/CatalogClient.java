@@ -64,7 +64,6 @@ public final class CatalogClient {
   private static final long SHOWN_CHECK_MS = 5;
 
   private static final int MAX_LISTED = 1_000;
-  private static final int MAX_LOOKUPS = 512;
 
   private final NodeClient nodes;
   private final CatalogSource catalogs;
@@ -72,8 +71,6 @@ public final class CatalogClient {
 
   /** The replica that replied last, usually the leader; it is tried first. */
   private int preferred;
-
-  private int lookups;
 
   /**
    * Creates a client that calls the catalog's replicas.
@@ -116,18 +113,10 @@ public final class CatalogClient {
                     .map(row -> parse(row, SessionRecord.parser())));
   }
 
-  /** Callers without credentials cause these reads, so their number is bounded. */
   private Future<ListCatalogResponse> lookUp(String prefix) {
-    if (lookups == MAX_LOOKUPS) {
-      return Future.failedFuture(
-          ErrorCode.UNAVAILABLE.error("too many sign-ins wait for the catalog; retry later"));
-    }
     ListCatalogRequest request =
         ListCatalogRequest.newBuilder().setPrefix(prefix).setLimit(1).build();
-    Future<ListCatalogResponse> page =
-        ask(new Asked<>(Methods.CATALOG_LIST, request, READ_TIMEOUT_MS, true));
-    lookups++;
-    return page.andThen(ended -> lookups--);
+    return ask(new Asked<>(Methods.CATALOG_LIST, request, READ_TIMEOUT_MS, true));
   }
 
   /** Lists records by name prefix; see {@link CatalogKeys}. */

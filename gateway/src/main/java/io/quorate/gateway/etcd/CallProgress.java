@@ -38,6 +38,6 @@ record CallProgress(EtcdCall call, TenantStore store) implements WatchProgress.S
 
   @Override
   public void fail(Throwable failure) {
-    call.responses().fail(failure);
+    var unused = call.responses().stop(failure);
   }
 }

@@ -59,6 +59,7 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
   private final Map<String, Endpoint<?>> byGrpcPath = new HashMap<>();
   private final Map<String, Endpoint<?>> byJsonPath = new HashMap<>();
   private final Set<Responses> streams = new HashSet<>();
+  private boolean isClosed;
 
   /**
    * What the port shares with the native API on its event loop.
@@ -139,6 +140,9 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
     if (EtcdProbes.GRPC_CHECK.equals(exchange.request().path())) {
       probes.check(transport);
     } else if (isSignIn) {
+      // Go's client signs in to resume a stream, and gives its watches up after "no leader".
+      responses.mapErrors(
+          error -> EtcdError.NO_LEADER.matches(error) ? EtcdError.resumable(error, false) : error);
       transport.receiveSmall(
           AuthenticateRequest.getDefaultInstance(),
           request -> users.authenticate(transport, request).onSuccess(responses::end),
@@ -147,6 +151,8 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
       GrpcStatus status = responses.takesParts() ? GrpcStatus.UNIMPLEMENTED : GrpcStatus.NOT_FOUND;
       responses.fail(
           EtcdException.own(status, "this port serves etcd's v3 API, which has no such method"));
+    } else if (isClosed && endpoint.shape() != Endpoint.Shape.UNARY) {
+      responses.fail(EtcdError.STOPPED.exception());
     } else {
       if (endpoint.shape() != Endpoint.Shape.UNARY) {
         streams.add(responses);
@@ -171,6 +177,7 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
 
   /** Ends the streams and the waits for locks, which would block a shutdown. */
   public Future<?> close() {
+    isClosed = true;
     return Future.join(
         List.copyOf(streams).stream()
             .map(stream -> stream.stop(EtcdError.STOPPED.exception()))

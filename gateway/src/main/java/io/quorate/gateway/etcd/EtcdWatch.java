@@ -138,7 +138,7 @@ final class EtcdWatch implements WatchSink, WatchProgress.Watch {
                         : Future.succeededFuture(changes))
             .onSuccess(this::send)
             // The client resumes after the last event that it has received.
-            .onFailure(failure -> call.responses().fail(EtcdError.TIMEOUT.exception()));
+            .onFailure(failure -> call.responses().stop(EtcdError.TIMEOUT.exception()));
   }
 
   private boolean lacksPrevious(List<RevisionChanges> revisions) {

@@ -16,8 +16,8 @@ final class WatchProgress {
   /** A request is dropped after this long, as etcd drops one for a watch that is behind. */
   private static final int MAX_ATTEMPTS = 12;
 
-  /** The attempts before a stream ends, which pause for half a second in all. */
-  private static final int LAST_ATTEMPTS = 11;
+  /** How long the end of a stream waits for a group that may have no leader. */
+  private static final int LAST_WAIT_MS = 2_000;
 
   /** The stream, and its tenant. */
   interface Source {
@@ -59,6 +59,7 @@ final class WatchProgress {
 
   private final Source source;
   private final Collection<? extends Watch> watches;
+  private long lastRevision;
   private int requests;
   private boolean isResponding;
 
@@ -134,16 +135,23 @@ final class WatchProgress {
    * would otherwise resume a quiet watch where it began, which may have left the history.
    */
   Future<?> finish() {
-    return source.revision(false).compose(revision -> finishAt(revision, 0));
+    Future<?> caughtUp =
+        source
+            .revision(false)
+            .onSuccess(revision -> lastRevision = revision)
+            .compose(revision -> catchUp(revision, 0))
+            .otherwiseEmpty();
+    return Future.any(caughtUp, source.after(LAST_WAIT_MS))
+        .andThen(
+            waited ->
+                List.copyOf(watches)
+                    .forEach(watch -> notify(watch, lastRevision, watch.reported() + 1)));
   }
 
-  private Future<?> finishAt(long tenantRevision, int attempt) {
-    if (attempt < LAST_ATTEMPTS && !haveReached(tenantRevision)) {
-      return advance(tenantRevision, attempt)
-          .transform(paused -> finishAt(tenantRevision, attempt + 1));
-    }
-    List.copyOf(watches).forEach(watch -> notify(watch, tenantRevision, watch.reported() + 1));
-    return Future.succeededFuture();
+  private Future<?> catchUp(long revision, int attempt) {
+    return attempt == MAX_ATTEMPTS || haveReached(revision)
+        ? Future.succeededFuture()
+        : advance(revision, attempt).transform(paused -> catchUp(revision, attempt + 1));
   }
 
   private void notify(Watch watch, long tenantRevision, long leastRevision) {
@@ -175,6 +183,7 @@ final class WatchProgress {
   private Future<?> notifyIdle(boolean needsLeader) {
     return source
         .revision(true)
+        .onSuccess(revision -> lastRevision = revision)
         .transform(
             read -> {
               if (read.succeeded() && !source.isFull()) {

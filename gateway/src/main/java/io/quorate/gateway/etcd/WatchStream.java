@@ -249,7 +249,7 @@ final class WatchStream implements Function<WatchRequest, Future<?>> {
                     compacted(id, Math.min(readableAfter + 1, now));
                   }
                 },
-                call.responses()::fail);
+                call.responses()::stop);
       }
       case PERMISSION_DENIED, TOO_MANY_REQUESTS -> {
         remove(id);

@@ -19,6 +19,8 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.Router;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
@@ -105,6 +107,12 @@ public final class Gateway {
             })
         .compose(
             ignored ->
+                config
+                    .etcd()
+                    .map(etcd -> requireFree(etcd.listen()))
+                    .orElse(Future.succeededFuture()))
+        .compose(
+            ignored ->
                 vertx.deployVerticle(
                     this::edge, new DeploymentOptions().setInstances(config.limits().eventLoops())))
         .recover(e -> notBound("gateway.listen", config.listen(), e))
@@ -118,6 +126,23 @@ public final class Gateway {
                     operatorServer.actualPort(),
                     vertx.isNativeTransportEnabled()))
         .mapEmpty();
+  }
+
+  /**
+   * The etcd port opens later, but a wrong address must fail the start. Binding alone accepts no
+   * connection.
+   */
+  private Future<Void> requireFree(HostPort address) {
+    return vertx
+        .<Void>executeBlocking(
+            () -> {
+              try (Socket socket = new Socket()) {
+                socket.setReuseAddress(true);
+                socket.bind(new InetSocketAddress(address.host(), address.port()));
+              }
+              return null;
+            })
+        .recover(e -> notBound("etcd.listen", address, e));
   }
 
   static <T> Future<T> notBound(String key, HostPort address, Throwable error) {

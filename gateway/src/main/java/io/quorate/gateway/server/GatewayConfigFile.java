@@ -152,6 +152,9 @@ public final class GatewayConfigFile {
       throw new ConfigException("nodes is empty: name at least one storage node as host:port");
     }
     Optional<EtcdConfig> etcd = EtcdConfig.read(settings);
+    if (listen.port() != 0 && etcd.map(EtcdConfig::listen).filter(listen::equals).isPresent()) {
+      throw new ConfigException("etcd.listen must differ from gateway.listen");
+    }
     return new GatewayConfig(
         settings.required("cluster.name"),
         listen,

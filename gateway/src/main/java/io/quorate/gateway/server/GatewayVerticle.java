@@ -66,6 +66,8 @@ final class GatewayVerticle extends VerticleBase {
   private final boolean dividesRates;
   private @Nullable HttpServer server;
 
+  private Supplier<Future<?>> openEtcd = Future::succeededFuture;
+  private @Nullable Future<?> etcdOpened;
   private Supplier<Future<?>> closeEtcd = Future::succeededFuture;
   private Supplier<Future<?>> stopEtcdStreams = Future::succeededFuture;
   private Supplier<Future<?>> shutdown = Future::succeededFuture;
@@ -149,6 +151,7 @@ final class GatewayVerticle extends VerticleBase {
           if (rates != null) {
             rates.close();
           }
+          openEtcd = Future::succeededFuture;
           Future<?> etcdClosed = closeEtcd.get();
           // The last progress of etcd's watches needs the hub.
           stopEtcdStreams.get().onComplete(stopped -> services.close());
@@ -158,18 +161,36 @@ final class GatewayVerticle extends VerticleBase {
               .eventually(streams::close)
               .eventually(client::close);
         };
+    config
+        .etcd()
+        .ifPresent(
+            wanted -> {
+              EtcdPort port = services.etcd(wanted, shared, parts, admission);
+              openEtcd = () -> listenEtcd(wanted, port, admission);
+            });
     checkCatalog(parts.client(), false);
-    Future<?> etcd =
-        config
-            .etcd()
-            .<Future<?>>map(
-                wanted ->
-                    listenEtcd(wanted, services.etcd(wanted, shared, parts, admission), admission))
-            .orElse(Future.succeededFuture());
-    return etcd.compose(
-            open ->
-                shared.guard().listen(listening, connection -> opened(connection, admission), door))
+    return shared
+        .guard()
+        .listen(listening, connection -> opened(connection, admission), door)
         .onSuccess(bound -> certificates.follow(bound, options));
+  }
+
+  /**
+   * Opens the etcd port once. That waits for the catalog, since its clients skip a closed port but
+   * fail at an error.
+   */
+  private Future<?> etcdOpened() {
+    if (etcdOpened == null) {
+      etcdOpened =
+          openEtcd
+              .get()
+              .onFailure(
+                  failure ->
+                      log.error(
+                          "gateway stays unready until it is restarted error={}",
+                          failure.getMessage()));
+    }
+    return etcdOpened;
   }
 
   private Future<?> listenEtcd(EtcdConfig config, EtcdPort port, RateLimitAdmission admission) {
@@ -185,6 +206,7 @@ final class GatewayVerticle extends VerticleBase {
             listening,
             connection -> {
               AnyAuthority.install(connection);
+              GracefulGoAway.install(connection);
               opened(connection, admission);
             },
             request -> {
@@ -220,7 +242,7 @@ final class GatewayVerticle extends VerticleBase {
   private void checkCatalog(CatalogClient client, boolean wasReached) {
     Future<?> reply =
         shared.catalog().loaded()
-            ? client.list(CatalogKeys.CLUSTER, "", 1)
+            ? etcdOpened().compose(open -> client.list(CatalogKeys.CLUSTER, "", 1))
             : Future.failedFuture("no catalog yet");
     reply.onComplete(
         done -> {

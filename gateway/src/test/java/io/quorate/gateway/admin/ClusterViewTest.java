@@ -468,9 +468,11 @@ final class ClusterViewTest {
 
   @Test
   void longRevisionsOfAnEtcdTenantAreANoticeOnly() {
-    TestCluster cluster =
-        new TestCluster(1)
-            .replica("g1", "n1", replica -> replica.setRevision(RevisionLimits.SHORT));
+    TestCluster cluster = new TestCluster(3);
+    List.of("n1", "n2", "n3")
+        .forEach(
+            node ->
+                cluster.replica("g1", node, replica -> replica.setRevision(RevisionLimits.SHORT)));
     for (boolean etcd : List.of(true, false)) {
       var health =
           cluster

@@ -50,6 +50,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.DoubleStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -171,20 +172,20 @@ final class AuthRoutesTest {
       post("/v1/auth/login", wrong);
       post("/v1/auth/login", nobody);
     }
-    long somebodyNanos = Long.MAX_VALUE;
-    long nobodyNanos = Long.MAX_VALUE;
-    for (int i = 0; i < 15; i++) {
-      somebodyNanos = Math.min(somebodyNanos, nanosOf(wrong));
-      nobodyNanos = Math.min(nobodyNanos, nanosOf(nobody));
-    }
+    // The median of pairs, since the compiler or a busy machine can change the speed at any time.
+    double[] ratios =
+        DoubleStream.generate(() -> (double) nanosOf(nobody) / nanosOf(wrong))
+            .limit(15)
+            .sorted()
+            .toArray();
 
-    assertThat((double) nobodyNanos / somebodyNanos).isBetween(0.6, 1.6);
+    assertThat(ratios[ratios.length / 2]).isBetween(0.6, 1.6);
   }
 
   @Test
   void whoGuessesIsToldToWait() {
     for (int i = 0; i < TRIES; i++) {
-      assertThat(throttle.begin("acme/ada", "127.0.0.1")).isNotNull();
+      throttle.begin("acme/ada", "127.0.0.1").verified(false);
     }
     HttpResponse<String> refused = post("/v1/auth/login", ADA);
 

@@ -18,6 +18,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Method;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A token whose signing key was retired long ago, at a gateway that has just started. */
@@ -127,8 +128,10 @@ class SlidingTokensTest {
     String token = token(RETIRED);
     assertThat(use(token)).isEqualTo("writer");
     leader.isDown = true;
-    clock.advance(Duration.ofMinutes(90));
-    assertThat(use(token)).isEqualTo("writer");
+    for (int step = 0; step < 18; step++) {
+      clock.advance(Duration.ofMinutes(5));
+      assertThat(use(token)).isEqualTo("writer");
+    }
 
     session.setGeneration(2).setRoles(0, "reader");
     catalogs.view =
@@ -138,5 +141,15 @@ class SlidingTokensTest {
     assertThat(use(token)).isEqualTo("UNAVAILABLE");
     leader.isDown = false;
     assertThat(use(token)).isEqualTo("reader");
+  }
+
+  @Test
+  void aCopyThatMayHaveMissedARevocationNeedsTheCatalog() {
+    String token = token(RETIRED);
+    assertThat(use(token)).isEqualTo("writer");
+    clock.advance(Duration.ofMinutes(18));
+    leader.isDown = true;
+
+    assertThat(List.of(use(token), use(token))).containsOnly("UNAVAILABLE");
   }
 }

@@ -56,6 +56,19 @@ class WatchProgressTest {
   }
 
   @Test
+  void withoutALeaderTheLastNotificationHasTheLastKnownRevision() {
+    FakeWatch watch = new FakeWatch(0, 3, 6, 50);
+    WatchProgress progress = new WatchProgress(source, List.of(watch));
+    progress.start(INTERVAL_MS, false);
+    source.interval.complete();
+    var unused = watch.advance();
+    source.revision = Promise.<Long>promise().future();
+
+    assertThat(progress.finish().succeeded()).isTrue();
+    assertThat(source.take()).isEqualTo("0@6 0@10");
+  }
+
+  @Test
   void aRequestWaitsForAllWatches() {
     new WatchProgress(source, List.of(new FakeWatch(0, 3, 10, 10), new FakeWatch(0, 3, 6, 6)))
         .request();

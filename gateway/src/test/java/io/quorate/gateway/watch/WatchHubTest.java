@@ -176,11 +176,17 @@ final class WatchHubTest {
     boolean isFull;
     boolean isBroken;
     boolean isCut;
+    boolean mayStall;
     Runnable whenGone = () -> {};
     @Nullable Runnable whenDrained;
     @Nullable Positions began;
     @Nullable ErrorCode ended;
     @Nullable Positions endedAt;
+
+    @Override
+    public boolean mayStall() {
+      return mayStall;
+    }
 
     @Override
     public void begin(Positions at, Runnable gone) {
@@ -318,6 +324,21 @@ final class WatchHubTest {
     assertThat(sinks)
         .allSatisfy(sink -> assertThat(sink.told).endsWith(10L).doesNotHaveDuplicates());
     assertThat(groups.answers).isEmpty();
+  }
+
+  @Test
+  void aSinkThatMayStallCatchesUpAfterMinutes() {
+    List<Sink> sinks = resume(5, 5);
+    sinks.get(0).mayStall = true;
+    sinks.forEach(sink -> sink.isFull = true);
+    change("g1", 6);
+
+    loop.advance(180_000);
+    sinks.get(0).drain();
+    loop.run();
+
+    assertThat(sinks).extracting(sink -> sink.ended).containsExactly(null, ErrorCode.SLOW_CONSUMER);
+    assertThat(sinks.get(0).told).containsExactly(6L);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.quorate.client.admin;
 
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A tenant and its limits. */
@@ -22,10 +23,12 @@ public record TenantInfo(
             format = "date-time")
         @Nullable String expiresAt,
     @Schema("The groups that have its keys") List<String> groups,
-    @Schema("Whether etcd's API serves it") boolean etcd) {
+    @Schema("Whether etcd's API serves it") Boolean etcd) {
   public TenantInfo {
     allowedGroups = Lists.copyOrEmpty(allowedGroups);
     groups = Lists.copyOrEmpty(groups);
+    // An older gateway does not report it.
+    etcd = Objects.requireNonNullElse(etcd, shards == 1);
   }
 
   /** With the default of {@code etcd}. */

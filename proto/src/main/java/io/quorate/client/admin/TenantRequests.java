@@ -1,5 +1,6 @@
 package io.quorate.client.admin;
 
+import io.quorate.client.admin.NewTenant.Owner;
 import io.quorate.proto.auth.Permission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +71,7 @@ public interface TenantRequests {
           @Nullable String historyWindow,
       @Schema("null: no limits") @Nullable StorageQuota quota,
       @Nullable TenantRates rates,
-      @Schema("Its first user") NewTenant.@Nullable Owner owner,
+      @Schema("Its first user") @Nullable Owner owner,
       @Schema("Whether etcd's API serves it, which needs one shard; null: if it has one")
           @Nullable Boolean etcd)
       implements AdminRequest<TenantInfo> {
@@ -86,7 +87,7 @@ public interface TenantRequests {
         @Nullable String historyWindow,
         @Nullable StorageQuota quota,
         @Nullable TenantRates rates,
-        NewTenant.@Nullable Owner owner) {
+        @Nullable Owner owner) {
       this(name, shards, allowedGroups, historyWindow, quota, rates, owner, null);
     }
   }

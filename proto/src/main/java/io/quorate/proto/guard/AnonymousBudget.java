@@ -26,6 +26,9 @@ final class AnonymousBudget {
   private static final long LONGEST_TICK_MS = 1_000;
   private static final long WARN_EVERY_MS = 60_000;
 
+  /** A signed-in client may have many calls that wait for one lookup of its session. */
+  private static final int SIGNED_IN_DISCOUNT = 32;
+
   private final PortGuard.Bounds bounds;
   private final AtomicInteger open;
   private final EventLoop loop;
@@ -34,6 +37,11 @@ final class AnonymousBudget {
 
   /** The connections that have had no authenticated request, the oldest first. */
   private final Set<GuardedConnection> anonymous = new LinkedHashSet<>();
+
+  /**
+   * Those of them that have sent something. A silent one is cheap, and pools open many in advance.
+   */
+  private final Set<GuardedConnection> active = new LinkedHashSet<>();
 
   private final Map<GuardedConnection, Charge> charges = new HashMap<>();
   private long usedBytes;
@@ -74,15 +82,22 @@ final class AnonymousBudget {
   void add(GuardedConnection connection) {
     connections.add(connection);
     anonymous.add(connection);
-    if (open.incrementAndGet() > bounds.connections()
-        || anonymous.size() > bounds.anonymousConnections()) {
+    if (open.incrementAndGet() > bounds.connections()) {
       evict(anonymous.iterator().next(), "connections");
     }
     scheduleTick();
   }
 
+  /** Notes that a connection has sent bytes, and is still unauthenticated. */
+  void active(GuardedConnection connection) {
+    if (active.add(connection) && active.size() > bounds.anonymousConnections()) {
+      evict(active.iterator().next(), "connections");
+    }
+  }
+
   void authenticated(GuardedConnection connection) {
     anonymous.remove(connection);
+    active.remove(connection);
   }
 
   void remove(GuardedConnection connection) {
@@ -90,6 +105,7 @@ final class AnonymousBudget {
       open.decrementAndGet();
     }
     anonymous.remove(connection);
+    active.remove(connection);
     set(connection, 0);
   }
 
@@ -98,14 +114,14 @@ final class AnonymousBudget {
     set(connection, bytes);
     while (usedBytes > bounds.anonymousBytes()) {
       evict(
-          Collections.max(
-                  charges.entrySet(),
-                  Comparator.comparingLong(
-                      entry ->
-                          entry.getValue().bytes() * (nowMs - entry.getValue().sinceMs() + tickMs)))
-              .getKey(),
+          Collections.max(charges.entrySet(), Comparator.comparingLong(this::score)).getKey(),
           "memory");
     }
+  }
+
+  private long score(Map.Entry<GuardedConnection, Charge> held) {
+    long byteMs = held.getValue().bytes() * (nowMs - held.getValue().sinceMs() + tickMs);
+    return anonymous.contains(held.getKey()) ? byteMs : byteMs / SIGNED_IN_DISCOUNT;
   }
 
   private void set(GuardedConnection connection, long bytes) {

@@ -15,6 +15,7 @@ import io.netty.util.AttributeKey;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -35,10 +36,13 @@ public final class GuardedConnection extends ChannelInboundHandlerAdapter {
   private static final int HEADER_BYTES = 48;
   private static final int MAX_DEFERRED_BYTES = 32 << 10;
 
+  /** More than any route takes. */
+  private static final int MAX_UPGRADE_BYTES = 16 << 20;
+
   /**
    * The handler that is in the pipeline while a plaintext connection may still upgrade to HTTP/2.
    */
-  private static final String UPGRADE = "h2c";
+  static final String UPGRADE = "h2c";
 
   private final Channel channel;
   private final AnonymousBudget budget;
@@ -85,6 +89,13 @@ public final class GuardedConnection extends ChannelInboundHandlerAdapter {
   /** The size of a request's URI and headers in memory. */
   public static long headBytes(HttpServerRequest request) {
     long bytes = request.uri() == null ? 0 : request.uri().length();
+    if (request.version() == HttpVersion.HTTP_2) {
+      // Vert.x takes the pseudo-headers out of the headers.
+      bytes +=
+          request.method().name().length()
+              + String.valueOf(request.scheme()).length()
+              + (request.authority() == null ? 0 : request.authority().host().length());
+    }
     for (Map.Entry<String, String> header : request.headers()) {
       bytes += HEADER_BYTES + header.getKey().length() + header.getValue().length();
     }
@@ -166,6 +177,14 @@ public final class GuardedConnection extends ChannelInboundHandlerAdapter {
     requests.allowStreaming(request);
   }
 
+  /**
+   * Whether pausing a request stops its client. The body of an upgrade to HTTP/2 has no flow
+   * control.
+   */
+  public boolean hasBackpressure() {
+    return !(requests instanceof Http2Requests streams && streams.upgradeBytes() > 0);
+  }
+
   /** Drops what a client has not read of a response, which Vert.x can't once that has ended. */
   public void breakOff(HttpServerRequest request) {
     if (requests instanceof Http2Requests streams) {
@@ -211,6 +230,12 @@ public final class GuardedConnection extends ChannelInboundHandlerAdapter {
     lastRead = bytes.readableBytes();
     requests.received(lastRead);
     context.fireChannelRead(bytes);
+    if (requests instanceof Http2Requests streams && streams.upgradeBytes() > MAX_UPGRADE_BYTES) {
+      close();
+    }
+    if (isAnonymous && !isClosed) {
+      budget.active(this);
+    }
     settle();
   }
 

@@ -31,9 +31,12 @@ final class Http2Requests extends Http2ConnectionAdapter implements TrackedReque
   private final ChannelHandlerContext context;
   private final Http2ConnectionHandler http2;
   private final Map<Integer, Tracked> streams = new HashMap<>();
+  private final long openedMs;
   private long received;
+  private long upgradeBody;
   private long held;
   private boolean countsData;
+  private boolean isUpgrading = true;
 
   private static final class Tracked {
     final long sinceMs;
@@ -54,12 +57,25 @@ final class Http2Requests extends Http2ConnectionAdapter implements TrackedReque
   Http2Requests(AnonymousBudget budget, ChannelHandlerContext context) {
     this.budget = budget;
     this.context = context;
+    this.openedMs = budget.nowMs();
     this.http2 = (Http2ConnectionHandler) context.handler();
   }
 
   @Override
   public void received(int bytes) {
     received += bytes;
+  }
+
+  /**
+   * The bytes so far of a request that upgrades the connection from HTTP/1; 0 once its body has
+   * ended. That body bypasses the decoder.
+   */
+  long upgradeBytes() {
+    isUpgrading = isUpgrading && context.pipeline().get(GuardedConnection.UPGRADE) != null;
+    if (isUpgrading) {
+      upgradeBody = received;
+    }
+    return isUpgrading ? received : 0;
   }
 
   /** A request's stream; null if it is closed. */
@@ -145,7 +161,13 @@ final class Http2Requests extends Http2ConnectionAdapter implements TrackedReque
 
   @Override
   public long heldBytes(boolean isAnonymous) {
-    return held + (isAnonymous ? Math.min(received, MAX_UNDECODED_BYTES) : 0);
+    return held
+        + (isAnonymous
+            ? Math.min(received, MAX_UNDECODED_BYTES)
+                + (streams.containsKey(1) || isUpgrading
+                    ? Http1Requests.parsedBytes(upgradeBody)
+                    : 0)
+            : 0);
   }
 
   @Override
@@ -165,7 +187,7 @@ final class Http2Requests extends Http2ConnectionAdapter implements TrackedReque
           }
         });
     overdue.forEach(this::reset);
-    return false;
+    return upgradeBytes() > 0 && budget.isBodyOverdue(openedMs);
   }
 
   private static boolean isUnfinished(Http2Stream state, Tracked stream) {

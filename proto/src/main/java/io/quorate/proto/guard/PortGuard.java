@@ -28,8 +28,8 @@ public final class PortGuard {
    * The limits of the ports.
    *
    * @param connections over all event loops
-   * @param anonymousConnections of these, the ones without an authenticated request yet, for each
-   *     event loop
+   * @param anonymousConnections of these, the ones that have sent bytes but no authenticated
+   *     request yet, for each event loop
    * @param anonymousBytes what unauthenticated requests may hold, for each event loop
    * @param headTimeoutMs for the handshakes and each request head of HTTP/1
    * @param bodyTimeoutMs for the rest of a request
@@ -44,7 +44,7 @@ public final class PortGuard {
     private static final long ANONYMOUS_BYTES = 12 << 20;
 
     private static final long HEAD_TIMEOUT_MS = 15_000;
-    private static final int LEAST_ANONYMOUS_CONNECTIONS = 64;
+    private static final int LEAST_ANONYMOUS_CONNECTIONS = 256;
 
     /** For a port with metrics and health probes, where nobody signs in. */
     public static final Bounds OPERATORS =

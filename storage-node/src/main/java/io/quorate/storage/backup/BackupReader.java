@@ -147,15 +147,17 @@ public final class BackupReader {
   }
 
   /**
-   * The highest revision of the backup. An owner's restore must not bring long revisions to another
-   * group.
+   * The highest revision of the source's groups. An owner's restore must not bring long revisions
+   * to another group.
    */
   private long sourceRevision(BackupInfo backup) {
+    List<String> groups = source(backup).groups();
     long highest =
-        Stream.concat(
-                backup.parts().stream().map(BackupInfo.Part::revision),
-                work.getRevisionsMap().values().stream())
-            .reduce(0L, Math::max);
+        backup.parts().stream()
+            .filter(part -> groups.isEmpty() || groups.contains(part.groupId()))
+            .mapToLong(part -> work.getRevisionsOrDefault(part.groupId(), part.revision()))
+            .max()
+            .orElse(0);
     return work.getTenant().getRestoredBy() != 0 && highest >= RevisionLimits.SHORT ? 0 : highest;
   }
 

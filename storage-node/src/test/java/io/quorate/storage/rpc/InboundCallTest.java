@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.guard.PortGuard;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.identity.ClusterKey;
 import io.quorate.storage.raft.transport.RaftTransportOptions;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
 import io.vertx.grpc.client.GrpcClientRequest;
@@ -78,14 +80,14 @@ class InboundCallTest {
           return result;
         });
     RpcAuthenticator gate = new RpcAuthenticator(new ClusterKey("key"), grpc, grpc);
-    return vertx
-        .createHttpServer()
-        .requestHandler(
+    return new PortGuard(PortGuard.Bounds.OPERATORS)
+        .listen(
+            vertx.createHttpServer(new HttpServerOptions().setHost("127.0.0.1").setPort(0)),
+            connection -> {},
             request -> {
               request.response().endHandler(closed -> streamClosed.complete(null));
               gate.handle(request);
             })
-        .listen(0, "127.0.0.1")
         .await();
   }
 }

@@ -2,12 +2,14 @@ package io.quorate.storage.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.proto.guard.PortGuard;
 import io.quorate.storage.identity.ClusterKey;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerOptions;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -38,7 +40,14 @@ final class RpcAuthenticatorTest {
 
   private HttpClientResponse call(String path, Map<String, String> headers) {
     int port =
-        await(vertx.createHttpServer().requestHandler(gate).listen(0, "127.0.0.1")).actualPort();
+        await(
+                new PortGuard(PortGuard.Bounds.OPERATORS)
+                    .listen(
+                        vertx.createHttpServer(
+                            new HttpServerOptions().setHost("127.0.0.1").setPort(0)),
+                        connection -> {},
+                        gate))
+            .actualPort();
     return await(
         client
             .request(HttpMethod.POST, port, "127.0.0.1", path)

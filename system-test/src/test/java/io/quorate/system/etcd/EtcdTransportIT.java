@@ -12,10 +12,14 @@ import io.quorate.etcd.v3.RangeRequest;
 import io.quorate.etcd.v3.WatchCreateRequest;
 import io.quorate.etcd.v3.WatchRequest;
 import io.quorate.internal.v1.health.HealthCheckResponse;
+import io.quorate.system.harness.Await;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.testreport.SlowTest;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.net.Socket;
+import java.net.SocketException;
+import java.net.URI;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -159,6 +163,35 @@ final class EtcdTransportIT {
     } finally {
       etcd.cluster().gateway().restart();
       etcd.cluster().awaitServing();
+    }
+  }
+
+  @Test
+  void thePortStaysClosedUntilTheGatewayHasTheCatalog() throws Exception {
+    DevCluster cluster = etcd.cluster();
+    cluster.killAll();
+    try {
+      // The sockets of a killed process outlive its main thread by a moment.
+      var unused =
+          Await.until(
+              "the old ports are closed",
+              () -> isOpen(cluster.url()) || isOpen(etcd.url()),
+              open -> !open);
+      cluster.gateway().restart();
+      unused = Await.until("the gateway listens", () -> isOpen(cluster.url()), open -> open);
+      assertThat(isOpen(etcd.url())).isFalse();
+    } finally {
+      cluster.node("n1").restart();
+      cluster.awaitServing();
+    }
+    assertThat(isOpen(etcd.url())).isTrue();
+  }
+
+  private static boolean isOpen(URI port) throws IOException {
+    try (Socket socket = new Socket(port.getHost(), port.getPort())) {
+      return socket.isConnected();
+    } catch (SocketException refused) {
+      return false;
     }
   }
 }

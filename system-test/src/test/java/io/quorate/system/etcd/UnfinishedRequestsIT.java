@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Floods of unfinished requests, against a gateway with the smallest default heap: that of the Helm
  * chart.
  */
-@SlowTest(seconds = 120)
+@SlowTest(seconds = 60)
 final class UnfinishedRequestsIT {
   private static final int CONNECTIONS = 1_000;
   private static final String GRPC = "application/grpc";
@@ -101,6 +102,44 @@ final class UnfinishedRequestsIT {
                 .toList());
 
     assertThat(evicted).isGreaterThan(CONNECTIONS / 2);
+  }
+
+  @Test
+  void pseudoHeadersCountToo() throws Exception {
+    byte[] block =
+        RawHttp2.block(
+            RawHttp2.post("/v1/auth/login", "application/json").scheme("s".repeat(55_000)));
+
+    assertThat(
+            flood(
+                256,
+                connect(port("native"), 24).stream()
+                    .<Sender>map(connection -> () -> connection.open(block))
+                    .toList()))
+        .isPositive();
+  }
+
+  @Test
+  void theBodyOfAnUpgradeIsBounded() throws Exception {
+    try (Socket socket = new Socket(etcd.url().getHost(), etcd.url().getPort())) {
+      // The settings allow no response, so the gateway stops handling the request.
+      String head =
+          """
+          POST /v3/watch HTTP/1.1
+          Host: a
+          Connection: Upgrade, HTTP2-Settings
+          Upgrade: h2c
+          HTTP2-Settings: AAQAAAAA
+          Content-Length: 2000000000
+
+          {"create_request":{}}
+          """;
+      socket.getOutputStream().write(head.replace("\n", "\r\n").getBytes(UTF_8));
+      byte[] spaces = " ".repeat(4 << 10).getBytes(UTF_8);
+
+      assertThat(flood(100_000, List.of(() -> socket.getOutputStream().write(spaces))))
+          .isEqualTo(1);
+    }
   }
 
   @ParameterizedTest

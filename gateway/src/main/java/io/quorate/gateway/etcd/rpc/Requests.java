@@ -2,6 +2,7 @@ package io.quorate.gateway.etcd.rpc;
 
 import com.google.protobuf.Message;
 import io.quorate.gateway.http.BufferBudget;
+import io.quorate.proto.guard.GuardedConnection;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -66,7 +67,7 @@ final class Requests<Q extends Message> {
     wire.append(bytes);
     if (!isHandling) {
       handleNext();
-    } else if (bytes.length() > 0) {
+    } else if (bytes.length() > 0 && GuardedConnection.of(request.connection()).hasBackpressure()) {
       isPaused = true;
       request.pause();
     }
@@ -101,7 +102,7 @@ final class Requests<Q extends Message> {
           isHandling = false;
           handleNext();
         },
-        responses::fail);
+        responses::stop);
   }
 
   private void awaitMore() {

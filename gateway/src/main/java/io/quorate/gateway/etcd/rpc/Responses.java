@@ -12,7 +12,6 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.internal.buffer.BufferInternal;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -30,8 +29,6 @@ public final class Responses {
   /** A stream whose client has not read its end by then is reset. */
   private static final long UNREAD_END_MS = 30_000;
 
-  private static final long LAST_MESSAGES_MS = 3_000;
-
   private final Exchange exchange;
   private final HttpServerResponse response;
   private final Wire wire;
@@ -40,7 +37,7 @@ public final class Responses {
   private final List<Runnable> whenDrained = new ArrayList<>(0);
   private ObjIntConsumer<Future<Void>> meter = (written, bytes) -> {};
   private UnaryOperator<EtcdException> errors = error -> error;
-  private Supplier<Future<?>> beforeStop = Future::succeededFuture;
+  private @Nullable Supplier<Future<?>> beforeStop;
   private @Nullable Future<?> stopped;
   private boolean hasBegun;
   private boolean isInMessage;
@@ -185,21 +182,25 @@ public final class Responses {
     over();
   }
 
-  /** Sets the task that sends the last messages of a stream that is stopped. */
+  /**
+   * Sets the task that sends the last messages of a stream that is stopped. It must end within
+   * seconds.
+   */
   public void beforeStop(Supplier<Future<?>> task) {
     beforeStop = task;
   }
 
-  /**
-   * Fails a stream that its client is to resume, after its last messages if they come in time.
-   * Idempotent.
-   */
-  public Future<?> stop(EtcdException why) {
+  /** Fails the call, after its last messages. Idempotent. */
+  public Future<?> stop(Throwable why) {
+    Supplier<Future<?>> last = beforeStop;
+    if (last == null || isOver) {
+      fail(why);
+      return Future.succeededFuture();
+    }
     if (stopped == null) {
       stopped =
           Future.succeededFuture()
-              .compose(now -> beforeStop.get())
-              .timeout(LAST_MESSAGES_MS, TimeUnit.MILLISECONDS)
+              .compose(now -> last.get())
               .otherwiseEmpty()
               .andThen(sent -> fail(why));
     }
