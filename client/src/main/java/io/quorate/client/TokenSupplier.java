@@ -1,6 +1,7 @@
 package io.quorate.client;
 
 import io.quorate.proto.error.ErrorCode;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,10 @@ final class TokenSupplier {
   private final TokenStore store;
   private final UnaryOperator<Tokens> exchange;
   private @Nullable Renewal renewal;
+  private volatile @Nullable Refreshed refreshed;
+
+  /** The result of the last refresh, and the middle of its lifetime. */
+  private record Refreshed(String accessToken, Instant halfLife) {}
 
   private record Renewal(Tokens stale, CompletableFuture<Tokens> renewed) {}
 
@@ -40,7 +45,7 @@ final class TokenSupplier {
       return CompletableFuture.failedFuture(ErrorCode.UNAUTHENTICATED.error("not signed in"));
     }
     Tokens tokens = stored.get();
-    return tokens.renewable() && tokens.expiring(Instant.now())
+    return tokens.renewable() && isDue(tokens, Instant.now())
         ? renew(tokens)
         : CompletableFuture.completedFuture(tokens);
   }
@@ -53,10 +58,31 @@ final class TokenSupplier {
           new Renewal(
               stale,
               CompletableFuture.supplyAsync(
-                  () -> store.renew(stale, exchange), TokenSupplier::runInOwnThread));
+                  () -> store.renew(stale, this::refresh), TokenSupplier::runInOwnThread));
       renewal = running;
     }
     return running.renewed().copy();
+  }
+
+  /** A short-lived token is about to expire from the start, but is used for half its lifetime. */
+  private boolean isDue(Tokens tokens, Instant now) {
+    if (!tokens.expiring(now)) {
+      return false;
+    }
+    Refreshed last = refreshed;
+    return last == null
+        || !last.accessToken().equals(tokens.accessToken())
+        || now.isAfter(last.halfLife());
+  }
+
+  private Tokens refresh(Tokens stale) {
+    Tokens fresh = exchange.apply(stale);
+    Instant expiresAt = fresh.expiresAt();
+    if (expiresAt != null) {
+      Duration lifetime = Duration.between(Instant.now(), expiresAt);
+      refreshed = new Refreshed(fresh.accessToken(), expiresAt.minus(lifetime.dividedBy(2)));
+    }
+    return fresh;
   }
 
   private static void runInOwnThread(Runnable task) {

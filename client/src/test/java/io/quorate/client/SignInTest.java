@@ -54,6 +54,26 @@ class SignInTest {
     assertThat(server.requests().get(1).authorization()).isEqualTo("Bearer fresh");
   }
 
+  @Test
+  void aShortLivedTokenIsNotRenewedForEachRequest() {
+    server.then(200, FRESH.replace("900", "19")).then(200, "v").then(200, "v");
+    TokenStore expired = TokenStore.of(new Tokens("old", "refresh", Instant.now()));
+    QuorateClient client = server.client().tokens(expired).build();
+    assertThat(client.kv().get("k")).isPresent();
+    assertThat(client.kv().get("k")).isPresent();
+    assertThat(server.requests()).hasSize(3);
+  }
+
+  @Test
+  void aRenewedTokenIsRenewedAgainWhenItHasExpired() {
+    TokenSupplier supplier =
+        new TokenSupplier(
+            TokenStore.of(new Tokens("t", "refresh", Instant.EPOCH)),
+            stale -> new Tokens(stale.accessToken() + "+", "refresh", Instant.EPOCH));
+    assertThat(supplier.current().join().accessToken()).isEqualTo("t+");
+    assertThat(supplier.current().join().accessToken()).isEqualTo("t++");
+  }
+
   /** Else the renewal's own response may find no free thread: they would all wait for it. */
   @Test
   void tokensCanBeLoadedWhileTheyAreRenewed() {
