@@ -17,8 +17,11 @@ import org.jspecify.annotations.Nullable;
  * when the lease is lost. Thread-safe.
  */
 final class QueueCalls {
-  /** Below the idle timeouts of gateways and proxies. */
+  /** Below the usual idle timeouts of gateways and proxies. */
   private static final long MAX_WAIT_MS = 20_000;
+
+  /** Accepted by a gateway with the shortest idle timeout. */
+  private static final long SAFE_WAIT_MS = 800;
 
   private static final Duration ANSWER = Duration.ofSeconds(10);
 
@@ -46,15 +49,19 @@ final class QueueCalls {
   Optional<Long> await(QueueName name, Lease lease, byte @Nullable [] value, Duration wait) {
     long deadline = System.nanoTime() + wait.toNanos();
     int failures = 0;
+    long pollMs = MAX_WAIT_MS;
     while (true) {
       long leftMs = Math.max(0, (deadline - System.nanoTime()) / 1_000_000);
       try {
-        return Optional.of(attempt(name, lease, value, leftMs));
+        return Optional.of(attempt(name, lease, value, leftMs, pollMs));
       } catch (QuorateException e) {
         boolean isHeld = e.code() == ErrorCode.LOCK_HELD || e.code() == ErrorCode.NOT_ELECTED;
         failures = isHeld ? 0 : failures + 1;
-        if (isHeld && leftMs <= MAX_WAIT_MS) {
+        if (isHeld && leftMs <= pollMs) {
           return Optional.empty();
+        } else if (isWaitTooLong(e) && pollMs > SAFE_WAIT_MS) {
+          pollMs /= 2;
+          failures = 0;
         } else if (!isHeld && !(isPassing(e) && leftMs > 0 && pause(failures, lease))) {
           release(() -> leave(name, lease), e);
           throw e;
@@ -80,13 +87,19 @@ final class QueueCalls {
   }
 
   /** Sends one long poll. If the last one of a wait times out, the server dequeues the lease. */
-  private long attempt(QueueName name, Lease lease, byte @Nullable [] value, long leftMs) {
-    long waitMs = Math.min(leftMs, MAX_WAIT_MS);
+  private long attempt(
+      QueueName name, Lease lease, byte @Nullable [] value, long leftMs, long pollMs) {
+    long waitMs = Math.min(leftMs, pollMs);
     String query =
         "?lease=" + lease.id() + "&wait=" + waitMs + "ms" + (leftMs > waitMs ? "&keep=true" : "");
     HttpCall call = new HttpCall("POST", path(name) + query, HttpCall.Effect.REPEATABLE);
     JsonNode answer = send(value == null ? call : call.bytes(value), ANSWER.plusMillis(waitMs));
     return answer.path("fencing_token").asLong();
+  }
+
+  /** A gateway rejects a long poll that its idle timeout would cut off. */
+  private static boolean isWaitTooLong(QuorateException e) {
+    return e.code() == ErrorCode.INVALID_ARGUMENT && e.detail().startsWith("invalid wait:");
   }
 
   /** Whether to retry: the error is transient. Retries stop when the lease is lost. */

@@ -85,6 +85,19 @@ class LocksTest {
   }
 
   @Test
+  void aPollThatIsTooLongForTheGatewayIsShortened() {
+    String tooLong = "{\"code\":\"invalid_argument\",\"detail\":\"invalid wait: at most 12s\"}";
+    server
+        .then(201, GRANTED)
+        .then(400, tooLong, "Content-Type", "application/problem+json")
+        .thenProblem(409, "lock_held")
+        .then(200, TAKEN);
+    assertThat(client().locks().tryLock("deploy", TTL, Duration.ofSeconds(20))).isPresent();
+    assertThat(asked().subList(2, 4))
+        .containsOnly("POST /v1/locks/deploy?lease=7312&wait=10000ms&keep=true");
+  }
+
+  @Test
   void theEndOfTheLeaseIsTheEndOfTheWait() {
     server
         .then(201, GRANTED)
