@@ -5,7 +5,8 @@ import { ApiError, onExpired, request } from './api.js';
 
 /** @typedef {{subject: string, tenant: string, roles: string[]}} User */
 
-const FIRST_REFRESH_MS = 30_000;
+const MIN_RETRY_MS = 1_000;
+const MAX_RETRY_MS = 30_000;
 const OPERATORS = ['admin', 'operator'];
 const SNAPSHOTTERS = ['admin', 'operator', 'backup'];
 const READ_ONLY_KEY = 'quorate.read-only';
@@ -22,6 +23,8 @@ export class Session extends EventTarget {
     this.problem = null;
     /** @type {ReturnType<typeof setTimeout> | undefined} */
     this.timer = undefined;
+    /** How long the cookie had left when this page got or found it. */
+    this.lifetimeMs = 0;
     onExpired(() => this.renewInPlace());
     // Tabs share the cookie: after another user's sign-in, this page would show one tenant and change another.
     this.tabs = new BroadcastChannel('quorate.sign-in');
@@ -37,7 +40,11 @@ export class Session extends EventTarget {
       this.problem = null;
       this.known = true;
       this.user = answer.signed_in ? answer : null;
-      if (this.user) this.refreshIn(FIRST_REFRESH_MS);
+      if (this.user) {
+        // This depends on the browser's clock, so an early refresh gets the exact lifetime.
+        this.lifetimeMs = Date.parse(answer.expires_at) - Date.now();
+        this.refreshSoon();
+      }
     } catch (failure) {
       this.problem = asApiError(failure);
     }
@@ -51,7 +58,7 @@ export class Session extends EventTarget {
     this.user = answer;
     this.known = true;
     this.expired = false;
-    this.refreshIn(answer.expires_in * 667);
+    this.refreshBefore(answer.expires_in);
     this.changed();
   }
 
@@ -137,6 +144,17 @@ export class Session extends EventTarget {
     return this.user !== null && this.user.roles.some((role) => roles.includes(role));
   }
 
+  /** @param {number} expiresInSeconds of a new cookie */
+  refreshBefore(expiresInSeconds) {
+    this.lifetimeMs = expiresInSeconds * 1_000;
+    this.refreshIn(this.lifetimeMs * 2 / 3);
+  }
+
+  /** Leaves room for ten attempts in the last third of the cookie's lifetime. */
+  refreshSoon() {
+    this.refreshIn(Math.min(MAX_RETRY_MS, Math.max(MIN_RETRY_MS, this.lifetimeMs / 30)));
+  }
+
   /** @param {number} ms */
   refreshIn(ms) {
     clearTimeout(this.timer);
@@ -147,12 +165,12 @@ export class Session extends EventTarget {
     try {
       const answer = await request('POST', '/ui/session/refresh');
       this.user = answer;
-      this.refreshIn(answer.expires_in * 667);
+      this.refreshBefore(answer.expires_in);
     } catch (failure) {
       if (asApiError(failure).status === 401) {
         this.expired = true;
       } else {
-        this.refreshIn(FIRST_REFRESH_MS); // the cookie is good for a while yet: try again
+        this.refreshSoon(); // the cookie is good for a while yet: try again
       }
     }
     this.changed();
