@@ -10,6 +10,7 @@ import io.quorate.internal.v1.CreateTenantRequest;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RaiseRevisionsRequest;
 import io.quorate.internal.v1.RestoreBackupRequest;
+import io.quorate.proto.op.RevisionLimits;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.controller.RecoveryMarker;
 import io.quorate.storage.file.DurableFiles;
@@ -40,7 +41,10 @@ class ClusterCountersTest {
   private record Counters(
       long revision, long jobId, long tenantId, long epoch, long catalogRevision) {
     void assertAbove(Counters lost) {
-      assertThat(revision).as("revision").isGreaterThan(lost.revision).isLessThan(1L << 53);
+      assertThat(revision)
+          .as("revision")
+          .isGreaterThan(lost.revision)
+          .isLessThan(RevisionLimits.SHORT);
       assertThat(jobId).as("job id").isGreaterThan(lost.jobId);
       assertThat(tenantId).as("tenant id").isGreaterThan(lost.tenantId);
       assertThat(epoch).as("epoch").isGreaterThan(lost.epoch);
