@@ -187,6 +187,42 @@ public final class EtcdCommand extends CommandGroup {
         access -> describe(setup, access));
   }
 
+  @Command(
+      name = "distrust",
+      header = "Remove one authority; it stays reserved for the tenant.",
+      footer = "  quorate etcd distrust 3fa94c1b")
+  void distrust(
+      @Mixin ResultOptions options,
+      @Mixin TenantChoice tenant,
+      @Parameters(
+              paramLabel = "SHA256",
+              description = "The start of its fingerprint, from `quorate etcd show`.")
+          String fingerprint,
+      @Mixin Confirmation confirmation,
+      @Mixin DryRun dryRun) {
+    EtcdClientSetup setup = tenant.setup(options);
+    Admin admin = setup.connection().client().admin();
+    EtcdAccess before = admin.call(new GetEtcdAccess(tenant.name));
+    List<ClientCaInfo> named =
+        before.clientCas().stream().filter(ca -> ca.fingerprint().startsWith(fingerprint)).toList();
+    UsageChecks.check(
+        named.size() == 1,
+        named.size() + " authorities have such a fingerprint; see quorate etcd show");
+    dryRun.confirm(
+        shell,
+        confirmation,
+        "This locks out all certificates from " + named.get(0).subject() + ".",
+        before.tenant());
+    String kept =
+        before.clientCas().stream()
+            .filter(ca -> !named.contains(ca))
+            .map(ClientCaInfo::pem)
+            .collect(Collectors.joining());
+    options.print(
+        admin.call(new SetClientCas(kept.isEmpty() ? null : kept, tenant.name)),
+        access -> describe(setup, access));
+  }
+
   private static String describe(EtcdClientSetup setup, EtcdAccess access) {
     List<String> endpoints = setup.endpoints(access);
     StringBuilder text = new StringBuilder("tenant     " + access.tenant());

@@ -9,6 +9,7 @@ import io.quorate.gateway.http.Exchange;
 import io.quorate.internal.v1.health.HealthCheckRequest;
 import io.quorate.internal.v1.health.HealthCheckResponse;
 import io.quorate.internal.v1.health.HealthCheckResponse.ServingStatus;
+import io.quorate.proto.auth.Principal;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -100,12 +101,13 @@ record EtcdProbes(Callers callers, TenantStore store, BooleanSupplier isReady) {
     return callers
         .identify(request)
         .map(Caller::current)
-        .transform(
-            caller ->
-                caller.failed()
-                    ? Future.succeededFuture()
-                    : store.recentRevision(caller.result().tenantId()))
+        .transform(caller -> caller.failed() ? Future.succeededFuture() : read(caller.result()))
         .map("")
         .otherwise(failure -> EtcdError.of(failure).text());
+  }
+
+  private Future<Long> read(Principal caller) {
+    store.requireServed(caller, callers.tenant(caller.tenantId()));
+    return store.recentRevision(caller.tenantId());
   }
 }

@@ -84,7 +84,7 @@ final class ClientCaChanges {
       List<ByteString> keys, TenantRecord other, boolean takesOver, CatalogTransaction catalog) {
     if (trustedKeys(other).anyMatch(keys::contains)) {
       throw ErrorCode.CONFLICT.error(
-          "another tenant has registered this client CA, so its certificates sign in there; each tenant needs an authority of its own");
+          "another tenant has registered this client CA, so its certificates sign in there; use another authority, or remove it from that tenant first");
     }
     List<ByteString> kept =
         other.getReservedCaKeysList().stream().filter(key -> !keys.contains(key)).toList();
@@ -95,7 +95,17 @@ final class ClientCaChanges {
       throw ErrorCode.CONFLICT.error(
           "this client CA is reserved for the tenant that has removed it; staff can move it and its clients here with quorate etcd trust --take-over");
     }
-    catalog.detail("taken_over", "true");
+    // Each tenant's log gets a line that does not name the other.
+    AuditLog.append(
+        catalog,
+        catalog
+            .audit()
+            .clone()
+            .clearDetails()
+            .setAction("client_ca.take_over")
+            .setTarget("tenant/" + other.getName())
+            .setTenant(other.getName())
+            .setResult("ok"));
     catalog.put(other.toBuilder().clearReservedCaKeys().addAllReservedCaKeys(kept).build());
   }
 

@@ -21,6 +21,9 @@ final class TenantUpdate {
     String tenant = request.getName();
     catalog.describe("tenant.update", "tenant/" + tenant).setTenant(tenant);
     TenantRecord present = catalog.tenant(tenant);
+    if (request.hasEtcd()) {
+      catalog.detail("etcd", Boolean.toString(request.getEtcd()));
+    }
     TenantRecord next = applied(present, request, clusterWindowMs);
     return catalog.update(
         present,

@@ -481,4 +481,14 @@ class EtcdApiIT {
       assertThat(etcd.staff("tenant update default --etcd").err()).contains("one shard");
     }
   }
+
+  @Test
+  void aTenantThatIsNotServedIsNotHealthy() throws Exception {
+    assertThat(
+            curl(
+                "/health",
+                "-H",
+                "Authorization: " + etcd.cluster().signIn("default").authorization()))
+        .contains("\"false\"", "one shard");
+  }
 }

@@ -2,6 +2,7 @@ package io.quorate.system.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.proto.tls.ClientCa;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.Programs;
@@ -166,8 +167,18 @@ class EtcdctlIT {
 
     etcd.owner("holder", withKey).orFail();
     assertThat(shell(certificate("holder"), "etcdctl put k v")).isEqualTo("OK\n");
-    etcd.owner("holder", "etcd trust --none --yes").orFail();
+    etcd.owner("holder", "etcd client app --dir " + directory.resolve("next")).orFail();
+    String fingerprint =
+        ClientCa.parse(Files.readAllBytes(files.resolve("ca.pem"))).get(0).fingerprint();
+    assertThat(
+            etcd.owner("holder", "etcd distrust --yes " + fingerprint.substring(0, 8))
+                .orFail()
+                .out())
+        .containsOnlyOnce("client CA")
+        .doesNotContain(fingerprint);
     etcd.staff(add + " --tenant thief --take-over").orFail();
+    assertThat(etcd.owner("holder", "audit list").orFail().out()).contains("client_ca.take_over");
+    etcd.staff("audit verify").orFail();
   }
 
   @ParameterizedTest
