@@ -330,6 +330,10 @@ final class AdminUiPagesIT {
     screen.page.locator("q-etcd tbody button").click();
     screen.button("Remove the authority").click();
     screen.waitForText("Remove the authority: done.");
+
+    screen.button("Turn off…").click();
+    screen.button("Turn etcd's API off").click();
+    screen.waitForText("etcd's API is off for this tenant.");
   }
 
   private void fill(String label, String text) {

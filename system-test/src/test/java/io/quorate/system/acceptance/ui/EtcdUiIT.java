@@ -3,17 +3,24 @@ package io.quorate.system.acceptance.ui;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.options.ColorScheme;
+import io.quorate.cli.certs.CertificateAuthority;
+import io.quorate.cli.certs.CertificateKind;
 import io.quorate.system.etcd.EtcdCluster;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.testreport.SlowTest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What the UI tells a tenant's owner about a gateway's etcd port. */
 @SlowTest(seconds = 25)
 final class EtcdUiIT {
   @Test
-  void theOwnerSeesTheFlagsOfEtcdctl() throws Exception {
+  void theOwnerSeesTheFlagsOfEtcdctlAndProvesAnAuthority(@TempDir Path files) throws Exception {
     try (Chromium chromium = Chromium.start();
         EtcdCluster etcd =
             EtcdCluster.start(
@@ -30,6 +37,19 @@ final class EtcdUiIT {
       screen.waitForText("etcdctl --endpoints=" + etcd.url() + " --user=etcd/USER");
 
       assertThat(screen.shoot("etcd-flags").axe()).isEmpty();
+
+      CertificateAuthority authority = new CertificateAuthority(files);
+      authority.create();
+      screen.button("Trust an authority…").click();
+      String name =
+          screen.page.getByText("Proof of its key").innerText().strip().replaceFirst(".* ", "");
+      Path proof =
+          authority.issue(CertificateKind.CLIENT, name, List.of(), List.of(), Duration.ofHours(1));
+      screen.page.getByLabel("Its certificate").fill(Files.readString(authority.certificateFile()));
+      screen.page.getByLabel("Proof of its key").fill(Files.readString(proof));
+      assertThat(screen.shoot("etcd-proof").axe()).isEmpty();
+      screen.button("Trust an authority").click();
+      screen.waitForText("CN=Quorate authority");
       assertThat(screen.complaints()).isEmpty();
     }
   }
