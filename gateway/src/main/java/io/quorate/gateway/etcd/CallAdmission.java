@@ -22,6 +22,9 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.grpc.common.GrpcStatus;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -35,6 +38,9 @@ final class CallAdmission {
    */
   private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+  /** Less than the shortest idle time of a token. */
+  private static final long KEEP_SESSIONS_MS = 3_000;
+
   private static final ByteString HEALTH = ByteString.copyFromUtf8("health");
 
   private final DataPlane plane;
@@ -44,6 +50,7 @@ final class CallAdmission {
   private final DelayingAdmission limits;
   private final BufferBudget requests;
   private final BufferBudget events;
+  private final Set<EtcdCall> exchanges = new HashSet<>();
 
   /**
    * Creates the admission of one event loop.
@@ -65,6 +72,16 @@ final class CallAdmission {
     this.limits = limits;
     this.requests = requests;
     this.events = events;
+    keepSessions();
+  }
+
+  /**
+   * An open stream counts as a use of its token, even if a long lease is renewed only every few
+   * hours.
+   */
+  private void keepSessions() {
+    plane.dispatcher().timer().schedule(KEEP_SESSIONS_MS, this::keepSessions);
+    List.copyOf(exchanges).forEach(EtcdCall::refreshCaller);
   }
 
   <Q extends Message> void serve(CallTransport transport, Endpoint<Q> endpoint) {
@@ -137,6 +154,8 @@ final class CallAdmission {
     }
     if (endpoint.shape() == Endpoint.Shape.EXCHANGE) {
       transport.allowStreaming();
+      exchanges.add(call);
+      call.responses().whenOver(() -> exchanges.remove(call));
     }
     Function<Q, Future<?>> handler = endpoint.handler().apply(call);
     transport.receive(

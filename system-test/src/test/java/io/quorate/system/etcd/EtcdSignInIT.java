@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.etcd.v3.AuthenticateRequest;
 import io.quorate.etcd.v3.AuthenticateResponse;
+import io.quorate.etcd.v3.LeaseRequest;
+import io.quorate.etcd.v3.LeaseResponse;
 import io.quorate.etcd.v3.WatchCreateRequest;
 import io.quorate.etcd.v3.WatchRequest;
 import io.quorate.etcd.v3.WatchResponse;
@@ -90,8 +92,13 @@ final class EtcdSignInIT {
     try (EtcdClient busy = etcd.client().signIn("acme/ann", PASSWORD);
         EtcdClient watcher = signIn("watcher", service("watcher"));
         var stream = watcher.watches();
+        EtcdClient holder = signIn("holder", service("holder"));
+        var renewals =
+            holder.open("etcdserverpb.Lease/LeaseKeepAlive", LeaseResponse.getDefaultInstance());
         EtcdClient idle = signIn("idle", service("idle"))) {
       assertThat(watch(stream, "quiet").getCanceled()).isFalse();
+      renewals.send(LeaseRequest.newBuilder().setID(1));
+      assertThat(renewals.next().getID()).isEqualTo(1);
       for (int second = 0; second < 18; second++) {
         busy.put("busy", "v");
         assertThat(stream.poll(Duration.ofSeconds(1))).isEmpty();
@@ -99,6 +106,8 @@ final class EtcdSignInIT {
 
       long written = watcher.put("quiet", "v");
       assertThat(stream.next().getEvents(0).getKv().getModRevision()).isEqualTo(written);
+      renewals.send(LeaseRequest.newBuilder().setID(2));
+      assertThat(renewals.next().getID()).isEqualTo(2);
       assertThat(tryPut(idle)).isEqualTo(INVALID);
     }
   }
