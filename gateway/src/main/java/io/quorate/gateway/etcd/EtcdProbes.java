@@ -101,9 +101,17 @@ record EtcdProbes(Callers callers, TenantStore store, BooleanSupplier isReady) {
     return callers
         .identify(request)
         .map(Caller::current)
-        .transform(caller -> caller.failed() ? Future.succeededFuture() : read(caller.result()))
+        .transform(
+            caller -> caller.failed() ? withoutCaller(caller.cause()) : read(caller.result()))
         .map("")
         .otherwise(failure -> EtcdError.of(failure).text());
+  }
+
+  /** Credentials that could not be checked may be valid, and their client is then not served. */
+  private static Future<Long> withoutCaller(Throwable failure) {
+    return EtcdError.NO_LEADER.matches(failure)
+        ? Future.failedFuture(failure)
+        : Future.succeededFuture();
   }
 
   private Future<Long> read(Principal caller) {

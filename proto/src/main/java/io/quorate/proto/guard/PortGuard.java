@@ -6,6 +6,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
@@ -13,6 +14,7 @@ import io.vertx.core.net.impl.ConnectionBase;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -82,10 +84,15 @@ public final class PortGuard {
         .requestHandler(
             request -> GuardedConnection.of(request.connection()).dispatch(request, requests))
         .listen()
-        .map(
+        .compose(
             bound -> {
-              guardAccepted(listeningChannel(bound));
-              return bound;
+              // Netty activates a handler that another thread adds only later.
+              Channel listening = listeningChannel(bound);
+              return Future.fromCompletionStage(
+                      CompletableFuture.runAsync(
+                          () -> guardAccepted(listening), listening.eventLoop()),
+                      Vertx.currentContext())
+                  .map(bound);
             });
   }
 
@@ -106,8 +113,10 @@ public final class PortGuard {
     return budgets.computeIfAbsent(loop, first -> new AnonymousBudget(bounds, open, first));
   }
 
-  /** The servers of all event loops share one listening channel. */
-  private synchronized void guardAccepted(Channel listening) {
+  /**
+   * The servers of all event loops share one listening channel. This runs on its own event loop.
+   */
+  private void guardAccepted(Channel listening) {
     if (listening.pipeline().get(ACCEPTOR) == null) {
       listening
           .pipeline()

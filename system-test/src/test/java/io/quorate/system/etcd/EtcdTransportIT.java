@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.quorate.etcd.v3.AuthenticateRequest;
+import io.quorate.etcd.v3.AuthenticateResponse;
 import io.quorate.etcd.v3.PutRequest;
 import io.quorate.etcd.v3.RangeRequest;
 import io.quorate.etcd.v3.WatchCreateRequest;
@@ -17,6 +19,7 @@ import io.quorate.system.harness.DevCluster;
 import io.quorate.testreport.SlowTest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.URI;
@@ -34,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * What unusual clients and load balancers send to the etcd port, with a body timeout of one second.
  */
-@SlowTest(seconds = 45)
+@SlowTest(seconds = 60)
 final class EtcdTransportIT {
   private static final String GRPC = "application/grpc";
   private static EtcdCluster etcd;
@@ -185,6 +188,32 @@ final class EtcdTransportIT {
       cluster.awaitServing();
     }
     assertThat(isOpen(etcd.url())).isTrue();
+  }
+
+  @Test
+  void aProbeFailsIfItsCallerCanNotBeLookedUp() throws Exception {
+    DevCluster cluster = etcd.cluster();
+    byte[] signIn =
+        AuthenticateRequest.newBuilder()
+            .setName("etcd/admin")
+            .setPassword(cluster.password())
+            .build()
+            .toByteArray();
+    String token =
+        AuthenticateResponse.parseFrom(
+                call(
+                    RawHttp2.post("/etcdserverpb.Auth/Authenticate", GRPC),
+                    RawHttp2.grpc(false, signIn)))
+            .getToken();
+    cluster.node("n1").kill();
+    try {
+      var probe = (HttpURLConnection) etcd.url().resolve("/health").toURL().openConnection();
+      probe.setRequestProperty("token", token);
+      assertThat(probe.getResponseCode()).isEqualTo(503);
+    } finally {
+      cluster.node("n1").restart();
+      cluster.awaitServing();
+    }
   }
 
   private static boolean isOpen(URI port) throws IOException {
