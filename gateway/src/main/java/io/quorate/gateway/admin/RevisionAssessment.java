@@ -19,6 +19,14 @@ final class RevisionAssessment {
   private RevisionAssessment() {}
 
   static List<Finding> notices(CatalogView catalog, List<GroupInfo> groups) {
+    List<String> longGroups =
+        groups.stream()
+            .filter(group -> group.revision() >= RevisionLimits.SHORT)
+            .map(GroupInfo::groupId)
+            .toList();
+    if (longGroups.isEmpty()) {
+      return List.of();
+    }
     Set<Integer> served =
         catalog.getTenantsList().stream()
             .filter(EtcdTenants::isServed)
@@ -29,12 +37,7 @@ final class RevisionAssessment {
             .filter(route -> served.contains(route.getTenantId()))
             .map(ShardRangeRecord::getGroupId)
             .collect(Collectors.toSet());
-    List<String> raised =
-        groups.stream()
-            .filter(group -> group.revision() >= RevisionLimits.SHORT)
-            .map(GroupInfo::groupId)
-            .filter(serving::contains)
-            .toList();
+    List<String> raised = longGroups.stream().filter(serving::contains).toList();
     return raised.isEmpty()
         ? List.of()
         : List.of(

@@ -67,10 +67,9 @@ record ApiKeySignIn(
   }
 
   private Future<String> tenantOf(ApiKey key) {
-    return catalogs.current().getTenantsList().stream()
-        .filter(tenant -> tenant.getTenantId() == key.tenantId())
+    return catalogs
+        .tenant(key.tenantId())
         .map(TenantRecord::getName)
-        .findFirst()
         .map(Future::succeededFuture)
         .orElseGet(() -> Future.failedFuture(refusal()));
   }

@@ -65,10 +65,10 @@ final class CachedSession implements Caller {
 
     /** The name of a tenant; empty if it is deleted. */
     Optional<String> tenant(int tenantId) {
-      return catalogs.current().getTenantsList().stream()
-          .filter(tenant -> tenant.getTenantId() == tenantId && tenant.getRemoveAtMs() == 0)
-          .map(TenantRecord::getName)
-          .findFirst();
+      return catalogs
+          .tenant(tenantId)
+          .filter(tenant -> tenant.getRemoveAtMs() == 0)
+          .map(TenantRecord::getName);
     }
   }
 

@@ -22,7 +22,7 @@ public final class SlidingTokens {
   private final CachedSession.Source source;
   private final SignInThrottle throttle;
   private final UnverifiedLimit unverified = new UnverifiedLimit();
-  private final Cache<String, Caller> verified =
+  private final Cache<TokenVerifier.CacheKey, Caller> verified =
       Caffeine.newBuilder().maximumSize(MAX_CACHED).executor(Runnable::run).build();
   private final Cache<CachedSession.Name, CachedSession> sessions =
       Caffeine.newBuilder().maximumSize(MAX_CACHED).executor(Runnable::run).build();
@@ -43,7 +43,8 @@ public final class SlidingTokens {
    * @throws QuorateException if the token is rejected without a lookup
    */
   public Future<Caller> identify(String text, String address, Caller plain) {
-    Caller known = verified.getIfPresent(text);
+    TokenVerifier.CacheKey key = new TokenVerifier.CacheKey(text);
+    Caller known = verified.getIfPresent(key);
     if (known != null) {
       return Future.succeededFuture(known);
     }
@@ -52,11 +53,11 @@ public final class SlidingTokens {
             .filter(parsed -> parsed.claims().containsKey(SessionTokens.SLIDING));
     if (token.isEmpty()) {
       var unused = plain.current();
-      verified.put(text, plain);
+      verified.put(key, plain);
       return Future.succeededFuture(plain);
     }
     return verify(token.get(), source.verifier().signed(text).isPresent(), address)
-        .onSuccess(caller -> verified.put(text, caller));
+        .onSuccess(caller -> verified.put(key, caller));
   }
 
   private Future<Caller> verify(SignedToken token, boolean hasCurrentKey, String address) {

@@ -5,6 +5,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The newest catalog that this gateway has seen. Thread-safe. */
@@ -30,6 +31,13 @@ public interface CatalogSource {
         .filter(tenant -> caller.isStaff() || tenant.getTenantId() == caller.tenantId())
         .findFirst()
         .orElseThrow(() -> ErrorCode.NOT_FOUND.error("there is no such tenant"));
+  }
+
+  /** Finds a tenant by its id, even if it is deleted. */
+  default Optional<TenantRecord> tenant(int tenantId) {
+    return current().getTenantsList().stream()
+        .filter(tenant -> tenant.getTenantId() == tenantId)
+        .findFirst();
   }
 
   /** Reports a stale epoch or an unknown leader, which triggers a catalog refresh. */

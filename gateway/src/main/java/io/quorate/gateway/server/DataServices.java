@@ -42,7 +42,6 @@ import io.quorate.gateway.lock.QueueRoutes;
 import io.quorate.gateway.lock.Queues;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.quota.DelayingAdmission;
-import io.quorate.gateway.quota.OpenRequests;
 import io.quorate.gateway.quota.RateLimitAdmission;
 import io.quorate.gateway.quota.TenantMeters;
 import io.quorate.gateway.scan.ScanRoute;
@@ -72,7 +71,6 @@ final class DataServices {
   private final RangeDeletionJournal deletions;
   private final TxnRoute transactions;
   private final BufferBudget requestBudget;
-  private final OpenRequests openRequests;
 
   DataServices(
       Vertx vertx,
@@ -87,7 +85,6 @@ final class DataServices {
     this.vertx = vertx;
     this.limits = limits;
     this.requestBudget = new BufferBudget(bufferedBytes);
-    this.openRequests = new OpenRequests(bufferedBytes);
     this.leases = new LeaseOperations(dispatcher, random::nextLong);
     this.plane =
         new DataPlane(
@@ -153,10 +150,6 @@ final class DataServices {
             .on(DELETE, elections::leave),
         DataRoute.of("/livez", OTHER).on(GET, probe),
         DataRoute.of("/readyz", OTHER).on(GET, probe));
-  }
-
-  OpenRequests openRequests() {
-    return openRequests;
   }
 
   BufferBudget requestBudget() {

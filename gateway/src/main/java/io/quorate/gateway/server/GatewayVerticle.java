@@ -6,6 +6,7 @@ import io.quorate.gateway.batch.LoopTimer;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.etcd.EtcdConfig;
 import io.quorate.gateway.etcd.EtcdPort;
+import io.quorate.gateway.quota.OpenRequests;
 import io.quorate.gateway.quota.RateExchange;
 import io.quorate.gateway.quota.RateLimitAdmission;
 import io.quorate.gateway.quota.TenantMeters;
@@ -129,7 +130,7 @@ final class GatewayVerticle extends VerticleBase {
             access,
             modules.metrics(),
             config.limits().tenantConnections(),
-            services.openRequests(),
+            new OpenRequests(config.limits().bufferedBytes()),
             LoopTimer.of(vertx));
     vertx.setPeriodic(CHARGE_STREAMS_MS, ignored -> admission.chargeStreams());
     RateExchange rates =

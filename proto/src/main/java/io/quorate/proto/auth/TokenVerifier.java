@@ -56,7 +56,7 @@ public final class TokenVerifier {
   private final Supplier<CatalogView> catalogs;
   private final LongSupplier nowSeconds;
   private final Consumer<Check> checked;
-  private final Cache<Header, Principal> verified =
+  private final Cache<CacheKey, Principal> verified =
       Caffeine.newBuilder()
           .maximumSize(MAX_CACHED)
           .expireAfterWrite(MAX_AGE)
@@ -76,12 +76,12 @@ public final class TokenVerifier {
   }
 
   /** A cache key. Only the end of the signature is hashed, since hashing a whole token is slow. */
-  private record Header(String text) {
+  public record CacheKey(String text) {
     private static final int HASHED_CHARACTERS = 16;
 
     @Override
     public boolean equals(@Nullable Object other) {
-      return other instanceof Header header && text.equals(header.text);
+      return other instanceof CacheKey header && text.equals(header.text);
     }
 
     @Override
@@ -115,7 +115,7 @@ public final class TokenVerifier {
       throw rejection("a bearer token is needed");
     }
     refresh();
-    Header header = new Header(authorization);
+    CacheKey header = new CacheKey(authorization);
     Principal known = verified.getIfPresent(header);
     if (known != null) {
       checked.accept(Check.CACHED);

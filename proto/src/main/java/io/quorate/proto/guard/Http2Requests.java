@@ -161,13 +161,14 @@ final class Http2Requests extends Http2ConnectionAdapter implements TrackedReque
 
   @Override
   public long heldBytes(boolean isAnonymous) {
+    if (!isAnonymous) {
+      return held;
+    }
+    // The request that has upgraded a connection becomes its stream 1.
+    boolean holdsUpgrade = isUpgrading || streams.containsKey(1);
     return held
-        + (isAnonymous
-            ? Math.min(received, MAX_UNDECODED_BYTES)
-                + (streams.containsKey(1) || isUpgrading
-                    ? Http1Requests.parsedBytes(upgradeBody)
-                    : 0)
-            : 0);
+        + Math.min(received, MAX_UNDECODED_BYTES)
+        + (holdsUpgrade ? Http1Requests.parsedBytes(upgradeBody) : 0);
   }
 
   @Override
