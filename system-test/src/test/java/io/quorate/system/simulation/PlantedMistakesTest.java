@@ -48,7 +48,7 @@ final class PlantedMistakesTest {
         found(Mistake.VOTE_FORGOTTEN, 100, Invariant.ONE_LEADER_A_TERM),
         found(Mistake.LOST_TRUNCATION, 50, Invariant.REPLICAS_AGREE),
         foundFrom(
-            680,
+            820,
             Mistake.READ_WITHOUT_ROUND,
             2_000,
             Invariant.REVISIONS_ARE_MONOTONIC,
@@ -64,6 +64,8 @@ final class PlantedMistakesTest {
         found(
             Mistake.UNKNOWN_CALLED_UNSENT,
             50,
+            // The resent write is a duplicate, which can replace an acknowledged one.
+            Invariant.NOTHING_ACKNOWLEDGED_IS_LOST,
             Invariant.NOTHING_IS_APPLIED_TWICE,
             Invariant.OUTCOME_UNKNOWN_IS_HONEST),
         found(
@@ -109,7 +111,9 @@ final class PlantedMistakesTest {
         Simulation.run(seed, mistake, home, null);
       } catch (InvariantViolation broken) {
         System.out.printf("%s: %s, with seed %d%n", mistake, broken.invariant(), seed);
-        assertThat(by).contains(broken.invariant());
+        assertThat(by).as("%s", broken.getMessage()).contains(broken.invariant());
+        // Without the mistake, this seed must break nothing.
+        Simulation.run(seed, Mistake.NONE, home, null);
         return;
       }
     }
