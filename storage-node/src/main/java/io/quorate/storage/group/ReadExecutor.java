@@ -81,7 +81,11 @@ final class ReadExecutor {
     }
     for (int attempt = 1; ; attempt++) {
       try (StateView view = machine.view()) {
-        return read(view, operation, maxBytes, false);
+        ReadResult result = read(view, operation, maxBytes, false);
+        // A later revision with the same keys may have served the page.
+        return operation.revision() > 0 && result instanceof ReadResult.Page page
+            ? new ReadResult.Page(operation.revision(), page.more(), page.entries())
+            : result;
       } catch (RevisionException e) {
         // A concurrent compaction can remove the revision of a read of the latest state, or
         // the time marks that a search was reading.

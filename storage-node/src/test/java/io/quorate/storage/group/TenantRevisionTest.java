@@ -93,6 +93,18 @@ class TenantRevisionTest {
     assertThat(state().oldestKeys()).containsExactly(utf8("a"));
   }
 
+  /** A gateway takes a page of another revision for a broken invariant. */
+  @Test
+  void aPageHasTheRequestedRevisionEvenIfALaterOneServedIt() {
+    long idle = write("a", "1");
+    fixture.propose(new Command.Compact(writeNeighbour()));
+
+    var scan =
+        new ReadOperation.Scan(
+            TENANT, new int[] {0}, EPOCH, idle, new byte[0], new byte[0], 10, 1_000, false, false);
+    assertThat(((ReadResult.Page) read(scan)).revision()).isEqualTo(idle);
+  }
+
   @Test
   void aCompactionWithinALogEntryHidesNoChange() {
     long before = write("a", "1");
