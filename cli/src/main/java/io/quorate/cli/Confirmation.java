@@ -10,6 +10,11 @@ public final class Confirmation {
       description = "Skip the confirmation.")
   boolean yes;
 
+  /** Whether {@code --yes} was given. */
+  public boolean isSkipped() {
+    return yes;
+  }
+
   /** Prompts for {@code word} unless {@code --yes} was given; throws if not confirmed. */
   public void ask(Shell shell, String warning, String word) {
     if (yes) {

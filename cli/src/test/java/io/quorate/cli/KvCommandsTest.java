@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.fake.FakeGateway;
 import io.quorate.proto.error.ErrorCode;
-import io.quorate.proto.op.Entry;
-import io.quorate.testreport.SlowTest;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -174,67 +173,24 @@ class KvCommandsTest {
   }
 
   @Test
-  void aRevertLeavesAloneWhatSomebodyElseWritesMeanwhile() {
-    gateway.store().put("a/1", "new");
-    gateway.store().put("a/2", "new");
-    gateway.refuseKeys(key -> key.equals("a/1") ? ErrorCode.PRECONDITION_FAILED : null);
-    Cli.Result result = cli.run("kv", "revert", "--prefix", "a/", "--before", "5m", "--yes");
-    assertThat(result.out())
-        .as(result.err())
-        .isEqualTo("keys: 0 restored, 1 deleted that were created since, 1 left alone\n");
-    assertThat(gateway.store().size()).isEqualTo(1);
+  void aDeletionByPrefixCountsByFolderBeforeItAsks() {
+    List.of("config/prod/a", "config/prod/b/c", "config/prod-eu/a", "config/test/a")
+        .forEach(key -> gateway.store().put(key, "v"));
+    Cli.Result unconfirmed = cli.run("kv", "delete", "--prefix", "config/prod");
+    assertThat(unconfirmed.code()).isEqualTo(ExitCode.CONFIRMATION_NEEDED);
+    assertThat(unconfirmed.err())
+        .startsWith("  1  config/prod-eu/\n  2  config/prod/\n")
+        .contains("This deletes 3 keys");
+    assertThat(gateway.store().size()).isEqualTo(4);
   }
 
   @Test
-  void aRevertIsReportedBeforeAndAfterItsWrites() {
-    gateway.store().put("a/1", "new");
-
-    assertThat(cli.run("kv", "revert", "--prefix", "a/", "--before", "5m", "--yes").err())
-        .isEmpty();
-
-    String report = "POST /admin/v1/audit/reverts";
-    assertThat(gateway.requests().stream().filter(request -> !request.startsWith("GET ")))
-        .containsExactly(report, "DELETE /v1/kv/a/1", report);
-    assertThat(gateway.lastBody())
-        .contains("\"keys\":\"a/\"", "\"result\":\"ok\"", "\"deleted\":1");
-  }
-
-  @Test
-  void aRevertStopsAtAnUnexpectedAuditErrorButNotAtAnOlderGateway() {
-    gateway.store().put("a/1", "new");
-    String[] revert = {"kv", "revert", "--prefix", "a/", "--before", "5m", "--yes"};
-    gateway.refuseStaff("POST /admin/v1/audit/reverts", ErrorCode.INTERNAL);
-    assertThat(cli.run(revert).code()).isNotZero();
-    assertThat(gateway.store().size()).isEqualTo(1);
-
-    gateway.refuseStaff("POST /admin/v1/audit/reverts", ErrorCode.NOT_FOUND);
-    assertThat(cli.run(revert).err()).contains("the revert is not audited");
-    assertThat(gateway.store().size()).isZero();
-  }
-
-  @Test
-  @SlowTest(seconds = 18)
-  void aRevertWarnsAndContinuesIfTheAuditLogTakesNoLine() {
-    for (ErrorCode code : List.of(ErrorCode.AUDIT_UNAVAILABLE, ErrorCode.TOO_MANY_REQUESTS)) {
-      gateway.store().put("a/1", "new");
-      gateway.refuseStaff("POST /admin/v1/audit/reverts", code);
-      assertThat(cli.run("kv", "revert", "--prefix", "a/", "--before", "5m", "--yes").err())
-          .contains("the revert is not audited");
-      assertThat(gateway.store().size()).isZero();
-    }
-  }
-
-  /** Locks and registered services are keys with a lease. */
-  @Test
-  void aRevertLeavesAloneWhatAClientHolds() {
-    gateway
-        .store()
-        .put("locks/a".getBytes(StandardCharsets.UTF_8), new byte[0], new Entry.End(-1, 7));
-    Cli.Result result = cli.run("kv", "revert", "--prefix", "", "--before", "5m", "--yes");
-    assertThat(result.out())
-        .as(result.err())
-        .isEqualTo("keys: 0 restored, 0 deleted that were created since, 1 left alone\n");
-    assertThat(gateway.store().size()).isEqualTo(1);
+  void theCountsShowTheLargestFolders() {
+    IntStream.range(0, 30).forEach(i -> gateway.store().put("a/" + i, "v"));
+    IntStream.range(0, 5).forEach(i -> gateway.store().put("a/z/" + i, "v"));
+    Cli.Result plan = cli.run("kv", "delete", "--prefix", "a/", "--dry-run");
+    assertThat(plan.out()).isEqualTo("would delete 35 keys\n");
+    assertThat(plan.err()).hasLineCount(21).endsWith("   5  a/z/\n  11  other keys\n");
   }
 
   @Test

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param before how far in the past to read, exact to a second; zero reads the present
  * @param snapshot reads all groups as they were at one instant; can't be combined with {@code
  *     before}
+ * @param asOf the past state to read instead of {@code before}, as a timestamp or a position such
+ *     as {@code g1:41,g2:17}; empty for none
  */
 public record ScanRequest(
     byte[] prefix,
@@ -25,7 +27,8 @@ public record ScanRequest(
     boolean keysOnly,
     boolean reverse,
     Duration before,
-    boolean snapshot) {
+    boolean snapshot,
+    String asOf) {
   /** The default number of rows per page. The server also limits the bytes of a page. */
   public static final int DEFAULT_PAGE_SIZE = 1_000;
 
@@ -38,9 +41,26 @@ public record ScanRequest(
     if (snapshot && !before.isZero()) {
       throw new IllegalArgumentException("a snapshot scan reads the present: don't set before");
     }
+    if (!asOf.isEmpty() && (snapshot || !before.isZero())) {
+      throw new IllegalArgumentException("asOf can't be combined with before or snapshot");
+    }
     if (limit < 0) {
       throw new IllegalArgumentException("limit must not be negative: " + limit);
     }
+  }
+
+  /** Creates a request that names a past state only by its age. */
+  public ScanRequest(
+      byte[] prefix,
+      byte[] start,
+      byte[] end,
+      long limit,
+      int pageSize,
+      boolean keysOnly,
+      boolean reverse,
+      Duration before,
+      boolean snapshot) {
+    this(prefix, start, end, limit, pageSize, keysOnly, reverse, before, snapshot, "");
   }
 
   /** Creates a request that reads each group at an instant of its own. */
@@ -82,22 +102,22 @@ public record ScanRequest(
 
   public ScanRequest withLimit(long newLimit) {
     return new ScanRequest(
-        prefix, start, end, newLimit, pageSize, keysOnly, reverse, before, snapshot);
+        prefix, start, end, newLimit, pageSize, keysOnly, reverse, before, snapshot, asOf);
   }
 
   public ScanRequest withPageSize(int newPageSize) {
     return new ScanRequest(
-        prefix, start, end, limit, newPageSize, keysOnly, reverse, before, snapshot);
+        prefix, start, end, limit, newPageSize, keysOnly, reverse, before, snapshot, asOf);
   }
 
   public ScanRequest withKeysOnly(boolean newKeysOnly) {
     return new ScanRequest(
-        prefix, start, end, limit, pageSize, newKeysOnly, reverse, before, snapshot);
+        prefix, start, end, limit, pageSize, newKeysOnly, reverse, before, snapshot, asOf);
   }
 
   public ScanRequest withReverse(boolean newReverse) {
     return new ScanRequest(
-        prefix, start, end, limit, pageSize, keysOnly, newReverse, before, snapshot);
+        prefix, start, end, limit, pageSize, keysOnly, newReverse, before, snapshot, asOf);
   }
 
   /**
@@ -105,7 +125,7 @@ public record ScanRequest(
    */
   public ScanRequest withBefore(Duration newBefore) {
     return new ScanRequest(
-        prefix, start, end, limit, pageSize, keysOnly, reverse, newBefore, snapshot);
+        prefix, start, end, limit, pageSize, keysOnly, reverse, newBefore, snapshot, asOf);
   }
 
   /**
@@ -114,7 +134,16 @@ public record ScanRequest(
    */
   public ScanRequest withSnapshot(boolean newSnapshot) {
     return new ScanRequest(
-        prefix, start, end, limit, pageSize, keysOnly, reverse, before, newSnapshot);
+        prefix, start, end, limit, pageSize, keysOnly, reverse, before, newSnapshot, asOf);
+  }
+
+  /**
+   * Returns a request that reads the keys as they were at a time or position, within the history
+   * window.
+   */
+  public ScanRequest withAsOf(String newAsOf) {
+    return new ScanRequest(
+        prefix, start, end, limit, pageSize, keysOnly, reverse, before, snapshot, newAsOf);
   }
 
   /** The URL query for one page. */
@@ -131,6 +160,9 @@ public record ScanRequest(
     }
     if (before.toMillis() > 0) {
       query.append("&before=").append(TimeSpan.text(before.toMillis()));
+    }
+    if (!asOf.isEmpty()) {
+      query.append("&before=").append(PercentEncoding.query(asOf));
     }
     if (snapshot) {
       query.append("&consistency=snapshot");

@@ -1,9 +1,7 @@
 package io.quorate.cli.audit;
 
-import io.quorate.proto.time.TimeSpan;
-import java.time.Instant;
+import io.quorate.cli.TimeArgument;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -19,11 +17,16 @@ final class AuditFilterOptions {
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      description = "Start time, such as 2026-01-31T09:00:00Z, or how long ago, such as 2h.")
-  @Nullable String since;
+      converter = TimeArgument.Parser.class,
+      description = "Start time: " + TimeArgument.FORMS + ".")
+  @Nullable TimeArgument since;
 
-  @Option(names = "--until", paramLabel = "TIME", description = "End time, exclusive; as --since.")
-  @Nullable String until;
+  @Option(
+      names = "--until",
+      paramLabel = "TIME",
+      converter = TimeArgument.Parser.class,
+      description = "End time, exclusive; as --since.")
+  @Nullable TimeArgument until;
 
   @Option(names = "--actor", paramLabel = "TENANT/USER", description = "Only actions of this user.")
   @Nullable String actor;
@@ -68,8 +71,7 @@ final class AuditFilterOptions {
     }
   }
 
-  private static @Nullable String time(@Nullable String text) {
-    OptionalLong agoMs = text == null ? OptionalLong.empty() : TimeSpan.parseMs(text);
-    return agoMs.isPresent() ? Instant.now().minusMillis(agoMs.getAsLong()).toString() : text;
+  private static @Nullable String time(@Nullable TimeArgument time) {
+    return time == null ? null : time.absolute();
   }
 }

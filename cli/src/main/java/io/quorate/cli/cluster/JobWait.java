@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -21,7 +22,7 @@ import java.util.regex.Pattern;
  *
  * @param restart called once for each node that the job needs restarted
  */
-record JobWait(Shell shell, Admin admin, Consumer<String> restart) {
+public record JobWait(Shell shell, Admin admin, Consumer<String> restart) {
   private static final long INTERVAL_MS = 300;
 
   private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -29,7 +30,7 @@ record JobWait(Shell shell, Admin admin, Consumer<String> restart) {
   /** Matches the counters that change within a phase, but not names such as n1. */
   private static final Pattern COUNTS = Pattern.compile("\\b\\d+\\b");
 
-  JobWait(Shell shell, Admin admin) {
+  public JobWait(Shell shell, Admin admin) {
     this(shell, admin, node -> {});
   }
 
@@ -45,6 +46,11 @@ record JobWait(Shell shell, Admin admin, Consumer<String> restart) {
 
   /** Waits until the job ends. An interrupt stops the wait, not the job. */
   JobInfo untilEnded(JobInfo job) {
+    return untilEnded(job, () -> admin.call(new GetJob(job.jobId())));
+  }
+
+  /** As {@link #untilEnded(JobInfo)}, for a job that has a route of its own. */
+  public JobInfo untilEnded(JobInfo job, Supplier<JobInfo> poll) {
     StatusLine line = new StatusLine(shell);
     JobInfo now = job;
     String restarting = null;
@@ -75,7 +81,7 @@ record JobWait(Shell shell, Admin admin, Consumer<String> restart) {
       phase = next;
       try {
         TimeUnit.MILLISECONDS.sleep(INTERVAL_MS);
-        now = admin.call(new GetJob(job.jobId()));
+        now = poll.get();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         line.clear();

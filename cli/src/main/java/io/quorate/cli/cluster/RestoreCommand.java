@@ -6,6 +6,7 @@ import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.DryRun;
 import io.quorate.cli.ExitCode;
+import io.quorate.cli.TimeArgument;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.JsonOutput;
@@ -15,6 +16,7 @@ import io.quorate.client.Admin;
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.BackupRequests.CancelRestore;
 import io.quorate.client.admin.BackupRequests.GetBackup;
+import io.quorate.client.admin.BackupRequests.GetRestoreRange;
 import io.quorate.client.admin.BackupRequests.ListRestores;
 import io.quorate.client.admin.BackupRequests.PlanRestore;
 import io.quorate.client.admin.BackupRequests.RestoreBackup;
@@ -23,7 +25,9 @@ import io.quorate.client.admin.BackupRequests.RestoreInPlace;
 import io.quorate.client.admin.JobInfo;
 import io.quorate.client.admin.MemberRequests.GetJob;
 import io.quorate.client.admin.RestorePlan;
+import io.quorate.client.admin.RestoreRange;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -40,21 +44,32 @@ import picocli.CommandLine.Parameters;
       "  quorate restore start acme-20261231-3f9a1c-12 --into acme-restored"
     })
 public final class RestoreCommand extends CommandGroup {
+  private static final String AT =
+      "Replay archived changes up to TIME: " + TimeArgument.FORMS + ", or latest.";
+  private static final String BACKUP =
+      BackupCommand.ID + " With --at, the default is the last one before that time.";
+
+  /** A backup, and the tenant to take from it if that is known. */
+  private record ChosenBackup(String id, @Nullable String source) {}
+
   /** The options of all commands that start a restore. */
   static final class RunOptions {
     @Option(
         names = "--at",
         paramLabel = "TIME",
-        description =
-            "Point-in-time restore: replay archived changes after the backup up to TIME, such as"
-                + " 2026-12-31T14:05:00Z or latest.")
-    @Nullable String at;
+        converter = TimeArgument.OrLatest.class,
+        description = AT)
+    @Nullable TimeArgument time;
 
     @Mixin WaitOption waitOption = new WaitOption();
 
     @Mixin DryRun dryRun = new DryRun();
 
     @Mixin PriorityOption priority = new PriorityOption();
+
+    @Nullable String at() {
+      return time == null ? null : time.absolute();
+    }
   }
 
   @Command(
@@ -70,14 +85,16 @@ public final class RestoreCommand extends CommandGroup {
       })
   void plan(
       @Mixin ResultOptions options,
-      @Parameters(paramLabel = "BACKUP", description = BackupCommand.ID) String backup,
+      @Parameters(paramLabel = "BACKUP", arity = "0..1", description = BACKUP)
+          @Nullable String named,
       @Option(names = "--into", paramLabel = "TENANT", description = "The new tenant.")
           @Nullable String into,
       @Option(
               names = "--source",
               paramLabel = "TENANT",
-              description = "The tenant to restore from a cluster backup.")
-          @Nullable String source,
+              description =
+                  "The tenant to restore from a cluster backup, or whose backup --at chooses.")
+          @Nullable String tenant,
       @Option(
               names = "--in-place",
               paramLabel = "TARGET",
@@ -91,8 +108,13 @@ public final class RestoreCommand extends CommandGroup {
       @Option(
               names = "--at",
               paramLabel = "TIME",
-              description = "A point in time after the backup, or latest.")
-          @Nullable String at) {
+              converter = TimeArgument.OrLatest.class,
+              description = AT)
+          @Nullable TimeArgument time) {
+    String at = time == null ? null : time.absolute();
+    ChosenBackup chosen = choose(options, named, target == null ? tenant : target, at);
+    String backup = chosen.id();
+    String source = target == null ? chosen.source() : tenant;
     Admin admin = options.admin();
     BackupInfo found = admin.call(new GetBackup(backup));
     shell.warnIfIgnored(target != null && into != null, "--into", "--in-place creates no tenant");
@@ -106,6 +128,29 @@ public final class RestoreCommand extends CommandGroup {
         found,
         admin.call(
             new PlanRestore(backup, into, found.shards() > 0 ? null : source, target, at, prefix)));
+  }
+
+  /** Lets the cluster choose the backup unless one is named. */
+  private ChosenBackup choose(
+      ResultOptions options, @Nullable String named, @Nullable String tenant, @Nullable String at) {
+    if (named != null) {
+      return new ChosenBackup(named, tenant);
+    }
+    UsageChecks.check(at != null, "name a BACKUP, or give a time with --at");
+    RestoreRange range = options.admin().call(new GetRestoreRange(tenant, at));
+    String backup = Objects.requireNonNull(range.backupId());
+    if (!range.archive()) {
+      throw new CliException(
+          ExitCode.CONFLICT,
+          "can't restore to a time, because the archive of changes is off; the last backup before that time is %s, which you can restore without --at"
+              .formatted(backup));
+    }
+    shell.say(
+        "Using backup "
+            + backup
+            + ", the last one before "
+            + (Objects.equals(at, "latest") ? "now" : at));
+    return new ChosenBackup(backup, range.tenant());
   }
 
   /** Prints the plan of a restore, which must be of the command's kind. */
@@ -234,11 +279,12 @@ public final class RestoreCommand extends CommandGroup {
       },
       footer = {
         "  quorate restore start acme-20261231-3f9a1c-12 --into acme-restored",
-        "  quorate restore start acme-20261231-3f9a1c-12 --into acme-2 --at 2026-12-31T14:05:00Z"
+        "  quorate restore start --source acme --into acme-2 --at 2026-12-31T14:05:00Z"
       })
   int start(
       @Mixin ResultOptions options,
-      @Parameters(paramLabel = "BACKUP", description = BackupCommand.ID) String backup,
+      @Parameters(paramLabel = "BACKUP", arity = "0..1", description = BACKUP)
+          @Nullable String named,
       @Option(
               names = "--into",
               paramLabel = "TENANT",
@@ -252,14 +298,18 @@ public final class RestoreCommand extends CommandGroup {
       @Option(
               names = "--source",
               paramLabel = "TENANT",
-              description = "The tenant to restore from a cluster backup.")
-          @Nullable String source,
+              description =
+                  "The tenant to restore from a cluster backup, or whose backup --at chooses.")
+          @Nullable String tenant,
       @Option(
               names = "--prefix",
               paramLabel = "PREFIX",
               description = "Restore only keys with this prefix.")
           @Nullable String prefix,
       @Mixin RunOptions run) {
+    ChosenBackup chosen = choose(options, named, tenant, run.at());
+    String backup = chosen.id();
+    String source = chosen.source();
     if (run.dryRun.isRequested()) {
       UsageChecks.check(
           shards == null || Integer.bitCount(shards) == 1, "--shards must be a power of two");
@@ -269,7 +319,7 @@ public final class RestoreCommand extends CommandGroup {
           backup,
           found ->
               new PlanRestore(
-                  backup, into, found.shards() > 0 ? null : source, null, run.at, prefix));
+                  backup, into, found.shards() > 0 ? null : source, null, run.at(), prefix));
     }
     Admin admin = options.admin();
     if (source != null) {
@@ -277,7 +327,7 @@ public final class RestoreCommand extends CommandGroup {
     }
     JobInfo begun =
         admin.call(
-            new RestoreBackup(backup, into, shards, source, run.at, prefix, run.priority.name));
+            new RestoreBackup(backup, into, shards, source, run.at(), prefix, run.priority.name));
     return new JobWait(shell, admin).report(options, table(), begun, run.waitOption.waits);
   }
 
@@ -312,7 +362,7 @@ public final class RestoreCommand extends CommandGroup {
           options,
           "in_place",
           backup,
-          found -> new PlanRestore(backup, null, null, target, run.at, prefix));
+          found -> new PlanRestore(backup, null, null, target, run.at(), prefix));
     }
     Admin admin = options.admin();
     BackupInfo found = admin.call(new GetBackup(backup));
@@ -322,10 +372,10 @@ public final class RestoreCommand extends CommandGroup {
             .formatted(
                 target,
                 prefix == null ? "" : " that begin with " + prefix,
-                run.at == null ? found.createdAt() : run.at),
+                run.at() == null ? found.createdAt() : run.at()),
         target);
     JobInfo begun =
-        admin.call(new RestoreInPlace(backup, target, run.at, prefix, run.priority.name));
+        admin.call(new RestoreInPlace(backup, target, run.at(), prefix, run.priority.name));
     shell.say("The present keys will be saved as backup " + begun.savedAs());
     return new JobWait(shell, admin).report(options, table(), begun, run.waitOption.waits);
   }
@@ -349,11 +399,11 @@ public final class RestoreCommand extends CommandGroup {
           options,
           "new_cluster",
           backup,
-          found -> new PlanRestore(backup, null, null, null, run.at, null));
+          found -> new PlanRestore(backup, null, null, null, run.at(), null));
     }
     Admin admin = options.admin();
     confirmation.ask(shell, "This replaces all users of this cluster.", backup);
-    JobInfo begun = admin.call(new RestoreCluster(backup, run.at, run.priority.name));
+    JobInfo begun = admin.call(new RestoreCluster(backup, run.at(), run.priority.name));
     return new JobWait(shell, admin).report(options, table(), begun, run.waitOption.waits);
   }
 }

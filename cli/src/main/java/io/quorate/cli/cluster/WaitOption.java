@@ -3,12 +3,12 @@ package io.quorate.cli.cluster;
 import picocli.CommandLine.Option;
 
 /** Whether a command that starts a job waits for its end. */
-final class WaitOption {
+public final class WaitOption {
   @Option(
       names = "--wait",
       negatable = true,
       defaultValue = "true",
       fallbackValue = "true",
       description = "Wait until the job has ended; --no-wait returns at once (default: wait).")
-  boolean waits;
+  public boolean waits;
 }

@@ -75,6 +75,13 @@ public final class ConnectionOptions {
     return Optional.ofNullable(identity);
   }
 
+  /** The options that another command needs to reach the same tenant, each after a space. */
+  public String arguments() {
+    return (context == null ? "" : " --context " + Shell.quoted(context))
+        + (url == null ? "" : " --url " + Shell.quoted(url))
+        + (ca == null ? "" : " --ca " + Shell.quoted(ca));
+  }
+
   /** Normalizes a URL: adds a missing scheme, and strips a web UI path copied from a browser. */
   static String address(String given) {
     String url = given.contains("://") ? given : "http://" + given;

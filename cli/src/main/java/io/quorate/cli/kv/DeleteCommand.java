@@ -9,7 +9,12 @@ import io.quorate.client.KeyValue;
 import io.quorate.client.Kv;
 import io.quorate.client.ScanRequest;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Condition;
+import io.quorate.proto.watch.Positions;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -22,8 +27,8 @@ import picocli.CommandLine.Parameters;
     name = "delete",
     header = "Delete a key, or all keys with a prefix.",
     description = {
-      "Deleting by prefix asks for confirmation, which --yes skips. Exit code 3: the key does",
-      "not exist."
+      "Deleting by prefix counts the keys by folder and asks for confirmation, which --yes skips.",
+      "It then prints the command that undoes it. Exit code 3: the key does not exist."
     },
     footer = {
       "  quorate kv delete greeting",
@@ -60,6 +65,8 @@ final class DeleteCommand extends ResultCommand {
 
   private record Deleted(long deleted) {}
 
+  private record DeletionPlan(long deleted, List<FolderCounts.FolderCount> folders) {}
+
   @Override
   public Integer call() {
     String prefix = target.prefix;
@@ -67,14 +74,11 @@ final class DeleteCommand extends ResultCommand {
         prefix == null || revision == null, "--if-revision is for one key, not for a prefix");
     UsageChecks.check(prefix == null || !prefix.isEmpty(), "an empty prefix would delete all keys");
     Kv kv = client().kv();
-    long count =
-        prefix == null ? deleteKey(kv, String.valueOf(target.key)) : deletePrefix(kv, prefix);
-    print(
-        new Deleted(count),
-        d ->
-            (dryRun ? "would delete " : "deleted ")
-                + d.deleted()
-                + (d.deleted() == 1 ? " key" : " keys"));
+    if (prefix == null) {
+      report(deleteKey(kv, String.valueOf(target.key)));
+    } else {
+      deletePrefix(kv, prefix);
+    }
     return ExitCode.OK;
   }
 
@@ -99,13 +103,73 @@ final class DeleteCommand extends ResultCommand {
     return present != 0;
   }
 
-  private long deletePrefix(Kv kv, String prefix) {
+  private void deletePrefix(Kv kv, String prefix) {
     byte[] bytes = keys.bytes(prefix);
+    ScanRequest range = ScanRequest.prefix(bytes).withKeysOnly(true).withPageSize(COUNT_PAGE);
     if (dryRun) {
-      return kv.scan(ScanRequest.prefix(bytes).withKeysOnly(true).withPageSize(COUNT_PAGE)).stream()
-          .count();
+      FolderCounts counts = FolderCounts.of(kv.scan(range), bytes.length);
+      counts.lines().forEach(shell::say);
+      print(
+          new DeletionPlan(counts.keys(), counts.largest()),
+          plan -> "would delete " + keys(plan.deleted()));
+      return;
     }
-    confirmation.ask(shell, "This deletes all keys with the prefix \"" + prefix + "\".", prefix);
-    return kv.deletePrefix(bytes);
+    if (!confirmation.isSkipped()) {
+      Optional<FolderCounts> counts =
+          ifReadable(() -> FolderCounts.of(kv.scan(range), bytes.length));
+      counts.ifPresent(found -> found.lines().forEach(shell::say));
+      confirmation.ask(
+          shell,
+          "This deletes %s with the prefix \"%s\"."
+              .formatted(counts.map(found -> keys(found.keys())).orElse("all keys"), prefix),
+          prefix);
+    }
+    // Unlike the response of a retried or failed deletion, this covers all that is deleted.
+    Optional<Positions> before =
+        ifReadable(() -> Positions.of(kv.page(range, 1, null).revisions()));
+    Runnable showUndo =
+        () ->
+            before.ifPresent(
+                position ->
+                    shell.say(
+                        "To undo this: quorate kv revert %s --only-deleted --before %s%s"
+                            .formatted(
+                                keys.option("--prefix", prefix),
+                                position,
+                                connection.arguments())));
+    long count;
+    try {
+      count = kv.deletePrefix(bytes);
+    } catch (QuorateException e) {
+      if (e.code() != ErrorCode.PERMISSION_DENIED) {
+        showUndo.run();
+      }
+      throw e;
+    }
+    report(count);
+    if (count > 0) {
+      shell.out().flush();
+      showUndo.run();
+    }
+  }
+
+  /** Returns the result of a read; empty for a user who may only write the keys. */
+  private static <T> Optional<T> ifReadable(Supplier<T> read) {
+    try {
+      return Optional.of(read.get());
+    } catch (QuorateException e) {
+      if (e.code() != ErrorCode.PERMISSION_DENIED) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  private void report(long count) {
+    print(new Deleted(count), done -> (dryRun ? "would delete " : "deleted ") + keys(count));
+  }
+
+  private static String keys(long count) {
+    return count + (count == 1 ? " key" : " keys");
   }
 }

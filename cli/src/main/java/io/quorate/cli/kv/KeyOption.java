@@ -2,6 +2,7 @@ package io.quorate.cli.kv;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
+import io.quorate.cli.Shell;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import picocli.CommandLine.Option;
@@ -22,5 +23,13 @@ class KeyOption {
     } catch (IllegalArgumentException e) {
       throw new CliException(ExitCode.USAGE, "\"" + text + "\" is not hexadecimal", e);
     }
+  }
+
+  /** An option with a key as its value, as it is typed in a POSIX shell. */
+  String option(String name, String text) {
+    return (hex ? "--hex-key " : "")
+        + name
+        + (text.startsWith("-") ? "=" : " ")
+        + Shell.quoted(text);
   }
 }

@@ -27,6 +27,7 @@ public final class KvCommand extends CommandGroup {
           DeleteCommand.class,
           ScanCommand.class,
           RevertCommand.class,
+          RevertsCommand.class,
           CompactHistoryCommand.class,
           WatchCommand.class,
           IncrementCommand.class,

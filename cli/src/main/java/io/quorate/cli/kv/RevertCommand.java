@@ -2,182 +2,206 @@ package io.quorate.cli.kv;
 
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.TimeSpanArgument;
+import io.quorate.cli.TimeArgument;
+import io.quorate.cli.UsageChecks;
+import io.quorate.cli.cluster.JobWait;
+import io.quorate.cli.cluster.WaitOption;
 import io.quorate.cli.context.ResultCommand;
-import io.quorate.client.KeyValue;
-import io.quorate.client.Kv;
-import io.quorate.client.PutOptions;
+import io.quorate.client.Admin;
 import io.quorate.client.QuorateClient;
-import io.quorate.client.Scan;
-import io.quorate.client.ScanRequest;
+import io.quorate.client.admin.JobInfo;
+import io.quorate.client.admin.RevertInfo;
+import io.quorate.client.admin.RevertPreview;
+import io.quorate.client.admin.RevertPreview.RevertedKey;
+import io.quorate.client.admin.RevertRequests.GetRevert;
+import io.quorate.client.admin.RevertRequests.PreviewRevert;
+import io.quorate.client.admin.RevertRequests.StartRevert;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.op.Condition;
-import io.quorate.proto.op.Entry;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
-import java.util.Arrays;
+import io.quorate.proto.kv.RevertEffect;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code quorate kv revert}: restores keys to earlier versions from the history. */
+/** {@code quorate kv revert}: previews a revert, starts its job, and waits for it. */
 @Command(
     name = "revert",
-    header = "Restore the keys with a prefix to what they were some time ago.",
+    header = "Restore keys to what they were some time ago.",
     description = {
-      "Needs no backup, but reaches back only as far as the history (default: 10 minutes, and",
-      "less after very many writes), and is exact to a second. The old values are written one by one,",
-      "as new revisions. Skips keys that another client writes during the revert, keys that have",
-      "a lease now, such as locks, and keys whose old version had a TTL or a lease."
+      "Needs no backup, but reaches back only as far as the history (default: 10 minutes). The",
+      "cluster runs the revert as a job, which continues if this command is interrupted. It skips",
+      "keys that a client writes or deletes meanwhile, keys that have a lease now, such as locks,",
+      "and keys whose old version had a TTL or a lease."
     },
     footer = {
       "  quorate kv revert --prefix users/ --before 5m --dry-run",
-      "  quorate kv revert --prefix users/ --before 5m"
+      "  quorate kv revert --prefix users/ --before 2026-12-31T14:05:00.120Z --only-deleted",
+      "  quorate kv revert --key motto --before 5m"
     })
 final class RevertCommand extends ResultCommand {
+  private static final int PAGE_KEYS = 10_000;
+
   @Mixin KeyOption keys = new KeyOption();
   @Mixin Confirmation confirmation = new Confirmation();
+  @Mixin WaitOption waitOption = new WaitOption();
 
-  @Option(
-      names = "--prefix",
-      paramLabel = "PREFIX",
-      required = true,
-      description = "The keys; empty for all.")
-  String prefix;
+  @Option(names = "--prefix", paramLabel = "PREFIX", description = "The keys; empty for all.")
+  @Nullable String prefix;
+
+  @Option(names = "--key", paramLabel = "KEY", description = "Only this key, instead of a prefix.")
+  @Nullable String key;
 
   @Option(
       names = "--before",
       paramLabel = "TIME",
       required = true,
-      converter = TimeSpanArgument.class,
-      description = "How long ago, such as 5m.")
-  Duration before;
+      converter = TimeArgument.OrPosition.class,
+      description =
+          "The state to return to: "
+              + TimeArgument.FORMS
+              + ", the time of a deletion in the audit log, or a position such as g1:41,g2:17.")
+  TimeArgument before;
 
-  @Option(names = "--dry-run", description = "Count the keys without changing them.")
+  @Option(
+      names = "--only-deleted",
+      description = "Only bring back deleted keys, and change no key that exists.")
+  boolean onlyDeleted;
+
+  @Option(names = "--dry-run", description = "List and count the keys without changing them.")
   boolean dryRun;
 
-  private final long startNanos = System.nanoTime();
-
-  /**
-   * Key counts of a revert.
-   *
-   * @param deleted keys that were created after the target time
-   * @param skipped keys that could not be reverted
-   * @param asOf the time that was reached; null with a gateway of an earlier version
-   */
-  private record Reverted(long restored, long deleted, long skipped, @Nullable String asOf) {
-    @Override
-    public String toString() {
-      return "%s restored, %s deleted that were created since, %s left alone%s"
-          .formatted(restored, deleted, skipped, asOf == null ? "" : "; as of " + asOf);
-    }
-  }
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      defaultValue = "10",
+      description = "How many keys the preview lists for each effect (default: ${DEFAULT-VALUE}).")
+  int limit;
 
   @Override
   public Integer call() {
+    UsageChecks.check((prefix == null) != (key == null), "give either --prefix or --key");
+    UsageChecks.check("--limit", limit, 0, 100_000);
     QuorateClient client = client();
-    Kv kv = client.kv();
-    Instant wanted = Instant.now().minus(before);
-    Reverted plan = revert(kv, null);
-    if (!dryRun && plan.restored() + plan.deleted() > 0) {
-      confirmation.ask(shell, "Keys: " + plan + ".", prefix.isEmpty() ? "all keys" : prefix);
-      Instant reached = plan.asOf() == null ? wanted : Instant.parse(plan.asOf());
-      Instant time = reached.truncatedTo(ChronoUnit.SECONDS);
-      RevertAudit audit = new RevertAudit(shell, client.admin(), keys.bytes(prefix), time);
-      audit.begun();
-      try {
-        plan = revert(kv, plan);
-      } catch (RuntimeException e) {
-        audit.failed();
-        throw e;
-      }
-      audit.succeeded(plan.restored(), plan.deleted());
+    Admin admin = client.admin();
+    // Connecting and signing in must not delay the request that carries an age.
+    var unused = client.auth().whoami();
+    if (confirmation.isSkipped() && !dryRun) {
+      return run(admin, before.forRequest(), null);
     }
-    print(plan, done -> (dryRun ? "would be: " : "keys: ") + done);
+    RevertSummary plan = preview(admin);
+    if (dryRun || plan.restored() + plan.deleted() == 0) {
+      print(plan, shown -> shown.keyLines() + (dryRun ? "would be: " : "keys: ") + shown);
+      warnIfNothingIsRestored(plan);
+      return ExitCode.OK;
+    }
+    warnIfNothingIsRestored(plan);
+    shell.err().print(plan.keyLines());
+    confirmation.ask(shell, "Keys: " + plan + ".", named().isEmpty() ? "all keys" : named());
+    return run(admin, plan.position(), plan.asOf());
+  }
+
+  private RevertSummary preview(Admin admin) {
+    RevertPreview first = page(admin, before.forRequest(), null);
+    Map<String, Long> counts = new HashMap<>();
+    List<RevertedKey> listed = new ArrayList<>();
+    for (RevertPreview page = first;
+        page != null;
+        page = page.nextStart() == null ? null : page(admin, first.position(), page.nextStart())) {
+      for (RevertedKey item : page.items()) {
+        if (counts.merge(item.effect(), 1L, Long::sum) <= limit) {
+          listed.add(item);
+        }
+      }
+    }
+    ToLongFunction<RevertEffect> count = effect -> counts.getOrDefault(effect.text(), 0L);
+    return new RevertSummary(
+        count.applyAsLong(RevertEffect.UNDELETE) + count.applyAsLong(RevertEffect.OVERWRITE),
+        count.applyAsLong(RevertEffect.DELETE),
+        count.applyAsLong(RevertEffect.SKIP),
+        first.asOf(),
+        first.position(),
+        listed,
+        null);
+  }
+
+  private RevertPreview page(Admin admin, String state, byte @Nullable [] start) {
+    return admin.call(
+        new PreviewRevert(bytes(prefix), bytes(key), state, onlyDeleted, start, PAGE_KEYS));
+  }
+
+  private int run(Admin admin, String state, @Nullable String plannedTime) {
+    RevertInfo begun = admin.call(new StartRevert(bytes(prefix), bytes(key), state, onlyDeleted));
+    GetRevert request = new GetRevert(begun.job().jobId());
+    if (!waitOption.waits) {
+      print(
+          begun,
+          started -> "started job " + request.job() + "; `quorate kv reverts` shows its result");
+      return ExitCode.OK;
+    }
+    JobInfo job =
+        new JobWait(shell, admin).untilEnded(begun.job(), () -> admin.call(request).job());
+    if (!job.state().equals("ok")) {
+      throw failure(job);
+    }
+    RevertInfo ended = admin.call(request);
+    RevertSummary done =
+        new RevertSummary(
+            ended.restored(),
+            ended.deleted(),
+            ended.skipped(),
+            plannedTime == null ? ended.asOf() : plannedTime,
+            ended.position(),
+            List.of(),
+            job.jobId());
+    print(done, shown -> "keys: " + shown);
+    shell.out().flush();
+    warnIfNothingIsRestored(done);
+    if (done.restored() + done.deleted() > 0) {
+      shell.say(
+          "To undo this: quorate kv revert %s --before %s%s"
+              .formatted(
+                  keys.option(key == null ? "--prefix" : "--key", named()),
+                  ended.undoPosition(),
+                  connection.arguments()));
+    }
     return ExitCode.OK;
   }
 
-  /** Merges a historical scan with a current scan; changes keys only with a confirmed plan. */
-  private Reverted revert(Kv kv, @Nullable Reverted plan) {
-    boolean write = plan != null;
-    ScanRequest range = ScanRequest.prefix(keys.bytes(prefix));
-    // The current scan goes first, so that signing in and connecting do not move the target time.
-    Scan present = kv.scan(range.withKeysOnly(true));
-    KeyValue now = next(present);
-    // The plan and the revert read at the same point in time, however long the prompt took.
-    Duration age = before.plusNanos(System.nanoTime() - startNanos);
-    Scan old = kv.scan(range.withBefore(age));
-    String asOf = old.asOf().map(Instant::toString).orElse(null);
-    if (plan != null) {
-      requireSameTime(plan.asOf(), asOf);
-    }
-    KeyValue then = next(old);
-    long restored = 0;
-    long deleted = 0;
-    long skipped = 0;
-    while (then != null || now != null) {
-      int order =
-          then == null ? 1 : now == null ? -1 : Arrays.compareUnsigned(then.key(), now.key());
-      KeyValue wanted = order <= 0 ? then : null;
-      KeyValue there = order >= 0 ? now : null;
-      then = order <= 0 ? next(old) : then;
-      now = order >= 0 ? next(present) : now;
-      if (wanted != null && there != null && wanted.modRevision() == there.modRevision()) {
-        continue;
-      }
-      // A key with a lease belongs to a live client.
-      boolean isHeld = there != null && there.end().leaseId() != 0;
-      if (isHeld || (wanted != null && !wanted.end().equals(Entry.End.NEVER))) {
-        skipped++;
-      } else if (write && !isWritten(kv, wanted, there)) {
-        skipped++;
-      } else if (wanted != null) {
-        restored++;
-      } else {
-        deleted++;
+  /** A job's error begins with its code, which decides the exit code. */
+  private static QuorateException failure(JobInfo job) {
+    String error = Objects.requireNonNullElse(job.error(), "");
+    for (ErrorCode code : ErrorCode.values()) {
+      if (error.startsWith(code.code() + ": ")) {
+        return code.error(error.substring(code.code().length() + 2));
       }
     }
-    return new Reverted(restored, deleted, skipped, asOf);
+    return ErrorCode.CONFLICT.error(
+        "job %s is %s%s"
+            .formatted(
+                job.jobId(), job.state(), job.warning() == null ? "" : ": " + job.warning()));
   }
 
-  /** An age that is delayed or retried on its way to the gateway means a later time. */
-  private static void requireSameTime(@Nullable String planned, @Nullable String reached) {
-    if (planned != null
-        && reached != null
-        && Duration.between(Instant.parse(planned), Instant.parse(reached)).abs().toMillis()
-            > 1_000) {
-      throw ErrorCode.CONFLICT.error(
-          "nothing was reverted: the plan was for %s, but a delayed request reached %s; run the command again"
-              .formatted(planned, reached));
+  private void warnIfNothingIsRestored(RevertSummary summary) {
+    if (summary.restored() + summary.skipped() == 0) {
+      shell.say(
+          "note: no key was deleted"
+              + (onlyDeleted ? "" : " or overwritten")
+              + " after that time; if keys are missing, choose an earlier time");
     }
   }
 
-  private static @Nullable KeyValue next(Scan scan) {
-    return scan.hasNext() ? scan.next() : null;
+  private String named() {
+    return prefix == null ? String.valueOf(key) : prefix;
   }
 
-  /** Reverts one key with compare-and-swap; returns false if it changed since it was read. */
-  private static boolean isWritten(Kv kv, @Nullable KeyValue wanted, @Nullable KeyValue there) {
-    Condition unchanged =
-        there == null
-            ? Condition.ABSENT
-            : new Condition.Revisions(new long[] {there.modRevision()});
-    try {
-      if (wanted != null) {
-        var unused =
-            kv.put(wanted.key(), wanted.requireValue(), PutOptions.DEFAULT.when(unchanged));
-      } else if (there != null) {
-        return kv.delete(there.key(), unchanged);
-      }
-      return true;
-    } catch (QuorateException e) {
-      if (e.code() != ErrorCode.PRECONDITION_FAILED) {
-        throw e;
-      }
-      return false;
-    }
+  private byte @Nullable [] bytes(@Nullable String text) {
+    return text == null ? null : keys.bytes(text);
   }
 }

@@ -1,7 +1,7 @@
 package io.quorate.cli.kv;
 
 import io.quorate.cli.ExitCode;
-import io.quorate.cli.TimeSpanArgument;
+import io.quorate.cli.TimeArgument;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.bulk.ConsistencyOption;
 import io.quorate.cli.context.ResultCommand;
@@ -9,9 +9,10 @@ import io.quorate.cli.output.RecordFormatter;
 import io.quorate.cli.output.RowWriter;
 import io.quorate.cli.output.Table;
 import io.quorate.client.KeyValue;
+import io.quorate.client.Kv;
 import io.quorate.client.Scan;
 import io.quorate.client.ScanRequest;
-import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -53,9 +54,9 @@ final class ScanCommand extends ResultCommand {
   @Option(
       names = "--before",
       paramLabel = "TIME",
-      converter = TimeSpanArgument.class,
-      description = "List the keys as they were that long ago, such as 5m.")
-  Duration before = Duration.ZERO;
+      converter = TimeArgument.OrPosition.class,
+      description = "List the keys as they were then: " + TimeArgument.FORMS + ", or a position.")
+  @Nullable TimeArgument before;
 
   @Option(names = "--keys-only", description = "Omit the values.")
   boolean keysOnly;
@@ -70,11 +71,16 @@ final class ScanCommand extends ResultCommand {
         "--prefix can't be combined with --start and --end");
     UsageChecks.check("--limit", limit, 0, Long.MAX_VALUE);
     UsageChecks.check(
-        before.isZero() || !consistency.isSnapshot(),
+        before == null || before.isNow() || !consistency.isSnapshot(),
         "--before can't be combined with --consistency snapshot, which reads the present");
     ScanRequest range = keys.select(ScanRequest::prefix, ScanRequest::range);
     range = range.withLimit(limit).withKeysOnly(keysOnly).withReverse(reverse);
-    Scan scan = client().kv().scan(range.withBefore(before).withSnapshot(consistency.isSnapshot()));
+    Kv kv = client().kv();
+    Scan scan =
+        kv.scan(
+            range
+                .withAsOf(before == null || before.isNow() ? "" : before.forRequest())
+                .withSnapshot(consistency.isSnapshot()));
     scan.asOf().ifPresent(time -> shell.say("as of " + time));
     try (RowWriter<KeyValue> rows = rows(keysOnly ? KEYS : ROWS)) {
       // Stop when stdout is closed, for example by `head`.

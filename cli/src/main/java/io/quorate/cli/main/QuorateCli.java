@@ -6,6 +6,7 @@ import static picocli.CommandLine.Model.UsageMessageSpec.SECTION_KEY_FOOTER_HEAD
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
 import io.quorate.cli.ShellCommand;
+import io.quorate.cli.TimeArgument;
 import io.quorate.cli.audit.AuditCommand;
 import io.quorate.cli.bench.BenchCommand;
 import io.quorate.cli.certs.CertsCommand;
@@ -126,6 +127,7 @@ public final class QuorateCli {
   public static void main(String[] args) {
     // Libraries also use the default locale for machine-readable names, numbers and dates.
     Locale.setDefault(Locale.ROOT);
+    TimeArgument.countFromProcessStart();
     Shell shell = Shell.ofProcess();
     for (String argument : args) {
       if (!isWhatWasTyped(argument)) {

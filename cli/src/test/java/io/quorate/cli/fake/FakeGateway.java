@@ -205,13 +205,8 @@ public final class FakeGateway implements AutoCloseable {
               .formatted(tenant));
       return;
     }
-    if (target.equals("/admin/v1/audit/reverts") && !staffRefusals.containsKey("POST " + target)) {
-      send(exchange, 204, new byte[0]);
-      return;
-    }
     boolean staff =
         tenant.equals("system")
-            || target.equals("/admin/v1/audit/reverts")
             || staffAnswers.containsKey(exchange.getRequestMethod() + " " + target);
     if (staff != target.startsWith("/admin/")) {
       throw new Refusal(ErrorCode.PERMISSION_DENIED, "not with tenant " + tenant);

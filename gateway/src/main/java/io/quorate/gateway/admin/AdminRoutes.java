@@ -69,7 +69,9 @@ public record AdminRoutes(
     members.mount(routes);
     BackupActions backups = new BackupActions(catalogs, client);
     backups.mount(routes);
-    new RestoreActions(backups, client, this::view).mount(routes);
+    RestoreRanges ranges = new RestoreRanges(backups, nodes);
+    ranges.mount(routes);
+    new RestoreActions(backups, ranges, client, this::view).mount(routes);
     new RestorePreview(backups, planner, client, keys, this::view).mount(routes);
     new MetricsActions(catalogs, nodes, history, clock).mount(routes);
     new IssuerActions(catalogs, client).mount(routes);

@@ -35,6 +35,7 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Keys;
 import io.quorate.proto.time.TimeSpan;
+import io.quorate.proto.time.TimeText;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.Router;
@@ -42,7 +43,6 @@ import io.vertx.ext.web.RoutingContext;
 import java.time.Clock;
 import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -202,17 +202,9 @@ record AuditRoutes(
     return new AuditFilter(wanted);
   }
 
-  private static long timeMs(RawQuery query, String name, long otherwise) {
+  private long timeMs(RawQuery query, String name, long otherwise) {
     String text = query.text(name);
-    if (text == null) {
-      return otherwise;
-    }
-    try {
-      return OffsetDateTime.parse(text).toInstant().toEpochMilli();
-    } catch (DateTimeException | ArithmeticException e) {
-      throw ErrorCode.INVALID_ARGUMENT.error(
-          "'" + name + "' must be a time such as 2026-01-31T09:00:00Z", e);
-    }
+    return text == null ? otherwise : TimeText.parse(name, text, clock.millis()).toEpochMilli();
   }
 
   /** A page token is the sequence number at which the previous page stopped. */

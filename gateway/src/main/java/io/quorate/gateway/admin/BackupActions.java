@@ -67,7 +67,7 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
         UnscheduleBackups.class, call -> schedule(call, call.request().tenant(), null).mapEmpty());
   }
 
-  private Future<List<BackupInfo>> list(Principal caller) {
+  Future<List<BackupInfo>> list(Principal caller) {
     return client
         .backups(Methods.NODE_LIST_BACKUPS, "", caller.isStaff() ? "" : caller.tenant())
         .map(all -> all.stream().filter(backup -> isOf(caller, backup)).toList());

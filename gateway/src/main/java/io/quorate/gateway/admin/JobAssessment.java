@@ -8,6 +8,7 @@ import io.quorate.internal.v1.BackupWork;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeStatus;
+import io.quorate.internal.v1.RevertWork;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.catalog.Memberships;
@@ -27,9 +28,30 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
   private static final long SMALL_LAG_ENTRIES = 1_000;
   private static final long MEGABYTE = 1_000_000;
 
-  /** A job without its progress. */
+  /** A job without the progress that only the nodes know. */
   static JobInfo info(JobRecord job) {
-    return info(job, null, null);
+    return info(job, reverting(job.getRevert()), null);
+  }
+
+  /** The progress of a running revert; null for other jobs. */
+  private static @Nullable String reverting(RevertWork work) {
+    String groupIds = String.join(", ", work.getGroupsList());
+    if (groupIds.isEmpty()) {
+      return null;
+    }
+    long keys = work.getPlanned().getRestored() + work.getPlanned().getDeleted();
+    return work.getWriting()
+        ? "reverting %s %s; waiting for %s".formatted(keys, keys == 1 ? "key" : "keys", groupIds)
+        : "checking the history of " + groupIds;
+  }
+
+  private static @Nullable String warning(JobRecord job) {
+    if (job.getRevert().getWriting() && job.getCancelledAtMs() > 0) {
+      return "the revert was cancelled while it was writing, so it may have reverted only some keys";
+    }
+    return BackupWorks.last(job).getByClocks()
+        ? "an earlier version wrote these files, so each group is restored to a time of its own"
+        : null;
   }
 
   /** Merges two listings. A job that ended between them is in both, and is shown as ended. */
@@ -65,12 +87,12 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
         progress,
         restart,
         error.isEmpty() ? null : error,
-        work.getRestore() ? work.getTenant().getName() : null,
+        work.getRestore()
+            ? work.getTenant().getName()
+            : job.hasRevert() ? job.getActor().getTenant() : null,
         job.hasOverwrite() ? job.getBackup().getBackupId() : null,
         work.getRestore() && work.hasCut() ? Timestamps.of(work.getCut().getAtMs()) : null,
-        work.getByClocks()
-            ? "an earlier version wrote these files, so each group is restored to a time of its own"
-            : null,
+        warning(job),
         JobPriorities.name(job.getPriority()),
         null);
   }
@@ -102,6 +124,9 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
     }
     if (job.getRaising()) {
       return info(job, raising(job), null);
+    }
+    if (job.hasRevert()) {
+      return info(job);
     }
     if (job.hasBackup()) {
       return info(job, copying(job), null);

@@ -265,7 +265,7 @@ record MemberActions(
   }
 
   /** Looks up a job among the running, then the ended ones: jobs move only in that direction. */
-  Future<JobInfo> job(Principal caller, String name) {
+  static Future<Optional<JobRecord>> findJob(CatalogClient client, String name) {
     long jobId = number(name);
     return client
         .get(CatalogKeys.runningJob(jobId), JobRecord.parser())
@@ -273,12 +273,22 @@ record MemberActions(
             running ->
                 running.isPresent()
                     ? Future.succeededFuture(running)
-                    : client.get(CatalogKeys.endedJob(jobId), JobRecord.parser()))
+                    : client.get(CatalogKeys.endedJob(jobId), JobRecord.parser()));
+  }
+
+  Future<JobInfo> job(Principal caller, String name) {
+    long jobId = number(name);
+    return findJob(client, name)
         .compose(
             found -> {
               JobRecord job =
                   found
-                      .filter(any -> TenantActions.maySee(caller, any.getBackup().getTenant()))
+                      .filter(
+                          any ->
+                              TenantActions.maySee(caller, any.getBackup().getTenant())
+                                  || (any.hasRevert()
+                                      && any.getRevert().getScope().getTenantId()
+                                          == caller.tenantId()))
                       .orElseThrow(MemberActions::noJob);
               if (job.getEndedAtMs() > 0) {
                 return client.hasEnded(jobId).map(shown -> JobAssessment.info(job));
@@ -316,7 +326,7 @@ record MemberActions(
     }
   }
 
-  private static QuorateException noJob() {
+  static QuorateException noJob() {
     return ErrorCode.NOT_FOUND.error("there is no such job");
   }
 }

@@ -27,6 +27,7 @@ import io.vertx.core.Future;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Actions that start and cancel restores of backups.
@@ -34,7 +35,10 @@ import java.util.function.Supplier;
  * @param views supplies a recent view of the cluster
  */
 record RestoreActions(
-    BackupActions backups, CatalogClient client, Supplier<Future<ClusterView>> views) {
+    BackupActions backups,
+    RestoreRanges ranges,
+    CatalogClient client,
+    Supplier<Future<ClusterView>> views) {
 
   void mount(ActionRoutes routes) {
     routes.serve(ListRestores.class, call -> restores(call.caller()).compose(this::withTransfers));
@@ -52,7 +56,7 @@ record RestoreActions(
     RestoreBackupRequest.Builder restore =
         RestoreBackupRequest.newBuilder()
             .setPriority(BackupActions.priority(call, request.priority()))
-            .setUntilMs(RestoreChecks.moment(request.at()))
+            .setUntilMs(untilMs(request.at()))
             .setPrefix(ByteString.copyFromUtf8(Objects.requireNonNullElse(request.prefix(), "")));
     boolean isStaff = call.caller().isStaff();
     if (isStaff == (request.into() == null)) {
@@ -61,20 +65,32 @@ record RestoreActions(
               ? "into: name the new tenant (`quorate restore start --into TENANT`)"
               : "omit 'into': the cluster names the new tenant");
     }
-    return backups
-        .find(call, request.backup())
-        .compose(
-            backup -> {
-              String source =
-                  isStaff && request.source() != null ? request.source() : backup.tenant();
-              int shards = RestoreChecks.shardsOf(source, backup);
-              restore.setBackupId(backup.backupId()).setSource(source).setByOwner(!isStaff);
-              restore
-                  .getTenantBuilder()
-                  .setName(Objects.requireNonNullElse(request.into(), ""))
-                  .setShards(Objects.requireNonNullElse(request.shards(), shards));
-              return backups.begin(call, CatalogChange.newBuilder().setRestoreBackup(restore));
-            });
+    String named = request.backup();
+    if (named == null && request.at() == null) {
+      throw QuorateException.invalid("'backup' is missing; name one, or give a time as 'at'");
+    }
+    Future<BackupInfo> found =
+        named == null
+            ? ranges.choose(call.caller(), request.source(), restore.getUntilMs())
+            : backups.find(call, named);
+    return found.compose(
+        backup -> {
+          String source =
+              isStaff && request.source() != null
+                  ? request.source()
+                  : named == null ? backup.tenants().get(0).name() : backup.tenant();
+          int shards = RestoreChecks.shardsOf(source, backup);
+          restore.setBackupId(backup.backupId()).setSource(source).setByOwner(!isStaff);
+          restore
+              .getTenantBuilder()
+              .setName(Objects.requireNonNullElse(request.into(), ""))
+              .setShards(Objects.requireNonNullElse(request.shards(), shards));
+          return backups.begin(call, CatalogChange.newBuilder().setRestoreBackup(restore));
+        });
+  }
+
+  private static long untilMs(@Nullable String at) {
+    return RestoreChecks.moment(RestoreChecks.timestamp(at, System.currentTimeMillis()));
   }
 
   private Future<JobInfo> trial(Call<TryBackup> call, BackupInfo backup) {
@@ -100,7 +116,7 @@ record RestoreActions(
     RestoreInPlaceRequest.Builder restore =
         RestoreInPlaceRequest.newBuilder()
             .setPriority(BackupActions.priority(call, request.priority()))
-            .setUntilMs(RestoreChecks.moment(request.at()))
+            .setUntilMs(untilMs(request.at()))
             .setPrefix(ByteString.copyFromUtf8(Objects.requireNonNullElse(request.prefix(), "")));
     return backups
         .requireBelowLimit(call.caller())
@@ -123,7 +139,7 @@ record RestoreActions(
     RestoreBackupRequest.Builder restore =
         RestoreBackupRequest.newBuilder()
             .setPriority(BackupActions.priority(call, call.request().priority()))
-            .setUntilMs(RestoreChecks.moment(call.request().at()));
+            .setUntilMs(untilMs(call.request().at()));
     return views
         .get()
         .compose(

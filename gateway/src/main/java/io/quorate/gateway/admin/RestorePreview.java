@@ -10,6 +10,7 @@ import io.quorate.gateway.admin.ActionRoutes.Call;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.scan.KeyCounter;
 import io.quorate.internal.v1.TenantUsage;
+import io.quorate.proto.admin.RestoreChecks;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
 import io.vertx.core.Future;
@@ -37,8 +38,14 @@ record RestorePreview(
   }
 
   private Future<RestorePlan> plan(Call<PlanRestore> call, BackupInfo backup) {
+    PlanRestore given = call.request();
+    String at = RestoreChecks.timestamp(given.at(), System.currentTimeMillis());
     return planner
-        .restore(call.request(), backup, call.caller().isStaff())
+        .restore(
+            new PlanRestore(
+                given.backup(), given.into(), given.source(), given.target(), at, given.prefix()),
+            backup,
+            call.caller().isStaff())
         .compose(
             plan ->
                 plan.kind().equals("in_place")

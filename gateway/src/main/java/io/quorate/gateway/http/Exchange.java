@@ -50,7 +50,12 @@ public final class Exchange {
 
   /** Parses the query string, which may have these parameters and no others. */
   public RawQuery query(Set<String> known) {
-    return RawQuery.parse(request.uri(), known);
+    RawQuery query = RawQuery.parse(request.uri(), known);
+    String warning = query.warning();
+    if (warning != null) {
+      request.response().putHeader(RawQuery.WARNING_HEADER, warning);
+    }
+    return query;
   }
 
   /** Returns the caller's tenant once the request is admitted; 0 before. */

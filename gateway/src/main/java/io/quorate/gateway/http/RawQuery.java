@@ -7,6 +7,8 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -14,9 +16,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * A strictly parsed query string: names must be known and unique, values are bytes. Unknown
  * parameters are rejected, since a caller would wrongly rely on an ignored one.
+ *
+ * @param ambiguous the parameters with a raw {@code +}, which is read as a plus sign, but which a
+ *     form encoder writes for a space. A value that also has {@code %20} is not from such an
+ *     encoder.
  */
-public record RawQuery(Map<String, byte[]> values) {
-  private static final RawQuery EMPTY = new RawQuery(Map.of());
+public record RawQuery(Map<String, byte[]> values, Set<String> ambiguous) {
+  public static final String WARNING_HEADER = "Quorate-Warning";
+  public static final String PLUS_REMEDY = "write %2B for a plus sign, or %20 for a space";
+
+  private static final List<String> KEY_PARAMETERS = List.of("prefix", "start", "end", "key");
+  private static final RawQuery EMPTY = new RawQuery(Map.of(), Set.of());
 
   /**
    * Reads the query of a request target.
@@ -30,16 +40,35 @@ public record RawQuery(Map<String, byte[]> values) {
       return EMPTY;
     }
     Map<String, byte[]> values = new HashMap<>();
+    Set<String> ambiguous = uri.indexOf('+', mark) < 0 ? null : new HashSet<>();
     int from = mark + 1;
     while (from <= uri.length()) {
       int to = uri.indexOf('&', from);
       to = to < 0 ? uri.length() : to;
       if (to > from) {
-        add(uri, from, to, known, values);
+        String name = add(uri, from, to, known, values);
+        if (ambiguous != null && isAmbiguous(uri.substring(from, to))) {
+          ambiguous.add(name);
+        }
       }
       from = to + 1;
     }
-    return new RawQuery(values);
+    return new RawQuery(values, ambiguous == null ? Set.of() : ambiguous);
+  }
+
+  private static boolean isAmbiguous(String parameter) {
+    return parameter.contains("+") && !parameter.contains("%20");
+  }
+
+  /** Points out a raw {@code +} in a key or bound; null if there is none. */
+  public @Nullable String warning() {
+    return ambiguous.isEmpty()
+        ? null
+        : KEY_PARAMETERS.stream()
+            .filter(ambiguous::contains)
+            .findFirst()
+            .map(name -> "the + in '" + name + "' was read as a plus sign; " + PLUS_REMEDY)
+            .orElse(null);
   }
 
   public byte @Nullable [] bytes(String name) {
@@ -84,7 +113,8 @@ public record RawQuery(Map<String, byte[]> values) {
     return "'" + name + "' must be a number from " + min + " to " + max;
   }
 
-  private static void add(
+  /** Adds a parameter, and returns its name. */
+  private static String add(
       String uri, int from, int to, Set<String> known, Map<String, byte[]> values) {
     int equals = uri.indexOf('=', from);
     int nameEnd = equals < 0 || equals > to ? to : equals;
@@ -100,5 +130,6 @@ public record RawQuery(Map<String, byte[]> values) {
     if (values.put(name, value) != null) {
       throw invalid("query parameter '" + name + "' is repeated");
     }
+    return name;
   }
 }

@@ -9,6 +9,7 @@ import io.quorate.gateway.http.RawQuery;
 import io.quorate.gateway.problem.Problems;
 import io.quorate.internal.v1.Actor;
 import io.quorate.proto.audit.KeyEvents;
+import io.quorate.proto.audit.PriorState;
 import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Permission;
@@ -18,11 +19,14 @@ import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.Refusals;
+import io.quorate.proto.routing.TenantRoute;
 import io.quorate.proto.scan.ScanRange;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -63,17 +67,28 @@ public final class PrefixDeletion {
       throw invalid("name a key in the path, or a prefix in the query");
     }
     requireConfirmation(prefix, query);
+    if (query.ambiguous().containsAll(PARAMETERS)) {
+      throw invalid(
+          "nothing was deleted: the + in the prefix can mean a plus sign or a space; "
+              + RawQuery.PLUS_REMEDY);
+    }
     ScanRange range = ScanRange.ofPrefix(prefix, true, false);
     Authorizer.requireWrite(caller, range.start(), range.end());
-    int shards = plane.dispatcher().routing().table().tenant(caller.tenantId()).shards();
+    TenantRoute tenant = plane.dispatcher().routing().table().tenant(caller.tenantId());
+    long receivedMs = System.currentTimeMillis();
     RequestKey requestKey = RequestKey.of(caller, exchange);
     Actor actor = KeyEvents.actor(caller, exchange.request().remoteAddress());
-    Run run = new Run(exchange, requestKey, range, shards);
+    Run run = new Run(exchange, requestKey, range, tenant);
     run.begin()
         .andThen(
             ended -> {
               String result = ended.succeeded() ? "ok" : Problems.codeOf(ended.cause()).code();
-              journal.prefixDeleted(actor, prefix, result, run.deleted);
+              journal.prefixDeleted(
+                  actor,
+                  prefix,
+                  result,
+                  run.deleted,
+                  new PriorState(receivedMs, ended.succeeded() ? run.revisionsBefore : Map.of()));
             })
         .onComplete(done -> run.respond(), failure -> run.fail(failure));
   }
@@ -94,7 +109,8 @@ public final class PrefixDeletion {
     private final Exchange exchange;
     private final RequestKey requestKey;
     private final ScanRange range;
-    private final int shards;
+    private final TenantRoute tenant;
+    private final Map<String, Long> revisionsBefore = new HashMap<>();
     private final Promise<Void> finished = Promise.promise();
     private long endNanos;
     private int nextShard;
@@ -102,11 +118,11 @@ public final class PrefixDeletion {
     private long deleted;
     private @Nullable QuorateException failure;
 
-    Run(Exchange exchange, RequestKey requestKey, ScanRange range, int shards) {
+    Run(Exchange exchange, RequestKey requestKey, ScanRange range, TenantRoute tenant) {
       this.exchange = exchange;
       this.requestKey = requestKey;
       this.range = range;
-      this.shards = shards;
+      this.tenant = tenant;
     }
 
     Future<Void> begin() {
@@ -116,7 +132,7 @@ public final class PrefixDeletion {
     }
 
     private void start() {
-      while (nextShard < shards && inFlight < PARALLEL_SHARDS && failure == null) {
+      while (nextShard < tenant.shards() && inFlight < PARALLEL_SHARDS && failure == null) {
         inFlight++;
         step(nextShard++, 0);
       }
@@ -152,6 +168,10 @@ public final class PrefixDeletion {
         return;
       }
       deleted += step.count();
+      revisionsBefore.merge(
+          tenant.groupOf(shard).groupId(),
+          step.count() == 0 ? step.revision() : step.revision() - 1,
+          Math::min);
       if (!step.more() || failure != null) {
         ended(null);
       } else if (exchange.open()) {

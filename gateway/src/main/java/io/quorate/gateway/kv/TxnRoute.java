@@ -6,6 +6,7 @@ import io.quorate.gateway.data.RequestKey;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.json.JsonWriter;
 import io.quorate.proto.audit.KeyEvents;
+import io.quorate.proto.audit.PriorState;
 import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Permission;
@@ -70,6 +71,7 @@ public final class TxnRoute {
     // The rate limit is charged for the longer branch.
     int operations = Math.max(txn.success().size(), txn.failure().size());
     plane.rateLimit().more(tenantId, operations - 1);
+    long receivedMs = System.currentTimeMillis();
     return plane
         .leases()
         .requireAll(caller, txn.leaseIds(), deadlineNanos)
@@ -77,7 +79,15 @@ public final class TxnRoute {
         .map(Refusals::committed)
         .map(
             committed -> {
-              deletions.committed(() -> KeyEvents.actor(caller, remote), txn, committed);
+              deletions.committed(
+                  () -> KeyEvents.actor(caller, remote),
+                  () ->
+                      PriorState.ofTransaction(
+                          receivedMs,
+                          plane.dispatcher().routing().table().find(tenantId),
+                          committed.revision()),
+                  txn,
+                  committed);
               if (!plane.hasRoom(tenantId, valueBytes(committed))) {
                 throw txn.writes() ? responseDropped() : DataPlane.noRoom();
               }

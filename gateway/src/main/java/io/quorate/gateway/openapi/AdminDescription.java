@@ -1,6 +1,7 @@
 package io.quorate.gateway.openapi;
 
 import com.fasterxml.jackson.databind.JavaType;
+import io.quorate.client.admin.RevertRequests;
 import io.quorate.client.admin.Schema;
 import io.quorate.client.admin.UserRequests.Page;
 import io.quorate.proto.admin.AdminAction;
@@ -24,6 +25,8 @@ final class AdminDescription {
               Map.entry(403, "Forbidden"),
               Map.entry(404, "NotFound"),
               Map.entry(409, "Conflict"),
+              Map.entry(410, "Gone"),
+              Map.entry(414, "UriTooLong"),
               Map.entry(413, "PayloadTooLarge"),
               Map.entry(415, "UnsupportedMediaType"),
               Map.entry(422, "Unprocessable"),
@@ -123,6 +126,8 @@ final class AdminDescription {
               switch (status) {
                 case 400 -> !isRead || names(action, Location.QUERY);
                 case 404 -> names(action, Location.PATH) || names(action, Location.QUERY);
+                case 410, 414 ->
+                    !isRead && action.request().getEnclosingClass() == RevertRequests.class;
                 case 409, 413, 415, 422, 429 -> !isRead;
                 default -> true;
               };

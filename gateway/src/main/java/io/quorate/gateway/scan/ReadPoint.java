@@ -2,15 +2,21 @@ package io.quorate.gateway.scan;
 
 import io.quorate.gateway.batch.Dispatcher;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.routing.GroupRoute;
+import io.quorate.proto.time.TimeText;
+import io.quorate.proto.watch.Positions;
 import io.vertx.core.Future;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the revisions of a scan before its first fetch. A scan without a read point reads each
@@ -21,9 +27,52 @@ sealed interface ReadPoint {
    * The chosen revisions.
    *
    * @param revisionOf maps a group's id to its revision
-   * @param asOf the state has all writes that were acknowledged before this time
+   * @param asOf the state has all writes that were acknowledged before this time; null if only the
+   *     revisions are known
    */
-  record Chosen(ToLongFunction<String> revisionOf, Instant asOf) {}
+  record Chosen(ToLongFunction<String> revisionOf, @Nullable Instant asOf) {}
+
+  /**
+   * Parses the parameter {@code before}: a time or a position.
+   *
+   * @throws QuorateException INVALID_ARGUMENT
+   */
+  static ReadPoint before(String text) {
+    if (Positions.looksLike(text)) {
+      try {
+        return new AtPosition(Positions.parse(text));
+      } catch (QuorateException e) {
+        throw ErrorCode.INVALID_ARGUMENT.error(
+            "invalid before: a position must be like g1:41,g2:17", e);
+      }
+    }
+    long nowMs = System.currentTimeMillis();
+    long timeMs = TimeText.parse("before", text, nowMs).toEpochMilli();
+    if (timeMs >= nowMs || nowMs - timeMs > ReadOperation.Scan.MAX_AGE_MS) {
+      throw QuorateException.invalid(
+          "invalid before: it must be in the past, by at most a year; the time is now "
+              + Instant.ofEpochMilli(nowMs));
+    }
+    return new Past(timeMs, System::currentTimeMillis);
+  }
+
+  /** Given revisions, by group. */
+  record AtPosition(Map<String, Long> revisions) implements ReadPoint {
+    @Override
+    public Future<Chosen> choose(
+        Dispatcher dispatcher, int tenantId, List<GroupRoute> groups, long deadlineNanos) {
+      for (GroupRoute group : groups) {
+        // A scan would take revision 0 for the current one.
+        if (revisions.getOrDefault(group.groupId(), 0L) == 0) {
+          return Future.failedFuture(
+              QuorateException.invalid(
+                  "invalid before: the position has no revision for group " + group.groupId()));
+        }
+      }
+      return Future.succeededFuture(
+          new Chosen(groupId -> Objects.requireNonNull(revisions.get(groupId)), null));
+    }
+  }
 
   Future<Chosen> choose(
       Dispatcher dispatcher, int tenantId, List<GroupRoute> groups, long deadlineNanos);
@@ -72,7 +121,7 @@ sealed interface ReadPoint {
       return revisionsAt(dispatcher, tenantId, groups, timeMs, deadlineNanos)
           .compose(
               first ->
-                  first.asOf().toEpochMilli() < timeMs && groups.size() > 1
+                  first.asOf() != null && first.asOf().toEpochMilli() < timeMs && groups.size() > 1
                       ? revisionsAt(
                           dispatcher, tenantId, groups, first.asOf().toEpochMilli(), deadlineNanos)
                       : Future.succeededFuture(first));

@@ -17,9 +17,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Limits;
-import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.scan.ScanRange;
-import io.quorate.proto.time.TimeSpan;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -204,7 +202,8 @@ public final class ScanRoute {
     String next = chunk.more() && !chunk.rows().isEmpty() ? scanner.pageToken() : null;
     exchange.response().putHeader(HttpHeaders.CACHE_CONTROL, "no-cache");
     stateTime(exchange, scanner);
-    return exchange.json(json(chunk.rows(), next, scanner)).otherwiseEmpty();
+    String warning = exchange.response().headers().get(RawQuery.WARNING_HEADER);
+    return exchange.json(json(chunk.rows(), next, scanner, warning)).otherwiseEmpty();
   }
 
   private static void stateTime(Exchange exchange, Scanner scanner) {
@@ -213,7 +212,8 @@ public final class ScanRoute {
     }
   }
 
-  private static Buffer json(List<Entry> rows, @Nullable String next, Scanner scanner) {
+  private static Buffer json(
+      List<Entry> rows, @Nullable String next, Scanner scanner, @Nullable String warning) {
     Instant asOf = scanner.asOf().orElse(null);
     return JsonWriter.write(
         256 + 128 * rows.size(),
@@ -229,6 +229,9 @@ public final class ScanRoute {
           }
           if (asOf != null) {
             json.writeStringField("as_of", asOf.toString());
+          }
+          if (warning != null) {
+            json.writeStringField("warning", warning);
           }
           json.writeObjectFieldStart("revisions");
           for (Map.Entry<String, Long> revision : scanner.revisions().entrySet()) {
@@ -250,10 +253,7 @@ public final class ScanRoute {
     String before = query.text("before");
     String consistency = query.text("consistency");
     if (consistency == null || consistency.equals("linearizable")) {
-      return before == null
-          ? null
-          : new ReadPoint.Past(
-              System.currentTimeMillis() - ageMs(before), System::currentTimeMillis);
+      return before == null ? null : ReadPoint.before(before);
     } else if (!consistency.equals("snapshot")) {
       throw invalid("'consistency' of a scan must be linearizable or snapshot");
     } else if (before != null) {
@@ -261,13 +261,5 @@ public final class ScanRoute {
           "'before' can't be combined with consistency=snapshot, which reads the present");
     }
     return new ReadPoint.Snapshot();
-  }
-
-  private static long ageMs(String before) {
-    return TimeSpan.parseMs(before).stream()
-        .filter(ageMs -> ageMs > 0 && ageMs <= ReadOperation.Scan.MAX_AGE_MS)
-        .findFirst()
-        .orElseThrow(
-            () -> invalid("'before' must be a positive time span such as 5m, up to one year"));
   }
 }

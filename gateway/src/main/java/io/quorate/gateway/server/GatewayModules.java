@@ -8,6 +8,7 @@ import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.scan.KeyCounter;
+import io.quorate.gateway.scan.RevertScans;
 import io.quorate.gateway.upstream.NodeClient;
 import io.vertx.core.Vertx;
 import java.util.List;
@@ -29,7 +30,8 @@ public interface GatewayModules {
       CatalogSource catalog,
       CatalogClient client,
       NodeClient nodes,
-      KeyCounter keys) {}
+      KeyCounter keys,
+      RevertScans reverts) {}
 
   Authenticator authenticator(Parts parts);
 

@@ -12,6 +12,7 @@ import io.quorate.gateway.quota.RateLimitAdmission;
 import io.quorate.gateway.quota.TenantMeters;
 import io.quorate.gateway.routing.CatalogWatcher;
 import io.quorate.gateway.scan.KeyCounter;
+import io.quorate.gateway.scan.RevertScans;
 import io.quorate.gateway.trace.SlowLog;
 import io.quorate.gateway.trace.Traces;
 import io.quorate.gateway.upstream.DataStreams;
@@ -111,7 +112,8 @@ final class GatewayVerticle extends VerticleBase {
             new CatalogClient(
                 client, catalog, Math.max(ELECTION_MS, config.limits().requestTimeoutMs())),
             client,
-            KeyCounter.scanning(dispatcher));
+            KeyCounter.scanning(dispatcher),
+            new RevertScans(dispatcher, shared.meters(), config.limits().requestTimeoutMs()));
     Access access = new Access(modules.authenticator(parts));
     RangeDeletionJournal deletions = new RangeDeletionJournal(parts.client()::record);
     vertx.setPeriodic(AUDIT_DELETIONS_MS, ignored -> deletions.flush());

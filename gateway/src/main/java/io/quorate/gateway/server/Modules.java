@@ -3,6 +3,7 @@ package io.quorate.gateway.server;
 import io.quorate.gateway.admin.AdminRoutes;
 import io.quorate.gateway.admin.ClusterProbe;
 import io.quorate.gateway.admin.OperatorHealth;
+import io.quorate.gateway.admin.RevertRoutes;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.auth.AuthRoutes;
 import io.quorate.gateway.auth.Authenticator;
@@ -73,6 +74,8 @@ final class Modules implements GatewayModules {
             scrapes.history(),
             parts.config().settings(),
             passwords::admittedHash),
+        new RevertRoutes(
+            parts.vertx(), access, parts.catalog(), parts.client(), parts.reverts(), clock),
         new IdentityRoutes(
             parts.vertx(), access, parts.catalog(), parts.client(), passwords, auth::readToken),
         new EtcdAccessRoutes(

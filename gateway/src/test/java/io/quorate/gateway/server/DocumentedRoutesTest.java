@@ -147,7 +147,8 @@ final class DocumentedRoutesTest {
             catalog,
             new CatalogClient(nodes, catalog, 3_000),
             nodes,
-            (tenantId, prefix) -> Future.failedFuture("not counted"));
+            (tenantId, prefix) -> Future.failedFuture("not counted"),
+            null);
     for (RouteModule module : new Modules(vertx, config).routes(parts, nobody)) {
       module.mount(router);
     }

@@ -40,7 +40,7 @@ public interface AuditRequests {
       value = "POST /admin/v1/audit/reverts",
       summary = "Record a revert in the tenant's audit log",
       description =
-          "A revert consists of single writes, which are not audited, so its client reports it:"
+          "A client that reverts keys by single writes, which are not audited, reports that:"
               + " with `begun` before the first write, and with the result after the last one. The"
               + " caller must be allowed to write the keys.",
       status = 204)

@@ -1,6 +1,7 @@
 package io.quorate.client.admin;
 
 import io.quorate.proto.auth.Permission;
+import io.quorate.proto.time.TimeText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -204,6 +205,18 @@ public interface BackupRequests {
   }
 
   @RequiredPermission(Permission.BACKUP_VIEW)
+  @AdminRoute(
+      value = "GET /admin/v1/restore-range",
+      summary = "Show to which times a tenant can be restored",
+      description =
+          "It considers the backups of this cluster, and does not read the archive: a restore checks that before it writes.")
+  record GetRestoreRange(
+      @Schema("For staff, unless the backups have only one tenant") @Nullable String tenant,
+      @Schema("The time for which to choose a backup, as in `POST /admin/v1/restores`")
+          @Nullable String at)
+      implements AdminRequest<RestoreRange> {}
+
+  @RequiredPermission(Permission.BACKUP_VIEW)
   @AdminRoute(value = "GET /admin/v1/restores", summary = "List the last restores, newest first")
   record ListRestores() implements AdminRequest<List<JobInfo>> {}
 
@@ -228,7 +241,10 @@ public interface BackupRequests {
               + " and password, and deletes it after a week.",
       status = 201)
   record RestoreBackup(
-      @Schema(example = "default-20261231-0-1") String backup,
+      @Schema(
+              value = "Absent: the last backup of `source` before `at`",
+              example = "default-20261231-0-1")
+          @Nullable String backup,
       @Schema(
               value = "The new tenant: 1 to 63 of a-z, 0-9 and -; owners leave it out",
               maxLength = 63,
@@ -239,7 +255,9 @@ public interface BackupRequests {
       @Schema("For a cluster backup: the tenant to restore") @Nullable String source,
       @Schema(
               value =
-                  "Point in time after the backup, to the second, or `latest`: archived changes are"
+                  "A time after the backup ("
+                      + TimeText.FORMS
+                      + "), or `latest`: archived changes are"
                       + " replayed up to then; absent: the time of the backup",
               example = "latest")
           @Nullable String at,

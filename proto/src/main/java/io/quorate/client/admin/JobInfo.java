@@ -20,7 +20,7 @@ public record JobInfo(
     @Schema("What it is waiting for") @Nullable String progress,
     @Schema("The node to restart now") @Nullable String restart,
     @Schema("Why it failed") @Nullable String error,
-    @Schema("The tenant that it restores") @Nullable String tenant,
+    @Schema("The tenant that it restores or reverts") @Nullable String tenant,
     @Schema("The safety backup of the keys that an in-place restore replaces")
         @Nullable String savedAs,
     @Schema(

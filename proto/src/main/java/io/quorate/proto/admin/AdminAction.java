@@ -11,6 +11,7 @@ import io.quorate.client.admin.GroupRequests;
 import io.quorate.client.admin.IssuerRequests;
 import io.quorate.client.admin.MemberRequests;
 import io.quorate.client.admin.RequiredPermission;
+import io.quorate.client.admin.RevertRequests;
 import io.quorate.client.admin.RoleRequests;
 import io.quorate.client.admin.SigningKeyRequests;
 import io.quorate.client.admin.TenantRequests;
@@ -84,6 +85,7 @@ public record AdminAction<R>(
             GroupRequests.class,
             IssuerRequests.class,
             MemberRequests.class,
+            RevertRequests.class,
             RoleRequests.class,
             SigningKeyRequests.class,
             TenantRequests.class,

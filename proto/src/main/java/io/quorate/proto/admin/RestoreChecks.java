@@ -4,6 +4,7 @@ import io.quorate.client.admin.BackupInfo;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.time.TimeText;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.stream.Collectors;
@@ -81,6 +82,14 @@ public final class RestoreChecks {
                         before ->
                             before.tenantId() == current.getTenantId()
                                 && before.shards() == current.getShards()));
+  }
+
+  /**
+   * Turns any form of a time into the timestamp that {@link #moment} reads; keeps null and {@code
+   * latest}.
+   */
+  public static @Nullable String timestamp(@Nullable String at, long nowMs) {
+    return at == null || at.equals("latest") ? at : TimeText.parse("at", at, nowMs).toString();
   }
 
   /** The point in time to restore to, in Unix milliseconds; 0 means the time of the backup. */

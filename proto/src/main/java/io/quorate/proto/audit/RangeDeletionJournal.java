@@ -45,9 +45,10 @@ public final class RangeDeletionJournal {
     }
   }
 
-  private record Counts(long deletions, long keys) {
+  private record Counts(long deletions, long keys, PriorState before) {
     Counts plus(Counts other) {
-      return new Counts(deletions + other.deletions, keys + other.keys);
+      return new Counts(
+          deletions + other.deletions, keys + other.keys, before.earliest(other.before));
     }
   }
 
@@ -70,20 +71,25 @@ public final class RangeDeletionJournal {
    *
    * @param actor has no request id, so that its deletions can share a line
    */
-  public void committed(Supplier<Actor> actor, Txn txn, Outcome.Committed committed) {
-    ran(actor, txn.branch(committed.succeeded()), committed.results());
+  public void committed(
+      Supplier<Actor> actor, Supplier<PriorState> before, Txn txn, Outcome.Committed committed) {
+    ran(actor, before, txn.branch(committed.succeeded()), committed.results());
   }
 
-  private void ran(Supplier<Actor> actor, List<TxnStep> steps, List<StepResult> results) {
+  private void ran(
+      Supplier<Actor> actor,
+      Supplier<PriorState> before,
+      List<TxnStep> steps,
+      List<StepResult> results) {
     for (int i = 0; i < steps.size(); i++) {
       if (steps.get(i) instanceof TxnStep.Nested nested
           && results.get(i) instanceof StepResult.Nested result) {
-        ran(actor, nested.txn().branch(result.succeeded()), result.results());
+        ran(actor, before, nested.txn().branch(result.succeeded()), result.results());
       } else if (steps.get(i) instanceof TxnStep.DeleteRange range
           && results.get(i) instanceof StepResult.Deleted deleted
           && deleted.count() > 0) {
         String target = KeyEvents.range(range.start(), range.end());
-        add(new Line(actor.get(), "kv.delete_range", target, "ok"), deleted.count());
+        add(new Line(actor.get(), "kv.delete_range", target, "ok"), deleted.count(), before.get());
       }
     }
   }
@@ -95,22 +101,23 @@ public final class RangeDeletionJournal {
    * @param result {@code ok}, or the error's code
    * @param keys how many keys are known to be deleted
    */
-  public void prefixDeleted(Actor actor, byte[] prefix, String result, long keys) {
-    add(new Line(actor, "kv.delete_prefix", KeyEvents.prefix(prefix), result), keys);
+  public void prefixDeleted(
+      Actor actor, byte[] prefix, String result, long keys, PriorState before) {
+    add(new Line(actor, "kv.delete_prefix", KeyEvents.prefix(prefix), result), keys, before);
   }
 
   /** Notes a compaction of a tenant's history, which deletes no current key. */
   public void compacted(Actor actor, long revision) {
-    add(new Line(actor, "kv.compact", "revision/" + revision, "ok"), 0);
+    add(new Line(actor, "kv.compact", "revision/" + revision, "ok"), 0, PriorState.NONE);
   }
 
-  private synchronized void add(Line wanted, long keys) {
+  private synchronized void add(Line wanted, long keys, PriorState before) {
     String tenant = wanted.actor().getTenant();
     Line line = fitting(wanted, pendingByTenant.getOrDefault(tenant, 0));
     if (!pending.containsKey(line)) {
       pendingByTenant.merge(tenant, 1, Integer::sum);
     }
-    pending.merge(line, new Counts(1, keys), Counts::plus);
+    pending.merge(line, new Counts(1, keys, before), Counts::plus);
   }
 
   /** The most detailed form of a line that is pending already, or for which the tenant has room. */
@@ -166,12 +173,13 @@ public final class RangeDeletionJournal {
       Map.Entry<Line, Counts> line = lines.next();
       Line what = line.getKey();
       Actor actor = what.actor();
-      events.add(
+      AuditEvent.Builder event =
           KeyEvents.of(actor, what.action(), what.target())
               .setResult(what.result())
               .addDetails(KeyEvents.detail("deletions", line.getValue().deletions()))
-              .addDetails(KeyEvents.detail("deleted", line.getValue().keys()))
-              .build());
+              .addDetails(KeyEvents.detail("deleted", line.getValue().keys()));
+      line.getValue().before().addTo(event);
+      events.add(event.build());
       pendingByTenant.computeIfPresent(
           actor.getTenant(), (tenant, count) -> count == 1 ? null : count - 1);
       lines.remove();

@@ -20,10 +20,12 @@ public enum FormatLevel {
    * Sliding sessions, continued reads, proven and reserved client CAs, and the setting {@code etcd}
    * of tenants.
    */
-  ETCD_ACCESS(6);
+  ETCD_ACCESS(6),
+  /** Revert jobs, replicated holds on the history, and blocks that keep later deletions. */
+  UNDO(7);
 
   /** The highest level that this version understands. */
-  public static final FormatLevel SUPPORTED = ETCD_ACCESS;
+  public static final FormatLevel SUPPORTED = UNDO;
 
   private final int number;
 

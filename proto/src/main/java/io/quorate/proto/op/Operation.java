@@ -128,7 +128,7 @@ public sealed interface Operation {
    * has the effect of a put without a lease. The caller ensures that all keys are in the shard, and
    * that the cluster has the format level {@code LARGE_DATA}.
    *
-   * @param unchangedSince the revision for {@link Mode#IF_UNCHANGED}; 0 in the other modes
+   * @param unchangedSince 0 unless the mode {@link Mode#hasRevision}
    */
   record Ingest(
       int tenantId, int shard, long epoch, Mode mode, long unchangedSince, SortedBlock block)
@@ -138,11 +138,20 @@ public sealed interface Operation {
       OVERWRITE,
       IF_ABSENT,
       /** The rows whose keys exist, with a mod revision of at most {@code unchangedSince}. */
-      IF_UNCHANGED
+      IF_UNCHANGED,
+      /**
+       * The rows whose keys were neither written nor deleted after {@code unchangedSince}. The
+       * block is rejected if that revision is compacted. It needs the format level {@code UNDO}.
+       */
+      IF_UNTOUCHED;
+
+      public boolean hasRevision() {
+        return this == IF_UNCHANGED || this == IF_UNTOUCHED;
+      }
     }
 
     public Ingest {
-      if (unchangedSince < 0 || (unchangedSince != 0 && mode != Mode.IF_UNCHANGED)) {
+      if (unchangedSince < 0 || (unchangedSince != 0 && !mode.hasRevision())) {
         throw new IllegalArgumentException("mode " + mode + " with revision " + unchangedSince);
       }
     }
@@ -151,12 +160,16 @@ public sealed interface Operation {
       this(tenantId, shard, epoch, mode, 0, block);
     }
 
-    /** Whether a row is written, given its key's current mod revision, or 0 for an absent key. */
+    /**
+     * Whether a row is written, given its key's current mod revision, or 0 for an absent key. With
+     * {@link Mode#IF_UNTOUCHED}, the history must allow it too.
+     */
     public boolean writes(long modRevision) {
       return switch (mode) {
         case OVERWRITE -> true;
         case IF_ABSENT -> modRevision == 0;
         case IF_UNCHANGED -> modRevision != 0 && modRevision <= unchangedSince;
+        case IF_UNTOUCHED -> modRevision <= unchangedSince;
       };
     }
 

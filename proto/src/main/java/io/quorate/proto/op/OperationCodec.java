@@ -25,6 +25,7 @@ import java.util.List;
  * ingest(10)  = mode block                                           (see {@link SortedBlock})
  * revise(11)  = (0 (track) | 1 (compact) | 2 (raise)) revision:varint
  * mode        = 0 (overwrite) | 1 (if absent) | 2 revision:varint (if unchanged)
+ *             | 3 revision:varint (if untouched)
  * condition   = 0 (always) | 1 (absent) | 2 (exists) | 3 count:varint revision:varint{count}
  * bytes       = length:varint byte{length}
  * </pre>
@@ -162,6 +163,7 @@ public final class OperationCodec {
       case OVERWRITE -> out.u8(0);
       case IF_ABSENT -> out.u8(1);
       case IF_UNCHANGED -> out.u8(2).varint(ingest.unchangedSince());
+      case IF_UNTOUCHED -> out.u8(3).varint(ingest.unchangedSince());
     };
   }
 
@@ -172,9 +174,10 @@ public final class OperationCodec {
           case 0 -> Mode.OVERWRITE;
           case 1 -> Mode.IF_ABSENT;
           case 2 -> Mode.IF_UNCHANGED;
+          case 3 -> Mode.IF_UNTOUCHED;
           default -> throw new MalformedException("unknown ingestion mode " + code);
         };
-    long unchangedSince = mode == Mode.IF_UNCHANGED ? number("revision", in) : 0;
+    long unchangedSince = mode.hasRevision() ? number("revision", in) : 0;
     return new Operation.Ingest(tenantId, shard, epoch, mode, unchangedSince, SortedBlock.read(in));
   }
 

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -50,6 +51,18 @@ public record Positions(List<String> groups, long[] revisions) {
               .formatted(String.join(", ", groups)));
     }
     return new Positions(groups, new long[] {revision - 1});
+  }
+
+  /** Whether a text is meant as positions, where it could also be a time. */
+  public static boolean looksLike(String text) {
+    return text.matches("[a-z][^ :]*:.*");
+  }
+
+  /** The positions of some groups, in the order of their ids. */
+  public static Positions of(Map<String, Long> revisions) {
+    List<String> groups = revisions.keySet().stream().sorted().toList();
+    return new Positions(
+        groups, new TreeMap<>(revisions).values().stream().mapToLong(Long::longValue).toArray());
   }
 
   public int count() {
@@ -103,7 +116,7 @@ public record Positions(List<String> groups, long[] revisions) {
    * @return group to revision
    * @throws QuorateException RESUME_TOKEN_INVALID
    */
-  static Map<String, Long> parse(String text) {
+  public static Map<String, Long> parse(String text) {
     if (text.length() > MAX_TEXT) {
       throw invalid("it is too long");
     }

@@ -39,6 +39,7 @@ class RangeDeletionJournalTest {
   private void delete(String tenant, String prefix, int keys) {
     journal.committed(
         () -> Actor.newBuilder().setTenant(tenant).setSubject("u").build(),
+        () -> PriorState.NONE,
         new Txn(
             List.of(), List.of(), List.of(TxnStep.DeleteRange.ofPrefix(prefix.getBytes(UTF_8)))),
         new Outcome.Committed(false, 1, List.of(new StepResult.Deleted(keys))));
@@ -71,7 +72,8 @@ class RangeDeletionJournalTest {
   @Test
   void aSummaryNamesTheUserAndTheAddress() {
     for (int i = 0; i <= RangeDeletionJournal.MAX_PENDING_PER_TENANT; i++) {
-      journal.prefixDeleted(actor("eve", "10.0.0.7"), ("p" + i).getBytes(UTF_8), "ok", 1);
+      journal.prefixDeleted(
+          actor("eve", "10.0.0.7"), ("p" + i).getBytes(UTF_8), "ok", 1, PriorState.NONE);
     }
     journal.flush();
 
@@ -82,7 +84,7 @@ class RangeDeletionJournalTest {
   @Test
   void aUserWithManyAddressesIsStillNamed() {
     for (int i = 0; i < 2 * RangeDeletionJournal.MAX_PENDING_WITH_USER; i++) {
-      journal.prefixDeleted(actor("eve", "fd00::" + i), new byte[] {'p'}, "ok", 1);
+      journal.prefixDeleted(actor("eve", "fd00::" + i), new byte[] {'p'}, "ok", 1, PriorState.NONE);
     }
     journal.flush();
 
@@ -95,7 +97,7 @@ class RangeDeletionJournalTest {
   @Test
   void manyUsersDoNotGrowTheJournalWithoutBound() {
     for (int i = 0; i < RangeDeletionJournal.MAX_PENDING_WITH_USER + 50; i++) {
-      journal.prefixDeleted(actor("u" + i, ""), new byte[] {'p'}, "ok", 1);
+      journal.prefixDeleted(actor("u" + i, ""), new byte[] {'p'}, "ok", 1, PriorState.NONE);
     }
     for (int i = 0; i < 10; i++) {
       journal.flush();

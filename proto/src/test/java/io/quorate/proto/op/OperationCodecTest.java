@@ -118,6 +118,7 @@ class OperationCodecTest {
     samples.put("ingest", new Operation.Ingest(7, 3, 2, Mode.OVERWRITE, block));
     samples.put("ingest-absent", new Operation.Ingest(7, 3, 2, Mode.IF_ABSENT, block));
     samples.put("ingest-unchanged", new Operation.Ingest(7, 3, 2, Mode.IF_UNCHANGED, 300, block));
+    samples.put("ingest-untouched", new Operation.Ingest(7, 3, 2, Mode.IF_UNTOUCHED, 300, block));
     TxnStep range =
         new TxnStep.Range(
             new RangeQuery(

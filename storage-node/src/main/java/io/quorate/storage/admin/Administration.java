@@ -49,7 +49,7 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
     AuditRecord.Builder audit = catalog.audit().setActor(change.getActor());
     try {
       CatalogChanged answer = apply(change, catalog);
-      AuditLog.append(catalog, audit.setResult("ok"));
+      AuditLog.append(catalog, audit.getResult().isEmpty() ? audit.setResult("ok") : audit);
       return new Decision(catalog.toCommand(), answer, Optional.empty());
     } catch (QuorateException refused) {
       CatalogTransaction nothing = new CatalogTransaction(reader, nowMs);
@@ -66,7 +66,7 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
       AuditLog.append(
           catalog,
           AuditRecord.newBuilder()
-              .setTimeMs(nowMs)
+              .setTimeMs(event.getTimeMs() == 0 ? nowMs : Math.min(event.getTimeMs(), nowMs))
               .setActor(event.getActor())
               .setAction(event.getAction())
               .setTarget(event.getTarget())
@@ -135,6 +135,7 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
           FormatLevels.raise(change.getRaiseFormatLevel().getLevel(), catalog);
       case RAISE_REVISIONS ->
           answer.setJob(LostHistory.raiseRevisions(change.getRaiseRevisions(), catalog));
+      case REVERT -> answer.setJob(Reverts.begin(change.getRevert(), catalog));
       case IDENTITY -> IdentityChanges.apply(change.getIdentity(), catalog, answer);
       case RECORD_EVENTS, DRY_RUN, CHANGE_NOT_SET -> throw unknownChange();
     }

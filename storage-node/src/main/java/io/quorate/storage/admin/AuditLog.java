@@ -64,7 +64,7 @@ final class AuditLog {
       if (!admitted) {
         copied = false;
       } else if (by.equals(entry.getTenant())) {
-        copied = own.isWithinItsShare(entry.getTimeMs());
+        copied = own.isWithinItsShare(catalog.nowMs());
       }
       own.add(entry, admitted && (!by.isEmpty() || own.hasRoomForStrangers(entry.getTimeMs())));
       own.end(settings.getMaxAgeMs(), settings.getMaxTenantLines());
@@ -96,7 +96,7 @@ final class AuditLog {
     if (!entry.getAction().startsWith("kv.")) {
       return true;
     }
-    AuditShare share = used(head.getKeysShare(), entry.getTimeMs());
+    AuditShare share = used(head.getKeysShare(), catalog.nowMs());
     head.setKeysShare(share);
     if (share.getLines() <= KEYS_SHARE) {
       return true;

@@ -106,6 +106,7 @@ final class Backups {
     String group = request.getGroup();
     TenantRecord tenant =
         idleTenant("backup.restore_in_place", request.getTenant(), group, catalog);
+    Reverts.requireNone(tenant, catalog);
     JobRecord.Builder job = Jobs.create(request.getPriority(), catalog);
     Optional<Cut> cut = request.hasCut() ? Optional.of(request.getCut()) : Optional.empty();
     job.setBackup(backup(tenant, group, job.getJobId(), cut, catalog).addGroups(BackupWorks.NEWER))

@@ -24,7 +24,7 @@ final class Jobs {
   /** By then, a client has stopped retrying a cancellation whose response was lost. */
   private static final long LONG_CANCELLATION_MS = 10_000;
 
-  /** Never reached: each running job has groups or nodes of its own. */
+  /** Never reached: reverts are limited, and each other job has groups or nodes of its own. */
   private static final int MAX_RUNNING = 10_000;
 
   private Jobs() {}
@@ -78,7 +78,11 @@ final class Jobs {
   /** Stores a job, and ends it if no work remains. */
   static JobRecord save(JobRecord.Builder job, CatalogTransaction catalog) {
     String running = CatalogKeys.runningJob(job.getJobId());
-    int left = job.getChangingCount() + job.getStepsCount() + job.getRestartsCount();
+    int left =
+        job.getChangingCount()
+            + job.getStepsCount()
+            + job.getRestartsCount()
+            + job.getRevert().getGroupsCount();
     if (job.getRaising() || left + BackupWorks.current(job).getGroupsCount() > 0) {
       JobRecord next = job.build();
       catalog.put(running, next);
@@ -101,11 +105,12 @@ final class Jobs {
       case CHANGED -> MemberChanges.changed(request.getChanged(), job, catalog);
       case RESTARTED -> NodeRestarts.restarted(request.getRestarted(), job);
       case BACKUP -> Backups.advance(request.getBackup(), job, catalog);
+      case REVERT -> Reverts.advance(request.getRevert(), job, catalog);
       case RAISED -> job.clearRaising();
       case EVENT_NOT_SET -> throw Administration.unknownChange();
     }
     JobRecord next = save(job, catalog);
-    if (next.getEndedAtMs() > 0) {
+    if (next.getEndedAtMs() > 0 && !next.hasRevert()) {
       catalog.audit().setAction("job.end");
     }
     return next;
@@ -145,7 +150,8 @@ final class Jobs {
     boolean isStuck =
         present.getChangingCount() > 0
             && Math.abs(catalog.nowMs() - present.getCancelledAtMs()) > LONG_CANCELLATION_MS;
-    if (present.getEndedAtMs() > 0 || (!present.getResult().isEmpty() && !isStuck)) {
+    if (present.getEndedAtMs() > 0
+        || (!present.getResult().isEmpty() && !isStuck && !present.hasRevert())) {
       return present;
     }
     JobRecord.Builder job =
@@ -157,6 +163,7 @@ final class Jobs {
             .clearRestarts();
     MemberChanges.turnBack(job, catalog);
     Backups.abandon(job, catalog);
+    Reverts.abandon(job, catalog);
     return save(job, catalog);
   }
 }

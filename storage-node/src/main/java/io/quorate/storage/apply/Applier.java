@@ -14,6 +14,7 @@ import io.quorate.storage.command.Command;
 import io.quorate.storage.command.CommandResult;
 import io.quorate.storage.command.LogEntry;
 import io.quorate.storage.mvcc.CompactRevisions;
+import io.quorate.storage.mvcc.Keyspaces;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.Version;
@@ -41,6 +42,7 @@ final class Applier {
   private final TenantRevisions tenants;
   private final UsageCounts usage;
   private final Checkpoints checkpoints = new Checkpoints();
+  private volatile HistoryHolds holds;
   private Ownership ownership;
   private long appliedIndex;
   private long appliedTerm;
@@ -65,6 +67,7 @@ final class Applier {
     this.leases = new LeaseTable(store, writer);
     this.removal = new TenantRemoval(store, writer, leases, requests);
     this.marks = new TimeMarkWriter(writer);
+    this.holds = HistoryHolds.read(store);
     this.ownership = OwnershipRecords.read(store);
     Position position = store.position();
     this.appliedIndex = position.appliedIndex();
@@ -111,6 +114,11 @@ final class Applier {
 
   int leases() {
     return leases.count();
+  }
+
+  /** For any thread. */
+  HistoryHolds historyHolds() {
+    return holds;
   }
 
   long lastRaise() {
@@ -160,7 +168,7 @@ final class Applier {
       case ASSIGN_SHARDS -> assign((Command.AssignShards) command);
       case RAISE_REVISION -> raise((Command.RaiseRevision) command);
       case COMPACT -> {
-        long wanted = ((Command.Compact) command).revision();
+        long wanted = holds.limit(((Command.Compact) command).revision());
         compactRevision = Math.max(compactRevision, Math.min(wanted, revision));
         yield CommandResult.DONE;
       }
@@ -363,7 +371,12 @@ final class Applier {
   }
 
   private Outcome ingest(Operation.Ingest operation) {
-    Outcome.Ingested outcome = new IngestRun(writer, operation, revision + 1, stampMs).write();
+    // Replicas drop compacted history at different times, so no result may depend on it.
+    if (operation.mode() == Operation.Ingest.Mode.IF_UNTOUCHED
+        && operation.unchangedSince() < compactRevision(Keyspaces.ofTenant(operation.tenantId()))) {
+      return new Outcome.Refused(ErrorCode.REVISION_COMPACTED);
+    }
+    Outcome.Ingested outcome = new IngestRun(writer, operation, revision + 1, stampMs).write(store);
     if (operation.mode() == Operation.Ingest.Mode.IF_ABSENT) {
       insertBlockBytes += operation.block().encodedBytes();
     }
@@ -410,6 +423,9 @@ final class Applier {
         revision = next;
       }
     }
+    if (update.mutations().stream().anyMatch(HistoryHolds::isChangedBy)) {
+      holds = HistoryHolds.read(store);
+    }
     return new CommandResult.Committed(revision);
   }
 
@@ -425,13 +441,16 @@ final class Applier {
 
   private CommandResult compact(Command.CompactKeyspace compact) {
     byte[] storeKey = CompactRevisions.recordKey(compact.keyspace());
-    Version record = writer.present(storeKey);
-    long own = record == null ? 0 : CompactRevisions.revisionOf(record);
-    long wanted = Math.min(compact.revision(), revision);
-    if (wanted > Math.max(compactRevision, own)) {
+    long wanted = holds.limit(Math.min(compact.revision(), revision));
+    if (wanted > compactRevision(compact.keyspace())) {
       writer.put(storeKey, CompactRevisions.recordValue(wanted), ++revision);
     }
     return CommandResult.DONE;
+  }
+
+  private long compactRevision(long keyspace) {
+    Version record = writer.present(CompactRevisions.recordKey(keyspace));
+    return Math.max(compactRevision, record == null ? 0 : CompactRevisions.revisionOf(record));
   }
 
   private CommandResult raise(Command.RaiseRevision raise) {

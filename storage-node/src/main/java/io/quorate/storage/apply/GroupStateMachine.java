@@ -166,6 +166,10 @@ public final class GroupStateMachine implements StateMachine, AutoCloseable {
     return applier.tenantRevision(tenantId);
   }
 
+  public HistoryHolds historyHolds() {
+    return applier.historyHolds();
+  }
+
   /** How many leases a tenant has in this group. */
   public int leases(int tenantId) {
     return applier.leases(tenantId);

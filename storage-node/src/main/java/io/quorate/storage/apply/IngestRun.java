@@ -3,8 +3,10 @@ package io.quorate.storage.apply;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.SortedBlock;
+import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.Version;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +17,8 @@ final class IngestRun {
   private final long revision;
   private final long stampMs;
   private final SortedBlock.Cursor row;
+  private BitSet superseded = new BitSet();
+  private int rows;
   private int written;
 
   /**
@@ -29,8 +33,12 @@ final class IngestRun {
     this.row = operation.block().cursor();
   }
 
-  Outcome.Ingested write() {
-    writer.writeSorted(storeKeys(), (storeKey, previous) -> nextRow(previous));
+  Outcome.Ingested write(MvccStore store) {
+    List<byte[]> storeKeys = storeKeys();
+    if (operation.mode() == Operation.Ingest.Mode.IF_UNTOUCHED) {
+      superseded = store.supersededAfter(storeKeys, operation.unchangedSince());
+    }
+    writer.writeSorted(storeKeys, (storeKey, previous) -> nextRow(previous));
     return new Outcome.Ingested(
         written == 0 ? revision - 1 : revision, written, operation.block().keys() - written);
   }
@@ -49,7 +57,8 @@ final class IngestRun {
     if (!row.next()) {
       throw new IllegalStateException("the store asks for more rows than the block has");
     }
-    if (!operation.writes(previous == null ? 0 : previous.modRevision())) {
+    if (superseded.get(rows++)
+        || !operation.writes(previous == null ? 0 : previous.modRevision())) {
       return null;
     }
     written++;

@@ -51,6 +51,11 @@ public record StateView(StoreHandle handle, Position position, Ownership ownersh
     }
   }
 
+  /** As {@link io.quorate.storage.mvcc.MvccStore#supersededAfter}, for one key. */
+  public boolean isSupersededAfter(byte[] storeKey, long revision) {
+    return !handle.store().supersededAfter(List.of(storeKey), revision).isEmpty();
+  }
+
   /** As {@link io.quorate.storage.mvcc.MvccStore#historyUsage}. */
   public SortedMap<Long, HistoryUsage> historyUsage() {
     return handle.store().historyUsage();

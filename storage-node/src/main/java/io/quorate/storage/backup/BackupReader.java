@@ -116,7 +116,7 @@ public final class BackupReader {
             .toList();
     if (work.getOverwrite()) {
       var inPlace = new InPlaceRestore(this, backup, group.groupId(), savedRevision);
-      store.run(() -> inPlace.run(ranges));
+      store.run(() -> inPlace.run(ranges, FormatLevel.UNDO.isActiveIn(catalog)));
       compact(etcdTenants(catalog).filter(this::isTracked));
       return;
     }
@@ -426,10 +426,13 @@ public final class BackupReader {
       batch.delete(place, key, condition);
       return;
     }
-    long ttlMs =
-        version.expiresAtMs() == 0
-            ? 0
-            : Math.max(Limits.MIN_TTL_MS, version.expiresAtMs() - System.currentTimeMillis());
-    batch.put(place, key, version.value(), ttlMs, condition);
+    batch.put(place, key, version.value(), ttlMs(version), condition);
+  }
+
+  /** The remaining TTL of a backup's version; 0 if it has none. */
+  static long ttlMs(Version version) {
+    return version.expiresAtMs() == 0
+        ? 0
+        : Math.max(Limits.MIN_TTL_MS, version.expiresAtMs() - System.currentTimeMillis());
   }
 }

@@ -5,8 +5,8 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
+import io.quorate.storage.backup.WriteBatch.Destination;
 import io.quorate.storage.group.OwnKeys;
-import io.quorate.storage.group.ShardCursor;
 import io.quorate.storage.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.mvcc.MvccStores.Row;
@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * In-place restore: merges a group's current keys with a backup's in key order, and writes the
  * differences.
  *
- * <p>Only versions that were backed up before the restore are replaced. So concurrent writes
- * survive, even when a new leader starts over. Keys with a lease are left alone, since live clients
- * hold them. Blocks; not thread-safe.
+ * <p>Only versions that were backed up before the restore are replaced. So later writes and
+ * deletions survive, even when a new leader starts over. Keys with a lease are left alone, since
+ * live clients hold them. Blocks; not thread-safe.
  */
 final class InPlaceRestore {
   /** Limit on the archived changes that are buffered in memory for sorting. */
@@ -58,8 +58,10 @@ final class InPlaceRestore {
    * Writes the differences.
    *
    * @param ranges the store key ranges to restore, ascending
+   * @param replicasKeepDeletions whether the cluster has the format level {@code UNDO}. Below it, a
+   *     key comes back that a client creates and deletes while its write is in flight.
    */
-  void run(List<KeyRange> ranges) throws IOException {
+  void run(List<KeyRange> ranges, boolean replicasKeepDeletions) throws IOException {
     readChanges();
     // A linearizable read ensures that all acknowledged writes are applied here.
     var unused = reader.group.readOwn(OwnKeys::revision).toCompletableFuture().join();
@@ -67,24 +69,28 @@ final class InPlaceRestore {
         SnapshotReader file = reader.store.open(backup.backupId(), part.file())) {
       long revision = view.position().revision();
       reader.group.keepHistoryFrom(backup.backupId(), Math.min(savedRevision, revision));
-      Wanted wanted = new Wanted(BackupReader.rows(file, backup, part, ranges));
-      for (KeyRange range : ranges) {
-        ShardCursor present =
-            new ShardCursor(view, revision, range.start(), range.end(), BackupWriter.PAGE);
-        for (KeyVersion row = present.peek(); row != null; row = present.peek()) {
-          reader.batch.keyRead();
-          addBelow(wanted, row.key(), view);
-          KeyVersion same = wanted.next;
-          if (same != null && Arrays.equals(same.key(), row.key())) {
-            replace(row, same.version());
-            wanted.advance();
-          } else {
-            replace(row, null);
-          }
-          present.advance();
-        }
+      if (savedRevision > revision || savedRevision < view.compactRevisions().of(ranges)) {
+        throw ErrorCode.CONFLICT.error(
+            "the group was compacted or recovered after the restore began, so it can't keep later deletions");
       }
-      addBelow(wanted, null, view);
+      StateMerge.join(
+          new Wanted(BackupReader.rows(file, backup, part, ranges)),
+          StateMerge.rowsAt(view, revision, ranges),
+          (storeKey, wanted, current) -> {
+            reader.batch.keyRead();
+            byte[] key = StoreKeys.keyOf(storeKey);
+            Destination place = reader.place(storeKey, key).orElse(null);
+            if (place != null && current != null) {
+              replace(place, key, current, wanted);
+            } else if (place != null && wanted != null && !BackupReader.isGone(wanted)) {
+              if (replicasKeepDeletions) {
+                reader.batch.putUntouched(
+                    place, key, wanted.value(), BackupReader.ttlMs(wanted), savedRevision);
+              } else if (!view.isSupersededAfter(storeKey, savedRevision)) {
+                reader.write(place, key, wanted, Condition.ABSENT);
+              }
+            }
+          });
       reader.batch.flush();
     } finally {
       reader.group.releaseHistory(backup.backupId());
@@ -114,34 +120,33 @@ final class InPlaceRestore {
   }
 
   /** Iterates over the target state in key order: the backup, overlaid with the changes. */
-  private final class Wanted {
+  private final class Wanted implements StateMerge.SortedRows {
     private final BackupInfo.Tenant source = reader.source(backup);
     private final Iterator<Row> rows;
     private final Iterator<Map.Entry<byte[], Version>> changed =
         changes.byKey().entrySet().iterator();
     private @Nullable KeyVersion row;
     private @Nullable KeyVersion change;
-    @Nullable KeyVersion next;
 
     Wanted(Iterator<Row> rows) {
       this.rows = rows;
       this.row = nextRow();
       this.change = nextChange();
-      advance();
     }
 
-    void advance() {
+    @Override
+    public @Nullable KeyVersion next() {
       KeyVersion saved = row;
       KeyVersion later = change;
       int order =
           saved == null ? 1 : later == null ? -1 : Arrays.compareUnsigned(saved.key(), later.key());
-      next = order < 0 ? saved : later;
       if (order <= 0) {
         row = nextRow();
       }
       if (order >= 0) {
         change = nextChange();
       }
+      return order < 0 ? saved : later;
     }
 
     private @Nullable KeyVersion nextRow() {
@@ -164,44 +169,11 @@ final class InPlaceRestore {
   }
 
   /**
-   * Writes the missing target keys below a bound.
-   *
-   * @param end the next existing key; null: no bound
-   */
-  private void addBelow(Wanted wanted, byte @Nullable [] end, StateView view) {
-    for (KeyVersion next = wanted.next;
-        next != null && (end == null || Arrays.compareUnsigned(next.key(), end) < 0);
-        next = wanted.next) {
-      reader.batch.keyRead();
-      Version version = next.version();
-      if (!BackupReader.isGone(version) && !wasDeletedMeanwhile(next.key(), view)) {
-        byte[] key = StoreKeys.keyOf(next.key());
-        reader
-            .place(next.key(), key)
-            .ifPresent(place -> reader.write(place, key, version, Condition.ABSENT));
-      }
-      wanted.advance();
-    }
-  }
-
-  /** Whether a key that is now absent existed at {@code savedRevision}. */
-  private boolean wasDeletedMeanwhile(byte[] storeKey, StateView view) {
-    if (savedRevision < view.compactRevision(StoreKeys.tenantOf(storeKey))
-        || savedRevision > view.position().revision()) {
-      // The history at that revision is not available.
-      return false;
-    }
-    Version saved = view.get(storeKey, savedRevision);
-    return saved != null && !saved.expires();
-  }
-
-  /**
    * Replaces or deletes an existing key.
    *
    * @param wanted the target version; null: delete the key
    */
-  private void replace(KeyVersion row, @Nullable Version wanted) {
-    Version present = row.version();
+  private void replace(Destination place, byte[] key, Version present, @Nullable Version wanted) {
     boolean isHeld = present.leaseId() != 0 || (wanted != null && wanted.leaseId() != 0);
     if (isHeld || present.modRevision() > savedRevision) {
       return;
@@ -215,9 +187,8 @@ final class InPlaceRestore {
             && (!present.expires() || wanted.modRevision() == present.modRevision());
     if (!isSame) {
       Version next = wanted == null || BackupReader.isGone(wanted) ? null : wanted;
-      byte[] key = StoreKeys.keyOf(row.key());
       Condition unchanged = new Condition.Revisions(new long[] {present.modRevision()});
-      reader.place(row.key(), key).ifPresent(place -> reader.write(place, key, next, unchanged));
+      reader.write(place, key, next, unchanged);
     }
   }
 }

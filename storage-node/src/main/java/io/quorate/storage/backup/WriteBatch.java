@@ -114,16 +114,29 @@ final class WriteBatch {
       added(OPERATION_ROWS, key.length + value.length);
       return;
     }
-    OpenBlock block = block(to, modeOf(condition));
+    long since = condition instanceof Condition.Revisions unchanged ? unchanged.revisions()[0] : 0;
+    addRow(to, key, value, ttlMs, modeOf(condition), since);
+  }
+
+  /**
+   * Adds a put that is skipped if the key was written or deleted after a revision. All replicas
+   * must have the format level {@code UNDO}.
+   *
+   * @param since the same for all keys of a tenant
+   */
+  void putUntouched(Destination to, byte[] key, byte[] value, long ttlMs, long since) {
+    addRow(to, key, value, ttlMs, Mode.IF_UNTOUCHED, since);
+  }
+
+  private void addRow(Destination to, byte[] key, byte[] value, long ttlMs, Mode mode, long since) {
+    OpenBlock block = block(to, mode);
     if (!block.rows.hasRoomFor(key.length, value.length)
         || !block.rows.isNext(key, 0, key.length)) {
       send();
-      block = block(to, modeOf(condition));
+      block = block(to, mode);
     }
     block.rows.add(key, value, ttlMs);
-    if (condition instanceof Condition.Revisions unchanged) {
-      block.unchangedSince = Math.max(block.unchangedSince, unchanged.revisions()[0]);
-    }
+    block.unchangedSince = Math.max(block.unchangedSince, since);
     added(1, key.length + value.length);
   }
 

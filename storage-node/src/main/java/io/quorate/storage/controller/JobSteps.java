@@ -38,6 +38,7 @@ public final class JobSteps {
                     .map(job -> restarted(job, states)))
         .or(() -> view.getJobsList().stream().flatMap(job -> copied(job, states)).findFirst())
         .or(() -> raised(view, states))
+        .or(() -> reverted(view, states))
         .map(event -> CatalogChange.newBuilder().setAdvanceJob(event));
   }
 
@@ -98,6 +99,15 @@ public final class JobSteps {
         .findFirst()
         .map(
             job -> AdvanceJobRequest.newBuilder().setJobId(job.getJobId()).setRaised(true).build());
+  }
+
+  private static Optional<AdvanceJobRequest> reverted(CatalogView view, NodeStates states) {
+    return view.getJobsList().stream()
+        .flatMap(job -> states.revertStep(job).stream())
+        .findFirst()
+        .map(
+            step ->
+                AdvanceJobRequest.newBuilder().setJobId(step.getJobId()).setRevert(step).build());
   }
 
   private static Stream<AdvanceJobRequest> copied(JobRecord job, NodeStates states) {

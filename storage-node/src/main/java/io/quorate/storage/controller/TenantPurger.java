@@ -7,6 +7,7 @@ import io.quorate.internal.v1.PurgeTenantRequest;
 import io.quorate.internal.v1.RemovedTenant;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.BackupWorks;
+import io.quorate.proto.catalog.RevertWorks;
 import io.quorate.storage.health.NodeStates;
 import java.util.Optional;
 
@@ -31,7 +32,9 @@ final class TenantPurger {
     for (TenantRecord tenant : view.getTenantsList()) {
       if (tenant.getRemoveAtMs() > 0
           && tenant.getRemoveAtMs() <= nowMs
-          && view.getJobsList().stream().noneMatch(job -> BackupWorks.copies(job, tenant))) {
+          && view.getJobsList().stream()
+              .noneMatch(
+                  job -> BackupWorks.copies(job, tenant) || RevertWorks.reverts(job, tenant))) {
         return Optional.of(request(tenant.getName(), tenant.getTenantId(), false));
       }
       if (tenant.getExpiresAtMs() > 0

@@ -341,9 +341,19 @@ public final class Group implements AutoCloseable {
               if (Long.compareUnsigned(revision, present.revision()) > 0) {
                 throw Refusals.of(ChangePages.inFuture(revision, present));
               }
-              return propose(new Command.Compact(revision == 0 ? present.revision() : revision));
-            })
-        .thenApply(done -> machine.position());
+              long wanted = revision == 0 ? present.revision() : revision;
+              return propose(new Command.Compact(wanted)).thenApply(done -> compactedTo(wanted));
+            });
+  }
+
+  private Position compactedTo(long wanted) {
+    Position position = machine.position();
+    if (position.compactRevision() < wanted) {
+      throw ErrorCode.CHANGE_IN_PROGRESS.error(
+          "the group was compacted only to revision %s, because a revert or a restore in place holds its later history; retry when that job has ended"
+              .formatted(position.compactRevision()));
+    }
+    return position;
   }
 
   /**
@@ -386,9 +396,11 @@ public final class Group implements AutoCloseable {
     keptRevisions.remove(reader);
   }
 
-  /** The lowest revision held by a reader; automatic compaction does not go beyond it. */
+  /** The lowest revision held by a reader or a job; automatic compaction does not go beyond it. */
   long keptRevision() {
-    return keptRevisions.values().stream().mapToLong(Long::longValue).min().orElse(Long.MAX_VALUE);
+    return machine
+        .historyHolds()
+        .limit(keptRevisions.values().stream().reduce(Long.MAX_VALUE, Math::min));
   }
 
   /** Calls the listener after each publication, on the apply thread: it must not block. */

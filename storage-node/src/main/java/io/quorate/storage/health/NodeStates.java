@@ -8,10 +8,12 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.NodeState.LedGroup;
+import io.quorate.internal.v1.RevertStep;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.catalog.RevertWorks;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -113,6 +115,16 @@ public final class NodeStates {
         .flatMap(led -> led.group().getBackupStepsList().stream())
         .filter(step -> step.getJobId() == job.getJobId())
         .filter(step -> BackupWorks.isOf(step, BackupWorks.current(job)))
+        .findFirst();
+  }
+
+  /** A reported result of one of a revert's groups that the job has not recorded yet. */
+  public synchronized Optional<RevertStep> revertStep(JobRecord job) {
+    return job.getRevert().getScope().getTargetMap().keySet().stream()
+        .flatMap(groupId -> led(groupId).stream())
+        .flatMap(led -> led.group().getRevertStepsList().stream())
+        .filter(
+            step -> step.getJobId() == job.getJobId() && RevertWorks.awaits(job.getRevert(), step))
         .findFirst();
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.storage.mvcc;
 
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -93,6 +94,16 @@ public interface MvccStore extends AutoCloseable {
    * @throws RevisionException when some changes after that revision are no longer retained
    */
   ChangePage changes(List<KeyRange> ranges, long after, ChangeBudget budget);
+
+  /**
+   * Finds the keys of which a version was replaced or deleted after a revision. The apply thread
+   * also sees its unpublished writes, and may name an unpublished revision.
+   *
+   * @param keys ascending, and of one keyspace
+   * @return the indexes of those keys
+   * @throws RevisionException when the revision is compacted
+   */
+  BitSet supersededAfter(List<byte[]> keys, long revision);
 
   /**
    * Pins the published position for reading in the background while writes go on; for any thread.

@@ -147,6 +147,7 @@ final class ControllerWiring {
             local.throttle.limitedTo(config.bytesPerSecond()),
             local.throttle,
             local.disk,
+            local.usage,
             process.stopping::get);
     process.everySecond("checking the backup store", 0, backups::tickStoreMonitor);
     return backups;

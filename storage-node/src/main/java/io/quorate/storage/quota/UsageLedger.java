@@ -32,7 +32,7 @@ public final class UsageLedger {
    *
    * @param here its current usage in this group
    */
-  Usage total(String groupId, int tenantId, Usage here) {
+  public Usage total(String groupId, int tenantId, Usage here) {
     Map<Integer, Usage> others = elsewhere.get(groupId);
     if (others == null) {
       // Became leader after the last report: the total has the previous leader's figure.

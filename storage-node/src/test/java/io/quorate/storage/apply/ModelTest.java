@@ -57,15 +57,28 @@ class ModelTest {
     final Set<Integer> removed = new HashSet<>();
     final Map<RequestId, First> first = new HashMap<>();
     final Map<Integer, TreeMap<Long, Lease>> leases = new TreeMap<>();
+    final Map<String, Long> deletedAt = new HashMap<>();
+    long compacted;
     long revision;
     long stampMs;
 
     Object apply(Command command, long entryStampMs) {
+      Set<String> before = new HashSet<>(data.keySet());
+      Object result = run(command, entryStampMs);
+      before.stream()
+          .filter(key -> !data.containsKey(key))
+          .forEach(key -> deletedAt.put(key, revision));
+      return result;
+    }
+
+    private Object run(Command command, long entryStampMs) {
       stampMs = Math.max(stampMs, entryStampMs);
       if (command instanceof Command.Data write) {
         return apply(write.operation());
       } else if (command instanceof Command.CatalogUpdate update) {
         return apply(update);
+      } else if (command instanceof Command.Compact compact) {
+        compacted = Math.max(compacted, Math.min(compact.revision(), revision));
       } else if (command instanceof Command.Expire expire) {
         return expire(Math.min(expire.upToMs(), stampMs), expire.limit());
       } else if (command instanceof Command.RemoveTenant remove) {
@@ -148,6 +161,10 @@ class ModelTest {
     }
 
     private Outcome ingest(String shard, Operation.Ingest ingest) {
+      if (ingest.mode() == Operation.Ingest.Mode.IF_UNTOUCHED
+          && ingest.unchangedSince() < compacted) {
+        return new Outcome.Refused(ErrorCode.REVISION_COMPACTED);
+      }
       int written = 0;
       revision++;
       for (SortedBlock.Cursor row = ingest.block().cursor(); row.next(); ) {
@@ -157,6 +174,11 @@ class ModelTest {
               case OVERWRITE -> true;
               case IF_ABSENT -> before == null;
               case IF_UNCHANGED -> before != null && before.mod() <= ingest.unchangedSince();
+              case IF_UNTOUCHED ->
+                  (before == null
+                          ? deletedAt.getOrDefault(shard + text(row.key()), 0L)
+                          : before.mod())
+                      <= ingest.unchangedSince();
             };
         if (isWritten) {
           data.put(shard + text(row.key()), next(before, row.value(), Lifetime.ofTtl(row.ttlMs())));

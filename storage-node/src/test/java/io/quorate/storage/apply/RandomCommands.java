@@ -103,7 +103,7 @@ final class RandomCommands {
     int kind = random.nextInt(13);
     if (kind == 12) {
       Mode mode = MODES[random.nextInt(MODES.length)];
-      long since = mode == Mode.IF_UNCHANGED ? random.nextInt((int) count) : 0;
+      long since = mode.hasRevision() ? random.nextInt((int) count) : 0;
       return new Operation.Ingest(tenant, shard, epoch, mode, since, block());
     } else if (kind >= 10) {
       return new Operation.Transact(tenant, shard, epoch, txn(tenant, shard));

@@ -13,6 +13,7 @@ import io.quorate.storage.mvcc.MvccStore.ScanBudget;
 import io.quorate.storage.mvcc.MvccStores.Row;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -174,6 +175,23 @@ final class InMemoryStore implements MvccStore {
         Comparator.comparingLong(Change::revision)
             .thenComparing(Change::key, Arrays::compareUnsigned));
     return page(all, budget);
+  }
+
+  @Override
+  public synchronized BitSet supersededAfter(List<byte[]> keys, long revision) {
+    BitSet found = new BitSet();
+    for (int i = 0; i < keys.size(); i++) {
+      check(Math.min(revision, position.revision()), compact.of(Keyspaces.of(keys.get(i))));
+      List<Version> versions = rows.getOrDefault(keys.get(i), List.of());
+      found.set(
+          i,
+          versions.stream()
+              .anyMatch(
+                  next ->
+                      next.modRevision() > revision
+                          && visible(versions, next.modRevision() - 1) != null));
+    }
+    return found;
   }
 
   private ChangePage page(List<Change> all, ChangeBudget budget) {

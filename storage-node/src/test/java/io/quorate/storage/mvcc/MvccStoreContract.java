@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -73,6 +74,30 @@ public abstract class MvccStoreContract {
 
   private static ScanBudget reverse() {
     return new ScanBudget(1_000, 1 << 20, false, true);
+  }
+
+  @Test
+  void keysThatWereReplacedOrDeletedAfterARevisionAreFound() {
+    write.next();
+    write.put("a", "1").put("b", "1").put("c", "1").put("early", "1");
+    write.next();
+    long revision = write.delete("early").publish();
+    // More versions between two keys than a search reads one by one.
+    for (int i = 0; i < 200; i++) {
+      write.next();
+      write.put("b", "busy").publish();
+    }
+    write.next();
+    write.put("d", "1").put("new", "1").delete("c");
+    write.next();
+    write.delete("d");
+    List<byte[]> keys =
+        Stream.of("a", "b", "c", "d", "early", "new", "z").map(Mutator::bytes).toList();
+
+    assertThat(store.supersededAfter(keys, revision).stream()).containsExactly(1, 2, 3);
+    write.compactTo(revision + 1).publish();
+    assertThatThrownBy(() -> store.supersededAfter(keys, revision))
+        .isInstanceOf(RevisionException.class);
   }
 
   @Test

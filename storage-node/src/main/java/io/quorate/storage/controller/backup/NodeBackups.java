@@ -14,6 +14,7 @@ import io.quorate.storage.group.Group;
 import io.quorate.storage.group.Groups;
 import io.quorate.storage.health.DiskSpace;
 import io.quorate.storage.health.NodeStates;
+import io.quorate.storage.quota.UsageLedger;
 import io.quorate.storage.rpc.client.PeerCalls;
 import io.quorate.storage.rpc.internal.CatalogService;
 import io.quorate.storage.throttle.BackgroundThrottle;
@@ -22,12 +23,15 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * A node's part in backups, as the rest of the node uses it: the steps of jobs, the archiver of
- * changes, and the monitor of the backup store. The tick methods are for one thread each.
+ * A node's part in backups and reverts, as the rest of the node uses it: the steps of jobs, the
+ * archiver of changes, and the monitor of the backup store. The tick methods are for one thread
+ * each.
  */
 public final class NodeBackups {
   private final BackupStore store;
   private final BackupSteps steps;
+  private final RevertSteps reverts;
+  private final JobHistory history = new JobHistory();
   private final Archiver archiver;
   private final BackupStoreMonitor monitor;
   private final CatalogFeed feed;
@@ -38,7 +42,7 @@ public final class NodeBackups {
    *
    * @param recordCutSoon triggers the next periodic cut
    * @param throttle limits backups and the archive
-   * @param restores limits restores, which have no rate setting of their own
+   * @param restores limits restores and reverts, which have no rate setting of their own
    */
   public NodeBackups(
       NodeConfig config,
@@ -52,6 +56,7 @@ public final class NodeBackups {
       BackgroundThrottle throttle,
       BackgroundThrottle restores,
       DiskSpace disk,
+      UsageLedger usage,
       BooleanSupplier stopping) {
     String nodeId = config.node().id();
     this.feed = feed;
@@ -68,6 +73,13 @@ public final class NodeBackups {
             new BackupWitness(nodeId, peers),
             new RestoreStart(store, catalog, archiver, recordCutSoon));
     this.steps = new BackupSteps(copier, stopping, disk::isNearlyFull, System::nanoTime);
+    this.reverts =
+        new RevertSteps(
+            restores,
+            (group, tenantId) ->
+                usage.total(group.groupId(), tenantId, group.machine().usage(tenantId)),
+            stopping,
+            System::currentTimeMillis);
     var unused =
         feed.subscribe(view -> store.expect(view.getCluster().getBackupStore().getStoreId()));
     catalog.prepareBy(new BackupPreparation(feed, cuts, store, monitor));
@@ -84,10 +96,13 @@ public final class NodeBackups {
   /** Sets the action that reports the result of a step to the leader of {@code meta} at once. */
   public void onProgress(Runnable reportNow) {
     steps.onProgress(reportNow);
+    reverts.onProgress(reportNow);
   }
 
   /** Runs the steps of jobs for a local replica, and archives its changes. */
   public void tick(Group group, CatalogView view) {
+    history.tick(group, view);
+    reverts.tick(group, view);
     steps.tick(group, view);
     archiver.tick(group, view);
   }
@@ -100,6 +115,7 @@ public final class NodeBackups {
   public void addTo(LedGroup.Builder report) {
     report
         .addAllBackupSteps(steps.results(report.getGroupId()))
+        .addAllRevertSteps(reverts.results(report.getGroupId()))
         .setArchiveGapAtMs(archiver.gapAtMs(report.getGroupId()));
   }
 
@@ -128,6 +144,7 @@ public final class NodeBackups {
 
   public void stop() {
     steps.stop();
+    reverts.stop();
     archiver.stop();
     monitor.stop();
   }

@@ -1,5 +1,6 @@
 package io.quorate.storage.mvcc.mapdb;
 
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 
@@ -9,6 +10,9 @@ import java.util.List;
  * Thread-safe.
  */
 final class Generations implements AutoCloseable {
+  /** A seek costs about as much as reading this many records, and a busy key has far more. */
+  private static final int RECORDS_PER_SEEK = 64;
+
   private final List<Generation> list;
   private final ReferenceCount refs;
 
@@ -49,6 +53,26 @@ final class Generations implements AutoCloseable {
       }
     }
     return cursor;
+  }
+
+  /** As {@link io.quorate.storage.mvcc.MvccStore#supersededAfter}, for at least one key. */
+  BitSet supersededAfter(List<byte[]> keys, long revision) {
+    RecordFilter filter =
+        new RecordFilter(keyspace -> revision, revision, Long.MAX_VALUE, Long.MAX_VALUE, false);
+    byte[] end = RevisionReader.successor(keys.get(keys.size() - 1));
+    BitSet found = new BitSet();
+    HistoryCursor records = cursor(keys.get(0), end, filter);
+    HistoryRecord record = records.next();
+    for (int i = 0; i < keys.size() && record != null; i++) {
+      for (int passed = 0; record != null && record.compareKey(keys.get(i)) < 0; passed++) {
+        if (passed == RECORDS_PER_SEEK) {
+          records = cursor(keys.get(i), end, filter);
+        }
+        record = records.next();
+      }
+      found.set(i, record != null && record.compareKey(keys.get(i)) == 0);
+    }
+    return found;
   }
 
   /** Releases one reference. */

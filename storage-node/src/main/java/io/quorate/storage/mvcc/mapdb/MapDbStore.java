@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -282,6 +283,21 @@ final class MapDbStore implements MvccStore {
     long published = position().revision();
     return readAt(
         after, now -> now.of(ranges), tree -> changes.read(tree, ranges, after, published, budget));
+  }
+
+  @Override
+  public BitSet supersededAfter(List<byte[]> keys, long revision) {
+    if (keys.isEmpty()) {
+      return new BitSet();
+    }
+    return readAt(
+        Math.min(revision, position().revision()),
+        now -> now.of(Keyspaces.of(keys.get(0))),
+        tree -> {
+          try (Generations generations = history.retain()) {
+            return generations.supersededAfter(keys, revision);
+          }
+        });
   }
 
   @Override

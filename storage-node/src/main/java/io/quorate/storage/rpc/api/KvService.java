@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.audit.KeyEvents;
+import io.quorate.proto.audit.PriorState;
 import io.quorate.proto.audit.RangeDeletionJournal;
 import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Permission;
@@ -220,6 +221,7 @@ public final class KvService implements Service {
       Authorizer.requireAllLeases(session.caller());
     }
     int shard = txn.shard(session.tenant().shards());
+    long receivedMs = System.currentTimeMillis();
     session.write(
         new Operation.Transact(session.tenantId(), shard, session.epoch(), txn),
         request.getRequestId(),
@@ -227,7 +229,10 @@ public final class KvService implements Service {
         outcome -> {
           Outcome.Committed committed = Refusals.committed(outcome);
           deletions.committed(
-              () -> KeyEvents.actor(session.caller(), call.remoteAddress()), txn, committed);
+              () -> KeyEvents.actor(session.caller(), call.remoteAddress()),
+              () -> PriorState.ofTransaction(receivedMs, session.tenant(), committed.revision()),
+              txn,
+              committed);
           return TxnMessages.response(committed);
         });
   }

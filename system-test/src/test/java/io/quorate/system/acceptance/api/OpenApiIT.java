@@ -39,7 +39,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class OpenApiIT {
   /**
    * Those that want a spare node, or a broken cluster: see {@code MembersIT}; or a backup: see
-   * {@code BackupGuideIT}.
+   * {@code BackupGuideIT}; or a history that no example has compacted: see {@code RevertIT}.
    */
   private static final Set<String> ELSEWHERE =
       Set.of(
@@ -64,7 +64,10 @@ final class OpenApiIT {
           "verifySnapshot",
           "downloadSnapshot",
           "tryBackup",
-          "removeNode");
+          "removeNode",
+          "previewRevert",
+          "startRevert",
+          "getRevert");
 
   private static final Pattern UI_FILE = Pattern.compile("/ui/a/[0-9a-f]+/app\\.js");
 
@@ -154,8 +157,7 @@ final class OpenApiIT {
       }
     } else if (!example.open()) {
       // Staff have no keys to revert.
-      boolean isStaff =
-          example.tag().equals("admin") && !example.operationId().equals("reportRevert");
+      boolean isStaff = example.tag().equals("admin") && !example.operationId().contains("Revert");
       Session session = isStaff ? staff : user;
       // Other tests go on with the shared session.
       boolean ends = example.operationId().equals("logout");

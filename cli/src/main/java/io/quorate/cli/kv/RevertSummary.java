@@ -1,0 +1,44 @@
+package io.quorate.cli.kv;
+
+import io.quorate.cli.output.RecordFormatter;
+import io.quorate.client.admin.RevertPreview.RevertedKey;
+import io.quorate.proto.kv.RevertEffect;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The output of {@code quorate kv revert}.
+ *
+ * @param deleted keys that were created after the target time
+ * @param asOf the time that was reached; null if a position named the state
+ * @param keys of a preview: the first keys of each effect
+ * @param jobId null for a preview
+ */
+record RevertSummary(
+    long restored,
+    long deleted,
+    long skipped,
+    @Nullable String asOf,
+    String position,
+    List<RevertedKey> keys,
+    @Nullable String jobId) {
+  String keyLines() {
+    StringBuilder lines = new StringBuilder();
+    for (RevertedKey key : keys) {
+      lines.append(
+          "  %-9s  %s%s\n"
+              .formatted(
+                  key.effect(),
+                  RecordFormatter.text(key.key()),
+                  key.effect().equals(RevertEffect.SKIP.text()) ? "  (TTL or lease)" : ""));
+    }
+    long others = restored + deleted + skipped - keys.size();
+    return lines + (others == 0 ? "" : "  and " + others + " more, which a higher --limit lists\n");
+  }
+
+  @Override
+  public String toString() {
+    return "%s restored, %s deleted that were created since, %s left alone; as of %s"
+        .formatted(restored, deleted, skipped, asOf == null ? position : asOf);
+  }
+}

@@ -1,0 +1,191 @@
+package io.quorate.gateway.scan;
+
+import io.quorate.client.admin.RevertPreview;
+import io.quorate.gateway.batch.Dispatcher;
+import io.quorate.gateway.http.BufferBudget;
+import io.quorate.gateway.json.Timestamps;
+import io.quorate.gateway.quota.TenantMeters;
+import io.quorate.internal.v1.RevertScope;
+import io.quorate.proto.catalog.RevertWorks;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.kv.RevertEffect;
+import io.quorate.proto.op.Entry;
+import io.quorate.proto.scan.ScanRange;
+import io.quorate.proto.watch.Positions;
+import io.vertx.core.Future;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reads of a revert: they find its revisions, and compare both states for a preview. Since they
+ * are ordinary scans, the tenant's history window and compactions apply. Used on one event loop.
+ */
+public final class RevertScans {
+  private static final int CHUNK_ROWS = 2_000;
+  private static final int CHUNK_BYTES = 512 << 10;
+
+  /** What a preview may have in memory: two chunks, their read-ahead, and its keys. */
+  private static final int PREVIEW_BYTES = 4 << 20;
+
+  private static final long PAGE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final Dispatcher dispatcher;
+  private final TenantMeters meters;
+  private final long timeoutNanos;
+  private final BufferBudget memory = new BufferBudget(4L * PREVIEW_BYTES);
+
+  public RevertScans(Dispatcher dispatcher, TenantMeters meters, int timeoutMs) {
+    this.dispatcher = dispatcher;
+    this.meters = meters;
+    this.timeoutNanos = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+  }
+
+  /** Adds the revisions of an earlier state and of the current one to a scope. */
+  public Future<RevertScope> resolve(RevertScope scope, String before) {
+    ReadPoint point = ReadPoint.before(before);
+    meters.requireMore(scope.getTenantId(), 1);
+    ScanRange range = new ScanRange(RevertWorks.start(scope), RevertWorks.end(scope), true, false);
+    return dispatcher.retryStale(
+        nanoTime() + timeoutNanos,
+        () -> {
+          Scanner earlier = new Scanner(dispatcher, scope.getTenantId(), range, false, null, point);
+          Scanner current = Scanner.begin(dispatcher, scope.getTenantId(), range, false);
+          // In this order, no revision of the earlier state is above that of the current one.
+          return earlier
+              .next(budget(1))
+              .compose(first -> current.next(budget(1)))
+              .map(
+                  first ->
+                      scope.toBuilder()
+                          .putAllTarget(earlier.revisions())
+                          .putAllReplaced(current.revisions())
+                          .setAsOfMs(
+                              earlier.asOf().map(Instant::toEpochMilli).orElse(scope.getAsOfMs()))
+                          .build());
+        });
+  }
+
+  /**
+   * Lists the keys that differ between the states of a resolved scope, for about a second.
+   *
+   * @param start a key within the scope
+   */
+  public Future<RevertPreview> preview(RevertScope scope, byte[] start, int limit) {
+    PreviewPage page =
+        new PreviewPage(scope, new ScanRange(start, RevertWorks.end(scope), false, false), limit);
+    BufferBudget.Share share = memory.of(scope.getTenantId());
+    if (!share.reserve(PREVIEW_BYTES)) {
+      throw ErrorCode.OVERLOADED.error(
+          "too many previews are in progress at this gateway; retry later");
+    }
+    return Future.succeededFuture(page)
+        .compose(PreviewPage::fill)
+        .andThen(ended -> share.release(PREVIEW_BYTES));
+  }
+
+  private long nanoTime() {
+    return dispatcher.timer().nanoTime();
+  }
+
+  private Scanner.Budget budget(int rows) {
+    return new Scanner.Budget(rows, CHUNK_BYTES, nanoTime() + PAGE_NANOS, timeoutNanos);
+  }
+
+  /** The rows of one state, a chunk at a time. */
+  private final class StateRows {
+    final Deque<Entry> rows = new ArrayDeque<>();
+    private final int tenantId;
+    private final Scanner scanner;
+    private boolean more = true;
+
+    StateRows(int tenantId, ScanRange range, Map<String, Long> revisions) {
+      this.tenantId = tenantId;
+      this.scanner =
+          new Scanner(
+              dispatcher, tenantId, range, false, null, new ReadPoint.AtPosition(revisions));
+    }
+
+    boolean needsChunk() {
+      return more && rows.isEmpty();
+    }
+
+    Future<?> refill() {
+      if (!needsChunk()) {
+        return Future.succeededFuture();
+      }
+      meters.more(tenantId, 1);
+      return scanner
+          .next(budget(CHUNK_ROWS))
+          .map(
+              chunk -> {
+                more = chunk.more();
+                return rows.addAll(chunk.rows());
+              });
+    }
+
+    /** Removes the first row if it has this key. */
+    @Nullable Entry take(byte[] key) {
+      return !rows.isEmpty() && Arrays.equals(rows.getFirst().key(), key)
+          ? rows.removeFirst()
+          : null;
+    }
+  }
+
+  private final class PreviewPage {
+    private final RevertScope scope;
+    private final StateRows earlier;
+    private final StateRows current;
+    private final int limit;
+    private final long endNanos = nanoTime() + PAGE_NANOS;
+    private final List<RevertPreview.RevertedKey> items = new ArrayList<>();
+    private int keyBytes;
+    private boolean isLate;
+
+    PreviewPage(RevertScope scope, ScanRange range, int limit) {
+      this.scope = scope;
+      this.earlier = new StateRows(scope.getTenantId(), range, scope.getTargetMap());
+      this.current = new StateRows(scope.getTenantId(), range, scope.getReplacedMap());
+      this.limit = limit;
+    }
+
+    Future<RevertPreview> fill() {
+      return Future.all(earlier.refill(), current.refill()).compose(refilled -> compare());
+    }
+
+    private Future<RevertPreview> compare() {
+      while (!earlier.needsChunk() && !current.needsChunk()) {
+        byte[] key =
+            Stream.of(earlier.rows, current.rows)
+                .filter(rows -> !rows.isEmpty())
+                .map(rows -> rows.getFirst().key())
+                .min(Arrays::compareUnsigned)
+                .orElse(null);
+        if (key == null || isLate || items.size() == limit || keyBytes >= CHUNK_BYTES) {
+          return Future.succeededFuture(
+              new RevertPreview(
+                  Timestamps.orNull(scope.getAsOfMs()),
+                  Positions.of(scope.getTargetMap()).text(),
+                  items,
+                  key));
+        }
+        RevertEffect effect =
+            RevertEffect.of(earlier.take(key), current.take(key), scope.getOnlyDeleted());
+        if (effect != RevertEffect.NONE) {
+          items.add(new RevertPreview.RevertedKey(key, effect.text()));
+          keyBytes += key.length;
+        }
+      }
+      // Only after a chunk, so that each page makes progress however slow its reads are.
+      isLate = nanoTime() - endNanos >= 0;
+      return fill();
+    }
+  }
+}

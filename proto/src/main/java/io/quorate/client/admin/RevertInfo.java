@@ -1,0 +1,19 @@
+package io.quorate.client.admin;
+
+import org.jspecify.annotations.Nullable;
+
+/** A revert. Its counts are those of the groups that have finished. */
+public record RevertInfo(
+    JobInfo job,
+    @Schema("Keys that have their earlier value again") long restored,
+    @Schema("Keys that were created later, and are deleted") long deleted,
+    @Schema(
+            "Keys that were left alone because of a TTL or a lease, or that clients changed meanwhile")
+        long skipped,
+    @Schema(
+            value = "The time that it returns to; null if a position named the state",
+            format = "date-time")
+        @Nullable String asOf,
+    @Schema("The state that it returns to") String position,
+    @Schema("The state that it replaces; a revert to this position undoes it")
+        String undoPosition) {}

@@ -1,0 +1,62 @@
+package io.quorate.client.admin;
+
+import io.quorate.proto.auth.Permission;
+import io.quorate.proto.time.TimeText;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Requests that give keys of the caller's tenant their earlier versions, from the history. */
+@RequiredPermission(Permission.DATA_WRITE)
+public interface RevertRequests {
+  String BEFORE =
+      "The state to return to: "
+          + TimeText.FORMS
+          + ", or a position such as g1:41,g2:17. The time of a deletion in the audit log means the state before that deletion.";
+  int MAX_BEFORE = 16_384;
+
+  @RequiredPermission(Permission.DATA_READ)
+  @AdminRoute(
+      value = "POST /admin/v1/reverts:preview",
+      summary = "List the keys that a revert would change",
+      description =
+          "A page can be empty and still have a `next_start`. Pass the first page's `position` as `before`"
+              + " to further pages and to the revert, so that all mean the same state.")
+  record PreviewRevert(
+      @Schema(
+              value = "Revert the keys with this prefix; empty for all keys",
+              example = "\"users/\"")
+          byte @Nullable [] prefix,
+      @Schema("Revert this key instead") byte @Nullable [] key,
+      @Schema(value = BEFORE, maxLength = MAX_BEFORE, example = "1s") String before,
+      @Schema("Only bring back deleted keys, and change no key that exists") boolean onlyDeleted,
+      @Schema("The `next_start` of the previous page") byte @Nullable [] start,
+      @Schema(value = "The most keys to list; absent: 1,000", minimum = 1, maximum = 10_000)
+          @Nullable Integer limit)
+      implements AdminRequest<RevertPreview> {}
+
+  @AdminRoute(
+      value = "POST /admin/v1/reverts",
+      summary = "Start reverting keys to an earlier state",
+      description =
+          "The job holds the history that it needs, and checks the quota before it writes. It keeps every"
+              + " later write and deletion of a client. The caller must be allowed to read and write the keys."
+              + " While it runs, a request for the same keys and state returns the same job.",
+      status = 201)
+  record StartRevert(
+      @Schema(
+              value = "Revert the keys with this prefix; empty for all keys",
+              example = "\"users/\"")
+          byte @Nullable [] prefix,
+      @Schema("Revert this key instead") byte @Nullable [] key,
+      @Schema(value = BEFORE, maxLength = MAX_BEFORE, example = "1s") String before,
+      @Schema("Only bring back deleted keys, and change no key that exists") boolean onlyDeleted)
+      implements AdminRequest<RevertInfo> {}
+
+  @AdminRoute(
+      value = "GET /admin/v1/reverts",
+      summary = "List the last reverts of keys that the caller may write, newest first")
+  record ListReverts() implements AdminRequest<List<RevertInfo>> {}
+
+  @AdminRoute(value = "GET /admin/v1/reverts/{job}", summary = "Show a revert")
+  record GetRevert(@Schema(example = "1") String job) implements AdminRequest<RevertInfo> {}
+}

@@ -1,0 +1,56 @@
+package io.quorate.proto.audit;
+
+import io.quorate.internal.v1.AuditEvent;
+import io.quorate.proto.routing.TenantRoute;
+import io.quorate.proto.watch.Positions;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state before a deletion. Its audit line names that state, so that a revert can return to it.
+ *
+ * @param receivedMs when its request arrived
+ * @param revisions by group; empty if they are not known
+ */
+public record PriorState(long receivedMs, Map<String, Long> revisions) {
+  /** The detail with the last millisecond before a line's first deletion. */
+  public static final String STARTED_AT = "started_at";
+
+  /** The detail with each group's revision before that deletion. */
+  public static final String POSITION = "position";
+
+  static final PriorState NONE = new PriorState(0, Map.of());
+
+  /**
+   * The state before a transaction. Its revision determines that only for a tenant in one group.
+   */
+  public static PriorState ofTransaction(
+      long receivedMs, @Nullable TenantRoute tenant, long revision) {
+    List<TenantRoute.GroupShards> groups = tenant == null ? List.of() : tenant.groups();
+    return new PriorState(
+        receivedMs, groups.size() == 1 ? Map.of(groups.get(0).groupId(), revision - 1) : Map.of());
+  }
+
+  /** A state before both deletions, which may have run at the same time. */
+  PriorState earliest(PriorState other) {
+    Map<String, Long> lowest = new HashMap<>(revisions);
+    lowest.keySet().retainAll(other.revisions.keySet());
+    lowest.replaceAll(
+        (group, revision) -> Math.min(revision, other.revisions.getOrDefault(group, revision)));
+    return new PriorState(Math.min(receivedMs, other.receivedMs), lowest);
+  }
+
+  void addTo(AuditEvent.Builder event) {
+    if (receivedMs != 0) {
+      event
+          .setTimeMs(receivedMs - 1)
+          .addDetails(KeyEvents.detail(STARTED_AT, Instant.ofEpochMilli(receivedMs - 1)));
+    }
+    if (!revisions.isEmpty()) {
+      event.addDetails(KeyEvents.detail(POSITION, Positions.of(revisions)));
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.quorate.proto.catalog;
+
+import com.google.protobuf.ByteString;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.RevertScopeOrBuilder;
+import io.quorate.internal.v1.RevertStep;
+import io.quorate.internal.v1.RevertWork;
+import io.quorate.internal.v1.RevertWorkOrBuilder;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.audit.KeyEvents;
+import io.quorate.proto.key.KeyPrefix;
+import java.util.Arrays;
+
+/** Queries on revert jobs. Pure. */
+public final class RevertWorks {
+  /** The kind of the job, and the action of its audit lines. */
+  public static final String KIND = "kv.revert";
+
+  private RevertWorks() {}
+
+  public static byte[] start(RevertScopeOrBuilder scope) {
+    return scope.getKeys().toByteArray();
+  }
+
+  /** The exclusive end of the reverted keys; empty: no end. */
+  public static byte[] end(RevertScopeOrBuilder scope) {
+    byte[] start = start(scope);
+    return scope.getOneKey() ? Arrays.copyOf(start, start.length + 1) : KeyPrefix.end(start);
+  }
+
+  public static boolean contains(RevertScopeOrBuilder scope, ByteString key) {
+    return scope.getOneKey() ? key.equals(scope.getKeys()) : key.startsWith(scope.getKeys());
+  }
+
+  /** The target of the job and of its audit lines, such as {@code prefix/users/}. */
+  public static String target(RevertScopeOrBuilder scope) {
+    return scope.getOneKey() ? KeyEvents.key(start(scope)) : KeyEvents.prefix(start(scope));
+  }
+
+  /** Whether a job reverts keys of a tenant. The tenant {@code system} stands for all. */
+  public static boolean reverts(JobRecord job, TenantRecord tenant) {
+    return job.hasRevert()
+        && (tenant.getShards() == 0
+            || job.getRevert().getScope().getTenantId() == tenant.getTenantId());
+  }
+
+  /** Whether a group has yet to finish its writes. */
+  public static boolean needs(RevertWork work, String groupId) {
+    return work.getWriting()
+        ? work.getGroupsList().contains(groupId)
+        : work.getScope().containsTarget(groupId);
+  }
+
+  /** Whether a job waits for a step's result. Until it writes, any of its groups can fail it. */
+  public static boolean awaits(RevertWorkOrBuilder work, RevertStep step) {
+    return step.getWriting() == work.getWriting()
+        && (work.getGroupsList().contains(step.getGroupId())
+            || (!work.getWriting() && !step.getError().isEmpty()));
+  }
+}

@@ -1,0 +1,194 @@
+package io.quorate.storage.admin;
+
+import static io.quorate.storage.admin.AdminErrors.conflict;
+
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.RevertCounts;
+import io.quorate.internal.v1.RevertScope;
+import io.quorate.internal.v1.RevertStep;
+import io.quorate.internal.v1.RevertWork;
+import io.quorate.internal.v1.StorageQuota;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.RevertWorks;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.watch.Positions;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Reverts, as jobs with two phases. First each group holds its history and counts its writes, and
+ * any failure ends the job with nothing changed. Then all groups write, and none gives up because
+ * of another. Pure.
+ */
+final class Reverts {
+  static final int MAX_PER_TENANT = 8;
+
+  /** Running jobs are part of every view of the catalog. */
+  private static final int MAX_RUNNING = 256;
+
+  /** Writes can overshoot a quota, and a tenant must be able to return to such a state. */
+  private static final int QUOTA_MARGIN_PERCENT = 10;
+
+  private Reverts() {}
+
+  static JobRecord begin(RevertScope scope, CatalogTransaction catalog) {
+    String name = catalog.actor().getTenant();
+    catalog.describe(RevertWorks.KIND, RevertWorks.target(scope)).setTenant(name);
+    TenantRecord tenant = catalog.tenant(name);
+    if (tenant.getTenantId() != scope.getTenantId()
+        || tenant.getSuspended()
+        || tenant.getRemoveAtMs() > 0) {
+      throw ErrorCode.TENANT_SUSPENDED.error(
+          "the keys of a suspended or deleted tenant can't be reverted");
+    }
+    Backups.requireNoJob(tenant, true, catalog);
+    List<JobRecord> own = running(tenant, catalog);
+    for (JobRecord job : own) {
+      RevertScope other = job.getRevert().getScope();
+      if (request(other).equals(request(scope))) {
+        // The client has lost the response, or its connection.
+        catalog.audit().setAction(AuditLog.NO_LINE);
+        return job;
+      } else if (RevertWorks.contains(other, scope.getKeys())
+          || RevertWorks.contains(scope, other.getKeys())) {
+        throw inProgress(job);
+      }
+    }
+    if (own.size() >= MAX_PER_TENANT || Jobs.running(catalog).size() >= MAX_RUNNING) {
+      throw ErrorCode.TOO_MANY_REQUESTS.error(
+          "too many reverts are running; retry when one has ended");
+    }
+    JobRecord.Builder job = Jobs.create(catalog);
+    job.getRevertBuilder().setScope(scope).addAllGroups(groups(scope));
+    audit(job, "begun", catalog);
+    return Jobs.save(job, catalog);
+  }
+
+  private static RevertScope request(RevertScope scope) {
+    return scope.toBuilder().clearReplaced().clearAsOfMs().build();
+  }
+
+  private static List<String> groups(RevertScope scope) {
+    return scope.getTargetMap().keySet().stream().sorted().toList();
+  }
+
+  private static List<JobRecord> running(TenantRecord tenant, CatalogTransaction catalog) {
+    return Jobs.running(catalog).stream().filter(job -> RevertWorks.reverts(job, tenant)).toList();
+  }
+
+  /**
+   * Fails while a tenant's keys are reverted: another job would take the writes for those of
+   * clients.
+   */
+  static void requireNone(TenantRecord tenant, CatalogTransaction catalog) {
+    List<JobRecord> jobs = running(tenant, catalog);
+    if (!jobs.isEmpty()) {
+      throw inProgress(jobs.get(0));
+    }
+  }
+
+  private static QuorateException inProgress(JobRecord job) {
+    return ErrorCode.CHANGE_IN_PROGRESS.error(
+        "job %s is reverting some of these keys; retry when it has ended"
+            .formatted(job.getJobId()));
+  }
+
+  /** Records that a group has finished a phase, or has failed. Only the job's end is audited. */
+  static void advance(RevertStep step, JobRecord.Builder job, CatalogTransaction catalog) {
+    catalog.audit().setAction(AuditLog.NO_LINE);
+    RevertWork.Builder work = job.getRevertBuilder();
+    if (!RevertWorks.awaits(work, step)) {
+      throw conflict("the group has done its part");
+    }
+    List<String> others =
+        work.getGroupsList().stream().filter(id -> !id.equals(step.getGroupId())).toList();
+    work.clearGroups().addAllGroups(others);
+    add(step.getCounts(), work.getWriting() ? work.getDoneBuilder() : work.getPlannedBuilder());
+    if (!step.getError().isEmpty()) {
+      fail(job, step.getError(), "in group %s, %s".formatted(step.getGroupId(), step.getDetail()));
+    } else if (others.isEmpty() && !work.getWriting()) {
+      beginWriting(job, catalog);
+    }
+    if (work.getGroupsCount() == 0) {
+      auditEnd(job, catalog);
+    }
+  }
+
+  private static void add(RevertCounts more, RevertCounts.Builder sum) {
+    sum.setRestored(sum.getRestored() + more.getRestored())
+        .setDeleted(sum.getDeleted() + more.getDeleted())
+        .setSkipped(sum.getSkipped() + more.getSkipped())
+        .setAddedKeys(sum.getAddedKeys() + more.getAddedKeys())
+        .setAddedBytes(sum.getAddedBytes() + more.getAddedBytes())
+        .setUsedKeys(sum.getUsedKeys() + more.getUsedKeys())
+        .setUsedBytes(sum.getUsedBytes() + more.getUsedBytes());
+  }
+
+  /** The writes bypass admission control, so the quota is checked once, for all of them. */
+  private static void beginWriting(JobRecord.Builder job, CatalogTransaction catalog) {
+    RevertWork.Builder work = job.getRevertBuilder();
+    RevertCounts plan = work.getPlanned();
+    TenantRecord tenant = catalog.tenant(job.getActor().getTenant());
+    long keys = plan.getUsedKeys() + plan.getAddedKeys();
+    long bytes = plan.getUsedBytes() + plan.getAddedBytes();
+    StorageQuota quota = tenant.getStorageQuota();
+    String excess =
+        "the tenant would have %s %s, and its quota is %s; delete other keys or have the quota raised";
+    if (plan.getAddedKeys() > 0 && exceeds(keys, quota.getMaxKeys())) {
+      fail(
+          job,
+          ErrorCode.KEY_QUOTA_EXCEEDED.code(),
+          excess.formatted(keys, "keys", quota.getMaxKeys()));
+    } else if (plan.getAddedBytes() > 0 && exceeds(bytes, quota.getMaxBytes())) {
+      fail(
+          job,
+          ErrorCode.STORAGE_QUOTA_EXCEEDED.code(),
+          excess.formatted(bytes, "bytes", quota.getMaxBytes()));
+    } else {
+      work.setWriting(true).addAllGroups(groups(work.getScope()));
+    }
+  }
+
+  private static boolean exceeds(long wanted, long quota) {
+    return quota != 0 && wanted - quota > quota / (100 / QUOTA_MARGIN_PERCENT);
+  }
+
+  private static void fail(JobRecord.Builder job, String code, String reason) {
+    boolean isWriting = job.getRevert().getWriting();
+    job.setResult(code)
+        .setError(
+            (isWriting ? "only some keys were reverted: " : "nothing was changed: ") + reason);
+    if (!isWriting) {
+      job.getRevertBuilder().clearGroups();
+    }
+  }
+
+  /** Ends a revert that staff have cancelled. Its audit line is that of the cancellation. */
+  static void abandon(JobRecord.Builder job, CatalogTransaction catalog) {
+    if (job.hasRevert()) {
+      job.getRevertBuilder().clearGroups();
+      catalog.audit().setTenant(job.getActor().getTenant());
+    }
+  }
+
+  private static void auditEnd(JobRecord.Builder job, CatalogTransaction catalog) {
+    catalog
+        .describe(job.getKind(), job.getTarget())
+        .setActor(job.getActor())
+        .setTenant(job.getActor().getTenant());
+    audit(job, job.getResult().isEmpty() ? "ok" : "failed", catalog);
+    catalog.detail("restored", Long.toString(job.getRevert().getDone().getRestored()));
+    catalog.detail("deleted", Long.toString(job.getRevert().getDone().getDeleted()));
+  }
+
+  private static void audit(JobRecord.Builder job, String result, CatalogTransaction catalog) {
+    RevertScope scope = job.getRevert().getScope();
+    catalog.audit().setResult(result);
+    catalog.detail("job", Long.toString(job.getJobId()));
+    if (scope.getAsOfMs() != 0) {
+      catalog.detail("time", Instant.ofEpochMilli(scope.getAsOfMs()).toString());
+    }
+    catalog.detail("position", Positions.of(scope.getTargetMap()).text());
+  }
+}

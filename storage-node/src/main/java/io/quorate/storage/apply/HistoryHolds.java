@@ -1,0 +1,79 @@
+package io.quorate.storage.apply;
+
+import io.quorate.proto.bytes.ByteReader;
+import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.proto.bytes.MalformedException;
+import io.quorate.proto.key.KeyPrefix;
+import io.quorate.storage.command.Command;
+import io.quorate.storage.mvcc.MvccStore;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The holds that jobs have on a data group's history. No compaction goes beyond a held revision,
+ * except that of a recovery. The holds are internal keys of the group, so they bind every later
+ * leader, also one that can't reach the catalog. Immutable.
+ *
+ * <pre>
+ * key   = "history-holds/" jobId:i64
+ * value = format:u8=1 revision:i64 catalogRevision:i64
+ * </pre>
+ */
+public record HistoryHolds(Map<Long, HeldRevision> byJob) {
+  private static final byte[] PREFIX = "history-holds/".getBytes(StandardCharsets.UTF_8);
+  private static final int FORMAT = 1;
+
+  /**
+   * One job's hold.
+   *
+   * @param catalogRevision at which the job was running; an older view can't show that it has ended
+   */
+  public record HeldRevision(long revision, long catalogRevision) {}
+
+  /** Reads the holds, unpublished ones included; on the apply thread. */
+  static HistoryHolds read(MvccStore store) {
+    Map<Long, HeldRevision> byJob = new HashMap<>();
+    byte[] start = StoreKeys.ownKey(PREFIX);
+    StoreKeys.forEach(
+        store,
+        start,
+        KeyPrefix.end(start),
+        row -> {
+          ByteReader in = new ByteReader(row.version().value());
+          int format = in.u8();
+          if (format != FORMAT) {
+            throw new MalformedException("history hold format " + format + " is not known");
+          }
+          byJob.put(
+              new ByteReader(row.key(), start.length, Long.BYTES).i64(),
+              new HeldRevision(in.i64(), in.i64()));
+        });
+    return new HistoryHolds(Map.copyOf(byJob));
+  }
+
+  static boolean isChangedBy(Command.Mutation mutation) {
+    return Arrays.mismatch(PREFIX, mutation.key()) == PREFIX.length;
+  }
+
+  /** The write that adds a hold. All replicas must have the format level {@code UNDO}. */
+  public static Command.Mutation hold(long jobId, HeldRevision held) {
+    ByteWriter value = new ByteWriter(1 + 2 * Long.BYTES).u8(FORMAT);
+    return new Command.Mutation(
+        key(jobId), false, value.i64(held.revision()).i64(held.catalogRevision()).finish());
+  }
+
+  public static Command.Mutation release(long jobId) {
+    return new Command.Mutation(key(jobId), true, new byte[0]);
+  }
+
+  private static byte[] key(long jobId) {
+    return new ByteWriter(PREFIX.length + Long.BYTES).raw(PREFIX).i64(jobId).finish();
+  }
+
+  /** Lowers a compact revision as far as the holds require. */
+  public long limit(long wanted) {
+    return byJob.values().stream().mapToLong(HeldRevision::revision).reduce(wanted, Math::min);
+  }
+}

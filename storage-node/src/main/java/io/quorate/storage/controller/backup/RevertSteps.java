@@ -1,0 +1,191 @@
+package io.quorate.storage.controller.backup;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.JobPriority;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.RevertCounts;
+import io.quorate.internal.v1.RevertScope;
+import io.quorate.internal.v1.RevertStep;
+import io.quorate.proto.catalog.RevertWorks;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.apply.Usage;
+import io.quorate.storage.backup.GroupRevert;
+import io.quorate.storage.group.Group;
+import io.quorate.storage.rpc.GrpcFailure;
+import io.quorate.storage.throttle.BackgroundThrottle;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the phases of reverts for the groups that this node leads. They have threads of their own,
+ * so that no revert waits for a backup or for its store. Results stay in memory until the job has
+ * recorded them; after an election the new leader repeats the phase. {@link #tick} is for the
+ * reconciler thread.
+ */
+final class RevertSteps {
+  private static final Logger LOG = LoggerFactory.getLogger(RevertSteps.class);
+  private static final int THREADS = 2;
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** How long a group holds its history while it waits for the other groups. */
+  static final long MAX_PREPARATION_MS = TimeUnit.HOURS.toMillis(1);
+
+  /** How long failed writes are retried, such as on a full disk. */
+  private static final long MAX_WRITING_MS = TimeUnit.DAYS.toMillis(1);
+
+  /** Returns a tenant's usage in the whole cluster, as the leader of a group knows it. */
+  interface TenantUsages {
+    Usage of(Group group, int tenantId);
+  }
+
+  private record Phase(long jobId, String groupId, boolean writing) {
+    RevertStep.Builder result() {
+      return RevertStep.newBuilder().setJobId(jobId).setGroupId(groupId).setWriting(writing);
+    }
+  }
+
+  private static final class PhaseRun {
+    volatile JobPriority priority = JobPriority.JOB_PRIORITY_NORMAL;
+    volatile long dueNanos = System.nanoTime();
+    volatile boolean isDue = true;
+    volatile @Nullable RevertStep result;
+  }
+
+  private final BackgroundThrottle throttle;
+  private final TenantUsages usages;
+  private final BooleanSupplier stopping;
+  private final LongSupplier wallClockMs;
+  private final Map<Phase, PhaseRun> runs = new ConcurrentHashMap<>();
+  // The number of running reverts bounds the queue.
+  private final ExecutorService threads =
+      Executors.newFixedThreadPool(THREADS, new DefaultThreadFactory("reverts", true));
+  private volatile Runnable reportNow = () -> {};
+
+  RevertSteps(
+      BackgroundThrottle throttle,
+      TenantUsages usages,
+      BooleanSupplier stopping,
+      LongSupplier wallClockMs) {
+    this.throttle = throttle;
+    this.usages = usages;
+    this.stopping = stopping;
+    this.wallClockMs = wallClockMs;
+  }
+
+  void onProgress(Runnable reportNow) {
+    this.reportNow = reportNow;
+  }
+
+  void tick(Group group, CatalogView view) {
+    String groupId = group.groupId();
+    Map<Phase, JobRecord> wanted = new HashMap<>();
+    for (JobRecord job : view.getJobsList()) {
+      if (RevertWorks.needs(job.getRevert(), groupId) && group.replica().isLeader()) {
+        wanted.put(new Phase(job.getJobId(), groupId, job.getRevert().getWriting()), job);
+      }
+    }
+    runs.keySet().removeIf(phase -> phase.groupId().equals(groupId) && !wanted.containsKey(phase));
+    wanted.forEach(
+        (phase, job) -> {
+          PhaseRun run = runs.computeIfAbsent(phase, first -> new PhaseRun());
+          run.priority = job.getPriority();
+          if (!phase.writing() && ageMs(job) > MAX_PREPARATION_MS) {
+            run.result =
+                failed(
+                    phase,
+                    ErrorCode.DEADLINE_EXCEEDED.error(
+                        "it waited an hour for the groups "
+                            + String.join(", ", job.getRevert().getGroupsList())));
+          } else if (run.isDue
+              && System.nanoTime() - run.dueNanos >= 0
+              && job.getRevert().getGroupsList().contains(groupId)
+              && group.machine().historyHolds().byJob().containsKey(phase.jobId())) {
+            run.isDue = false;
+            threads.execute(() -> attempt(group, job, view, phase, run));
+          }
+        });
+  }
+
+  private void attempt(Group group, JobRecord job, CatalogView view, Phase phase, PhaseRun run) {
+    BooleanSupplier cancelled =
+        () ->
+            !run.equals(runs.get(phase)) || stopping.getAsBoolean() || !group.replica().isLeader();
+    RevertScope scope = job.getRevert().getScope();
+    try {
+      GroupRevert revert =
+          new GroupRevert(group, scope, view, throttle.withPriority(() -> run.priority), cancelled);
+      RevertCounts.Builder counts = phase.writing() ? revert.write() : revert.plan();
+      if (!phase.writing()) {
+        // A revert has one group, or all of the tenant's, whose exact usages the job then adds up.
+        Usage used =
+            scope.getTargetCount() == 1
+                ? usages.of(group, scope.getTenantId())
+                : group.machine().usage(scope.getTenantId());
+        counts.setUsedKeys(used.keys()).setUsedBytes(used.bytes());
+      }
+      LOG.info(
+          "revert step done job={} group={} writing={}",
+          phase.jobId(),
+          phase.groupId(),
+          phase.writing());
+      run.result = phase.result().setCounts(counts).build();
+    } catch (CancellationException e) {
+      LOG.info("revert step cancelled job={} group={}", phase.jobId(), phase.groupId());
+      runs.remove(phase, run);
+    } catch (RuntimeException | InternalError e) {
+      QuorateException failure =
+          GrpcFailure.unwrap(e) instanceof QuorateException known
+              ? known
+              : ErrorCode.INTERNAL.error(String.valueOf(e.getMessage()), e);
+      if (failure.code() == ErrorCode.REVISION_COMPACTED
+          || (!failure.code().retryable() && ageMs(job) > MAX_WRITING_MS)) {
+        LOG.warn("revert step failed job={} group={}", phase.jobId(), phase.groupId(), failure);
+        run.result = failed(phase, failure);
+      } else {
+        LOG.warn(
+            "revert step failed, retrying job={} group={} error={}",
+            phase.jobId(),
+            phase.groupId(),
+            failure.detail());
+        run.dueNanos = System.nanoTime() + RETRY_NANOS;
+        run.isDue = true;
+      }
+    }
+    reportNow.run();
+  }
+
+  private long ageMs(JobRecord job) {
+    return wallClockMs.getAsLong() - job.getStartedAtMs();
+  }
+
+  private static RevertStep failed(Phase phase, QuorateException failure) {
+    return phase.result().setError(failure.code().code()).setDetail(failure.detail()).build();
+  }
+
+  /** Results of a group's finished phases, for the leader of {@code meta}. Thread-safe. */
+  List<RevertStep> results(String groupId) {
+    return runs.values().stream()
+        .flatMap(run -> Stream.ofNullable(run.result))
+        .filter(result -> result.getGroupId().equals(groupId))
+        .toList();
+  }
+
+  /** Accepts no more phases; running ones cancel themselves when the node stops. */
+  void stop() {
+    threads.shutdown();
+  }
+}

@@ -1,0 +1,51 @@
+package io.quorate.storage.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.storage.apply.HistoryHolds.HeldRevision;
+import io.quorate.storage.command.Command;
+import io.quorate.storage.mvcc.Keyspaces;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class HistoryHoldsTest {
+  @TempDir Path directory;
+
+  private static Command update(Command.Mutation mutation) {
+    return new Command.CatalogUpdate(List.of(), List.of(mutation));
+  }
+
+  @Test
+  void aHoldHasTheseBytes() {
+    Command.Mutation hold = HistoryHolds.hold(7, new HeldRevision(2, 3));
+    assertThat(HexFormat.of().formatHex(hold.key()))
+        .isEqualTo("686973746f72792d686f6c64732f0000000000000007");
+    assertThat(HexFormat.of().formatHex(hold.value()))
+        .isEqualTo("0100000000000000020000000000000003");
+  }
+
+  @Test
+  void noCompactionPassesAHoldEvenAfterARestart() {
+    MachineFixture fixture = new MachineFixture(directory);
+    fixture.apply(
+        update(HistoryHolds.hold(7, new HeldRevision(1, 9))),
+        update(HistoryHolds.hold(8, new HeldRevision(2, 9))));
+    fixture.restartTrusted();
+    assertThat(compactAll(fixture)).isEqualTo(1);
+    fixture.apply(update(HistoryHolds.release(7)));
+    assertThat(compactAll(fixture)).isEqualTo(2);
+    fixture.apply(update(HistoryHolds.release(8)));
+    assertThat(compactAll(fixture)).isEqualTo(4);
+  }
+
+  private static long compactAll(MachineFixture fixture) {
+    fixture.apply(
+        new Command.Compact(100), new Command.CompactKeyspace(Keyspaces.ofTenant(1), 100));
+    try (StateView view = fixture.machine().view()) {
+      return view.compactRevision(1);
+    }
+  }
+}

@@ -1,0 +1,137 @@
+package io.quorate.storage.controller.backup;
+
+import static io.quorate.storage.backup.GroupHarness.EPOCH;
+import static io.quorate.storage.backup.GroupHarness.TENANT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.RevertCounts;
+import io.quorate.internal.v1.RevertStep;
+import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.op.Condition;
+import io.quorate.proto.op.Operation;
+import io.quorate.storage.apply.Usage;
+import io.quorate.storage.backup.GroupHarness;
+import io.quorate.storage.command.Command;
+import io.quorate.storage.group.Group;
+import io.quorate.storage.mvcc.Position;
+import io.quorate.storage.throttle.BackgroundThrottle;
+import java.nio.file.Path;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The key {@code a} was deleted, and job 1 reverts that. */
+class RevertStepsTest {
+  private static final byte[] KEY = {'a'};
+
+  @TempDir Path directory;
+  private final AtomicLong nowMs = new AtomicLong();
+  private final Semaphore reports = new Semaphore(0);
+  private final JobHistory history = new JobHistory();
+  private final RevertSteps steps =
+      new RevertSteps(
+          BackgroundThrottle.unlimited(), (led, tenant) -> Usage.NONE, () -> false, nowMs::get);
+  private final CatalogView.Builder catalog = CatalogView.newBuilder().setRevision(10);
+  private Group group;
+
+  @BeforeEach
+  void deleteAKey() {
+    group = GroupHarness.group(directory, () -> false);
+    steps.onProgress(reports::release);
+    catalog.getClusterBuilder().setFormatLevel(FormatLevel.UNDO.number());
+    catalog.addRoutesBuilder().setTenantId(TENANT).setGroupId("g1").setEpoch(EPOCH);
+    catalog
+        .addJobsBuilder()
+        .setJobId(1)
+        .getRevertBuilder()
+        .addGroups("g1")
+        .getScopeBuilder()
+        .setTenantId(TENANT)
+        .putTarget("g1", put())
+        .putReplaced("g1", delete());
+  }
+
+  @AfterEach
+  void stop() {
+    steps.stop();
+  }
+
+  private long put() {
+    return apply(new Operation.Put(TENANT, 0, EPOCH, Condition.ALWAYS, KEY, new byte[3]));
+  }
+
+  private long delete() {
+    return apply(new Operation.Delete(TENANT, 0, EPOCH, Condition.ALWAYS, KEY));
+  }
+
+  private long apply(Operation operation) {
+    var unused = group.propose(new Command.Data(operation)).toCompletableFuture().join();
+    return group.machine().position().revision();
+  }
+
+  private RevertStep run(boolean writing) throws InterruptedException {
+    catalog.getJobsBuilder(0).getRevertBuilder().setWriting(writing);
+    history.tick(group, catalog.build());
+    steps.tick(group, catalog.build());
+    reports.acquire();
+    return steps.results("g1").get(0);
+  }
+
+  private Position compact() {
+    return group.compact(0).toCompletableFuture().join();
+  }
+
+  @Test
+  void aPreparedRevertOutlastsCompactionsAndCanBeRepeated() throws InterruptedException {
+    assertThat(run(false).getCounts())
+        .isEqualTo(
+            RevertCounts.newBuilder().setRestored(1).setAddedKeys(1).setAddedBytes(4).build());
+    assertThat(group.machine().position().keys()).isZero();
+    assertThatThrownBy(this::compact).hasMessageContaining("holds its later history");
+
+    assertThat(run(true).getCounts().getRestored()).isEqualTo(1);
+    long revision = group.machine().position().revision();
+    // Like a new leader, the node has no result.
+    steps.tick(group, CatalogView.getDefaultInstance());
+    assertThat(run(true).getCounts().getRestored()).isEqualTo(1);
+    assertThat(group.machine().position().revision()).isEqualTo(revision);
+  }
+
+  @Test
+  void aKeyThatAClientCreatesAndDeletesStaysDeleted() throws InterruptedException {
+    run(false);
+    put();
+    delete();
+    assertThat(run(true).getCounts()).isEqualTo(RevertCounts.newBuilder().setSkipped(1).build());
+    assertThat(group.machine().position().keys()).isZero();
+  }
+
+  @Test
+  void aCompactionBeforeTheHoldFailsTheFirstPhase() throws InterruptedException {
+    compact();
+    assertThat(run(false).getError()).isEqualTo("revision_compacted");
+  }
+
+  @Test
+  void aGroupDoesNotWaitForeverForAnother() throws InterruptedException {
+    run(false);
+    catalog.getJobsBuilder(0).getRevertBuilder().setGroups(0, "g2");
+    nowMs.set(RevertSteps.MAX_PREPARATION_MS + 1);
+    steps.tick(group, catalog.build());
+    assertThat(steps.results("g1").get(0).getDetail()).endsWith("for the groups g2");
+  }
+
+  @Test
+  void onlyANewerCatalogReleasesAHold() {
+    history.tick(group, catalog.build());
+    history.tick(group, catalog.clearJobs().setRevision(9).build());
+    assertThat(group.machine().historyHolds().byJob()).containsOnlyKeys(1L);
+    history.tick(group, catalog.setRevision(11).build());
+    assertThat(group.machine().historyHolds().byJob()).isEmpty();
+  }
+}
