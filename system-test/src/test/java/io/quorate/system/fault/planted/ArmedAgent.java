@@ -5,24 +5,41 @@ import io.quorate.system.harness.Distribution;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
-/** Plants a bug into nodes for their whole life, for tests that start their clusters themselves. */
+/** Plants a bug into nodes, for tests that start their clusters themselves. */
 public final class ArmedAgent {
   private ArmedAgent() {}
 
   /** The environment in which the nodes of one cluster have the bug from each start on. */
   public static Map<String, String> environment(String cluster, List<String> nodes, Plant bug)
       throws IOException {
-    Path directory = Distribution.find().workDirectory(cluster + "-agent");
+    Path directory = directory(cluster);
     Distribution.deleteTree(directory);
     Path jar = Files.createDirectories(directory).resolve("agent.jar");
     AgentJar.write(jar);
-    for (String node : nodes) {
-      Files.writeString(directory.resolve(node + ".wish"), "1 " + bug.id() + "\n");
-    }
+    arm(cluster, nodes, Optional.of(bug));
     return Map.of(
         "QUORATE_NODE_OPTS", "-XX:TieredStopAtLevel=1 -javaagent:" + jar + "=node:" + directory);
+  }
+
+  /**
+   * Replaces the armed plant of nodes that have this environment. They notice that within moments.
+   */
+  public static void arm(String cluster, List<String> nodes, Optional<Plant> plant)
+      throws IOException {
+    for (String node : nodes) {
+      Path next =
+          Files.writeString(
+              directory(cluster).resolve("next"), "1 " + plant.map(Plant::id).orElse(""));
+      Files.move(next, next.resolveSibling(node + ".wish"), StandardCopyOption.ATOMIC_MOVE);
+    }
+  }
+
+  private static Path directory(String cluster) throws IOException {
+    return Distribution.find().workDirectory(cluster + "-agent");
   }
 }

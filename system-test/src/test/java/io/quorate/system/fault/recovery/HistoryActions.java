@@ -116,7 +116,7 @@ final class HistoryActions {
     judge.observed(Claim.at(what, history, state, reachedMs));
   }
 
-  /** Only the CLI can revert. */
+  /** Reverts with the CLI. A revert that fails must change nothing. */
   void revertTo(long ms) throws IOException, InterruptedException {
     sequence.writer().pause();
     // This also renews a token that the cluster no longer accepts.
@@ -140,6 +140,9 @@ final class HistoryActions {
       say(what + " is rejected: " + ended.err().strip());
       Matcher code = CLI_ERROR.matcher(ended.err());
       judge.rejected(what, code.find() ? code.group(1) : "", ended.err());
+      if (!state.equals(before)) {
+        judge.violated(what + " has failed, and changed keys");
+      }
     }
     if (!state.equals(before)) {
       sequence.history.replace(sentMs, System.currentTimeMillis(), state, Set.of());

@@ -94,6 +94,9 @@ final class RecoverySequence implements AutoCloseable {
     requireEverythingWorks();
     audit();
     writer.pause();
+    if (site.bug().isEmpty()) {
+      new StalledUndo(this).run();
+    }
   }
 
   private void perform(RecoveryPlan.Action action) throws IOException, InterruptedException {

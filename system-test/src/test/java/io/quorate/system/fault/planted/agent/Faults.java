@@ -5,6 +5,7 @@ import io.quorate.proto.routing.TenantRoute.GroupShards;
 import io.quorate.storage.apply.AppliedProposal;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import net.bytebuddy.asm.Advice;
 import net.bytebuddy.implementation.bytecode.assign.Assigner;
 
@@ -83,6 +84,17 @@ final class Faults {
     @Advice.OnMethodExit
     static void exit(@Advice.Return(readOnly = false) long millis) {
       millis = 500;
+    }
+  }
+
+  static final class StalledBatch {
+    private StalledBatch() {}
+
+    @Advice.OnMethodEnter
+    static void enter() {
+      while (Switch.strikes(Plant.STALLED_BATCH)) {
+        LockSupport.parkNanos(20_000_000);
+      }
     }
   }
 }

@@ -153,6 +153,8 @@ public enum Plant {
       Server.GATEWAY,
       new Graft("io.quorate.proto.routing.TenantRoute", "groupOf", 1, Faults.OldRoute.class)),
 
+  /** Fault: reverts and restores stop between deciding on a batch of writes and sending it. */
+  STALLED_BATCH(Server.NODE, new Graft("backup.WriteBatch", "send", 0, Faults.StalledBatch.class)),
   /** Always there: what was not synced is known, for a power loss. Changes nothing else. */
   POWER(Server.NODE, new Graft("raft.log.WalFile", "open", 1, Faults.Power.class)),
   /** Always there: replicas compare their states every half second, not every half minute. */
