@@ -3,7 +3,7 @@
 
 import { html, nothing } from './vendor/lit/index.js';
 import { exchange, request } from './api.js';
-import { count, dateTime } from './format.js';
+import { count, dateTime, zonedTime } from './format.js';
 import { icon } from './icons.js';
 import { Page } from './page.js';
 import { skeleton, table } from './parts.js';
@@ -13,8 +13,12 @@ import { skeleton, table } from './parts.js';
  *   target: string | null, tenant: string | null, result: string, details: Record<string, unknown> | null}} Entry
  */
 
-const FILTERS = /** @type {const} */ ([['actor', 'Who', 'tenant/user'], ['action', 'Action', 'backup.*'], ['target', 'Target', 'tenant/acme'], ['result', 'Result', 'ok']]);
+const FILTERS = /** @type {const} */ ([['actor', 'Who', 'tenant/user'], ['action', 'Action', 'backup.*'], ['target', 'Target', 'tenant/acme'], ['result', 'Result', 'ok'],
+  ['since', 'Since', '2h'], ['until', 'Until', '2026-12-31 14:05']]);
 const PAGE_ROWS = 100;
+
+/** The API reads a + as a plus sign. @param {URLSearchParams} query */
+const encoded = (query) => query.toString().replaceAll('+', '%20');
 
 class Audit extends Page {
   static properties = { ...Page.properties, query: { attribute: false }, entries: { state: true }, next: { state: true }, head: { state: true } };
@@ -55,7 +59,7 @@ class Audit extends Page {
     const query = this.filters();
     query.set('limit', String(PAGE_ROWS));
     if (token) query.set('page_token', token);
-    const page = await this.attempt(() => request('GET', `/admin/v1/audit?${query}`));
+    const page = await this.attempt(() => request('GET', `/admin/v1/audit?${encoded(query)}`));
     if (!page || turn !== this.turn) return;
     this.entries = [...(token ? this.entries ?? [] : []), ...page.items];
     this.next = page.next_page_token ?? '';
@@ -65,7 +69,8 @@ class Audit extends Page {
   filter(event) {
     event.preventDefault();
     const form = new FormData(event.currentTarget);
-    const query = new URLSearchParams(FILTERS.map(([name]) => [name, String(form.get(name))]).filter(([, text]) => text));
+    const typed = (/** @type {string} */ name) => (name === 'since' || name === 'until' ? zonedTime : String)(String(form.get(name)));
+    const query = new URLSearchParams(FILTERS.map(([name]) => [name, typed(name)]).filter(([, text]) => text));
     this.dispatchEvent(new CustomEvent('go', { detail: `/ui/audit${query.size > 0 ? `?${query}` : ''}`, bubbles: true }));
   }
 
@@ -73,7 +78,7 @@ class Audit extends Page {
   async save() {
     await this.attempt(async () => {
       const query = this.filters();
-      const response = await exchange('GET', `/admin/v1/audit?${query}`, { headers: { Accept: 'application/x-ndjson' } });
+      const response = await exchange('GET', `/admin/v1/audit?${encoded(query)}`, { headers: { Accept: 'application/x-ndjson' } });
       const link = document.createElement('a');
       link.href = URL.createObjectURL(await response.blob());
       link.download = 'audit.ndjson';

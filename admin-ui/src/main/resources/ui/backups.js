@@ -5,7 +5,7 @@
 import { html, nothing } from './vendor/lit/index.js';
 import { repeat } from './vendor/lit-html/directives/repeat.js';
 import { isPassing, request } from './api.js';
-import { backUpAction, backupAction, scheduleAction, unscheduleAction } from './commands.js';
+import { backUpAction, backupAction, restoreToTimeAction, scheduleAction, unscheduleAction } from './commands.js';
 import { bytes, count, dateTime } from './format.js';
 import { icon } from './icons.js';
 import { Page } from './page.js';
@@ -13,7 +13,8 @@ import { skeleton, table } from './parts.js';
 import { progressBar } from './progress.js';
 import './restored.js';
 
-/** @typedef {{backup_id: string, tenant: string, group: string | null, created_at: string, keys: number, size_bytes: number}} Backup */
+/** @typedef {{backup_id: string, tenant: string, group: string | null, created_at: string, keys: number, size_bytes: number,
+ *   tenants: {name: string}[]}} Backup */
 /**
  * @typedef {{tenant: string, cron: string, time_zone: string, keep: number, keep_within: string | null, keep_days: number,
  *   keep_weeks: number, keep_months: number, trial: boolean, next_at: string, retention: string,
@@ -23,7 +24,7 @@ import './restored.js';
 const FOLLOW_MS = 500;
 
 class BackupsPage extends Page {
-  static properties = { ...Page.properties, backups: { state: true }, restored: { state: true }, schedules: { state: true } };
+  static properties = { ...Page.properties, backups: { state: true }, restored: { state: true }, schedules: { state: true }, range: { state: true } };
 
   constructor() {
     super();
@@ -31,6 +32,8 @@ class BackupsPage extends Page {
     this.backups = null;
     /** @type {Schedule[]} */
     this.schedules = [];
+    /** The times to which the chosen tenant can be restored. @type {{tenant: string, archive: boolean, earliest: string | null} | null} */
+    this.range = null;
     /** Of an owner. @type {import('./restored.js').Tenant[]} */
     this.restored = [];
     /** The running jobs at the last load. @type {string | null} */
@@ -56,10 +59,21 @@ class BackupsPage extends Page {
         const tenants = /** @type {import('./restored.js').Tenant[]} */ ((await request('GET', '/admin/v1/tenants')).items);
         this.restored = tenants.filter((tenant) => tenant.expires_at && tenant.state === 'active');
       }
+      await this.loadRange(this.tenants().find((name) => name === this.range?.tenant) ?? this.tenants()[0]);
     });
     // Gateways learn of it a moment after the job has ended.
     if (this.restored.some((tenant) => tenant.name === this.expected)) this.expected = '';
     else if (this.expected && this.isConnected && (!this.problem || isPassing(this.problem))) setTimeout(() => this.load(), FOLLOW_MS);
+  }
+
+  /** The tenants that have a backup. */
+  tenants() {
+    return [...new Set((this.backups ?? []).filter((backup) => !backup.group).flatMap((backup) => backup.tenants.map(({ name }) => name)))].sort();
+  }
+
+  /** @param {string | undefined} tenant */
+  async loadRange(tenant) {
+    this.range = tenant ? await request('GET', `/admin/v1/restore-range?tenant=${encodeURIComponent(tenant)}`) : null;
   }
 
   /** @param {CustomEvent} event */
@@ -80,9 +94,26 @@ class BackupsPage extends Page {
       ${this.notices()}
       <div role="status">${running.map((job) => html`<p class="notice off">${icon('clock')}<span>Job ${job.job_id}: ${job.target}, ${job.progress}${progressBar(job)}</span></p>`)}</div>
       ${this.list()}
+      ${this.times()}
       ${this.schedule(owned)}
       ${repeat(this.restored, (tenant) => tenant.name, (tenant) => html`<q-restored .tenant=${tenant} .session=${this.session}></q-restored>`)}
       ${this.dialog()}`;
+  }
+
+  times() {
+    if (!this.range) return nothing;
+    const { tenant, archive, earliest } = this.range;
+    const words = !archive ? 'The archive of changes is off, so only the states of the backups can be restored.'
+      : earliest ? `Changes are archived. You can choose a time from ${dateTime(earliest)} until now.`
+        : `Changes are archived, but ${tenant} needs a new backup before it can be restored to a recent time.`;
+    const mayRestore = earliest && (this.session.mayAdminister() || this.session.mayOwn());
+    const choose = (/** @type {Event & {target: HTMLSelectElement}} */ event) => this.attempt(() => this.loadRange(event.target.value));
+    return html`<div class="section-head"><h2>Points in time</h2>
+        ${mayRestore ? html`<button @click=${() => this.open(restoreToTimeAction(tenant, words, this.session.isOwner()))}>${icon('clock')}Choose a time…</button>` : nothing}
+      </div>
+      ${archive && this.tenants().length > 1 ? html`<form class="inline"><label>Times of <select @change=${choose}>${
+        this.tenants().map((name) => html`<option .selected=${name === tenant}>${name}</option>`)}</select></label></form>` : nothing}
+      <p>${words}</p>`;
   }
 
   /** @param {string} [owned] */

@@ -23,7 +23,7 @@ import { asApiError } from './session.js';
  *   at: string | null, prefix: string | null, replaced_keys_upper_bound: boolean}} RestorePlan
  * @typedef {{path: string, body: (members: Record<string, any>, typed: string) => object | null}} Preview the request for the
  *   plan of what the form says now; null while the form lacks something
- * @typedef {{label: string, member: string, value?: string, hint?: string, kind?: 'text' | 'lines' | 'number' | 'list' | 'password' | 'check',
+ * @typedef {{label: string, member: string, value?: string, hint?: string, kind?: 'text' | 'time' | 'lines' | 'number' | 'list' | 'password' | 'check',
  *   required?: boolean, choices?: string[][]}} Field a member of the body, left out when it is empty; a path such as
  *   `quota.max_bytes` is one of an object; choices are pairs of a value and its words
  */
@@ -32,7 +32,7 @@ import { asApiError } from './session.js';
 const PREVIEW_DELAY_MS = 300;
 
 /** @type {Record<string, string>} */
-const TYPES = { text: 'text', list: 'text', number: 'number', password: 'password', check: 'checkbox' };
+const TYPES = { text: 'text', time: 'text', list: 'text', number: 'number', password: 'password', check: 'checkbox' };
 
 /** Emits `done` with the answer in its detail, or `outdated` with the problem when a condition has failed, and `closed`. */
 class ChangeDialog extends LitElement {

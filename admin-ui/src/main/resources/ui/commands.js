@@ -1,6 +1,8 @@
 // @ts-check
 // Actions as a shell would do them: the same API, so that what was clicked once can be scripted.
 
+import { timeHint, zonedTime } from './format.js';
+
 /** A word for a shell: what others have written must not be commands. @param {string} text */
 export function quoted(text) {
   return /^[\w./:@%=+-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
@@ -29,7 +31,7 @@ export function membersOf(fields, text) {
     const given = text(field);
     if (!given) continue;
     const [outer, inner] = field.member.split('.');
-    const value = field.kind === 'number' ? Number(given) : field.kind === 'check' ? true
+    const value = field.kind === 'number' ? Number(given) : field.kind === 'check' ? true : field.kind === 'time' ? zonedTime(given)
       : field.kind === 'list' ? given.split(',').map((one) => one.trim()).filter((one) => one) : given;
     if (inner) members[outer] = { ...members[outer], [inner]: value };
     else members[outer] = value;
@@ -265,7 +267,7 @@ export function backupAction(kind, backup, of, owned) {
         ...(owned ? {} : { input: { label: 'New tenant', member: 'into' } }),
         fields: [
           ...(of === 'system' ? [{ label: 'Tenant in the backup', member: 'source', value: 'default' }] : []),
-          { label: 'As of (a later moment, if changes are archived)', member: 'at', hint: '2026-12-31T14:05:00Z, or latest' },
+          { label: 'As of (a later moment, if changes are archived)', member: 'at', kind: 'time', hint: `${timeHint()}, or latest` },
           { label: 'Only keys that begin with', member: 'prefix' },
           priorityField(owned),
         ],
@@ -288,7 +290,7 @@ export function backupAction(kind, backup, of, owned) {
         effect: 'The present keys are backed up first, so that this can be undone. Then keys that differ are written, and those that the backup lacks are deleted, while the tenant is served.',
         ...(of === 'system' ? { input: { label: 'Tenant whose keys are replaced', member: 'target' } } : { word: of }),
         fields: [
-          { label: 'As of (a later moment, if changes are archived)', member: 'at', hint: '2026-12-31T14:05:00Z, or latest' },
+          { label: 'As of (a later moment, if changes are archived)', member: 'at', kind: 'time', hint: `${timeHint()}, or latest` },
           { label: 'Only keys that begin with', member: 'prefix' },
           priorityField(owned),
         ],
@@ -368,5 +370,30 @@ function copyAction(title, method, path, body, cli) {
     ...action(title, method, path, body, cli),
     fields: [priorityField(false)],
     commands: (members) => ({ cli: `quorate cluster ${cli}${options(members)}`, curl: curl(method, path, { ...body, ...members }) }),
+  };
+}
+
+/**
+ * A restore into a new tenant, for which the cluster chooses the backup.
+ * @param {string} tenant @param {string} range the times that can be restored, in words @param {boolean} owned
+ * @returns {import('./change.js').Action}
+ */
+export function restoreToTimeAction(tenant, range, owned) {
+  return {
+    title: `Restore ${tenant} to a time`,
+    act: 'Restore',
+    method: 'POST',
+    path: '/admin/v1/restores',
+    body: { source: tenant },
+    effect: `${range} A new tenant gets the keys of that time, and ${tenant} is not changed.`,
+    ...(owned ? {} : { input: { label: 'New tenant', member: 'into' } }),
+    fields: [
+      { label: 'As of', member: 'at', kind: 'time', hint: timeHint(), required: true },
+      { label: 'Only keys that begin with', member: 'prefix' },
+    ],
+    commands: (members) => ({
+      cli: `quorate restore start --source ${tenant}${owned ? '' : ' --into TENANT'}${options(members)}`,
+      curl: curl('POST', '/admin/v1/restores', { source: tenant, ...(owned ? {} : { into: 'TENANT' }), ...members }),
+    }),
   };
 }

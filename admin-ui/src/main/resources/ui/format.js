@@ -57,12 +57,31 @@ export function restoredState(job) {
   return ` The restored state is that of ${dateTime(job.reached_at)}${job.warning ? `, but ${job.warning}` : ''}.`;
 }
 
-/** Date and time in the chosen zone. @param {string} iso */
+/** Date and time with the chosen zone, in a form that the API and the CLI accept. @param {string} iso */
 export function dateTime(iso) {
   const date = new Date(iso);
   const timeZone = zone() === 'UTC' ? 'UTC' : undefined;
   const day = date.toLocaleDateString('en-CA', { timeZone });
-  return `${day} ${date.toLocaleTimeString('en-GB', { timeZone })}${timeZone ? ' UTC' : ''}`;
+  return `${day} ${date.toLocaleTimeString('en-GB', { timeZone })} ${timeZone ? 'UTC' : offsetOf(date)}`;
+}
+
+/** The browser's offset at an instant, such as +01:00. @param {Date} date */
+function offsetOf(date) {
+  const minutes = -date.getTimezoneOffset();
+  const digits = (/** @type {number} */ n) => String(Math.floor(n)).padStart(2, '0');
+  return minutes === 0 ? 'UTC' : `${minutes < 0 ? '-' : '+'}${digits(Math.abs(minutes) / 60)}:${digits(Math.abs(minutes) % 60)}`;
+}
+
+/** Adds the chosen zone to a typed time that has none. The gateway reads all other forms. @param {string} typed */
+export function zonedTime(typed) {
+  const text = typed.trim();
+  if (!/^\d{4}-\d\d-\d\d[T ]\d\d:\d\d(:\d\d(\.\d+)?)?$/.test(text)) return text;
+  return `${text} ${zone() === 'UTC' ? 'UTC' : offsetOf(new Date(text.replace(' ', 'T')))}`;
+}
+
+/** The placeholder of a field for a time. */
+export function timeHint() {
+  return `5m, or ${dateTime(new Date(Date.now() - 300_000).toISOString())}`;
 }
 
 /** "a", "a and b", "a, b and c". @param {string[]} names */

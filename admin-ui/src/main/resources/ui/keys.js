@@ -9,6 +9,7 @@ import { icon } from './icons.js';
 import { Page } from './page.js';
 import { crumbs, skeleton } from './parts.js';
 import './key.js';
+import './revert.js';
 import './watch.js';
 
 /** @typedef {{key: Uint8Array, isFolder: boolean}} Entry */
@@ -17,7 +18,7 @@ const SHOWN = 200;
 const PAGE_ROWS = 500;
 
 class Keys extends Page {
-  static properties = { ...Page.properties, query: { attribute: false }, entries: { state: true }, next: { state: true }, watching: { state: true } };
+  static properties = { ...Page.properties, query: { attribute: false }, entries: { state: true }, next: { state: true }, watching: { state: true }, reverting: { state: true } };
 
   constructor() {
     super();
@@ -28,6 +29,7 @@ class Keys extends Page {
     /** Where the list goes on. @type {Uint8Array | null} */
     this.next = null;
     this.watching = false;
+    this.reverting = false;
     this.loaded = '';
     /** How this page reads. @type {import('./api.js').Exchange} */
     this.exchange = exchange;
@@ -109,6 +111,12 @@ class Keys extends Page {
     this.go(this.address(new TextEncoder().encode(text)));
   }
 
+  /** Lists the keys again, and closes the open key, whose value may be outdated. @param {Uint8Array} prefix */
+  reverted(prefix) {
+    if (parameter(this.query, 'key')) this.go(this.address(prefix));
+    this.load();
+  }
+
   render() {
     const prefix = this.folder();
     const key = parameter(this.query, 'key');
@@ -116,7 +124,8 @@ class Keys extends Page {
     return html`<div class="section-head"><h1 id="keys">Keys of ${tenant || this.session.user?.tenant}</h1>
         <div class="maker"><button @click=${() => (this.watching = !this.watching)}>${icon(this.watching ? 'pause' : 'play')}${
             this.watching ? 'Stop watching' : 'Watch changes'}</button>
-          ${this.session.mayWriteKeys() ? html`<a class="button" href=${this.address(prefix, new Uint8Array())}>New key…</a>` : nothing}</div></div>
+          ${this.session.mayWriteKeys() ? html`<button @click=${() => (this.reverting = true)}>Revert…</button>
+            <a class="button" href=${this.address(prefix, new Uint8Array())}>New key…</a>` : nothing}</div></div>
       ${tenant ? html`<p>The tenant's audit log says that you have read its keys.</p>` : nothing}
       ${this.path(prefix)}
       <form class="inline" @submit=${this.find}>
@@ -125,6 +134,7 @@ class Keys extends Page {
       </form>
       ${this.notices()}
       ${this.watching ? html`<q-watch .folder=${prefix} .exchange=${this.exchange}></q-watch>` : nothing}
+      ${this.reverting ? html`<q-revert .folder=${prefix} @closed=${() => (this.reverting = false)} @reverted=${() => this.reverted(prefix)}></q-revert>` : nothing}
       <div class="split">
         <div>${this.list(prefix, key)}</div>
         ${key ? html`<q-key .session=${this.session} .exchange=${this.exchange} .address=${this.address.bind(this)} .key=${key} .folder=${prefix} @saved=${() => this.load()}></q-key>` : nothing}

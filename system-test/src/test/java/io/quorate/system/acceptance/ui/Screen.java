@@ -38,11 +38,16 @@ final class Screen implements AutoCloseable {
   private final List<String> complaints = new CopyOnWriteArrayList<>();
 
   Screen(Browser browser, String url, ColorScheme scheme, int width) {
+    this(browser, url, scheme, width, "UTC");
+  }
+
+  Screen(Browser browser, String url, ColorScheme scheme, int width, String timeZone) {
     this.url = url;
     this.context =
         browser.newContext(
             new Browser.NewContextOptions()
                 .setColorScheme(scheme)
+                .setTimezoneId(timeZone)
                 // Without a graphics card, an endless animation keeps the browser busy drawing.
                 .setReducedMotion(ReducedMotion.REDUCE)
                 .setViewportSize(width, width == NARROW ? 780 : 860));
