@@ -43,6 +43,12 @@
       <artifactId>caffeine</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- Likewise: password hashes. -->
+    <dependency>
+      <groupId>com.password4j</groupId>
+      <artifactId>password4j</artifactId>
+      <optional>true</optional>
+    </dependency>
     <!-- Likewise: servers' metrics. -->
     <dependency>
       <groupId>io.micrometer</groupId>

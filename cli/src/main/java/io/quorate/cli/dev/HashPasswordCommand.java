@@ -2,6 +2,7 @@ package io.quorate.cli.dev;
 
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.ShellCommand;
+import io.quorate.proto.secret.Passwords;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -28,7 +29,7 @@ public final class HashPasswordCommand extends ShellCommand implements Callable<
 
   @Override
   public Integer call() throws IOException {
-    shell.out().println(Secrets.hash(shell.readSecret(passwordFile)));
+    shell.out().println(Passwords.hash(shell.readSecret(passwordFile)));
     return ExitCode.OK;
   }
 }

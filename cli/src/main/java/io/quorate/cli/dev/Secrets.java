@@ -1,12 +1,10 @@
 package io.quorate.cli.dev;
 
-import com.password4j.Argon2Function;
-import com.password4j.Password;
-import com.password4j.types.Argon2;
 import io.quorate.cli.PrivateFiles;
 import io.quorate.cli.certs.CertificateAuthority;
 import io.quorate.cli.certs.CertificateKind;
 import io.quorate.proto.secret.MasterKeys;
+import io.quorate.proto.secret.Passwords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,17 +12,10 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** Generates a dev cluster's shared secret, master key, admin password and certificates. */
 final class Secrets {
-  private static final String PASSWORD_ALPHABET =
-      "ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz23456789";
   private static final int PASSWORD_LENGTH = 24;
-
-  /** OWASP's recommendation for Argon2id: 19 MiB, two passes, one lane. */
-  private static final Argon2Function ARGON2ID =
-      Argon2Function.getInstance(19_456, 2, 1, 32, Argon2.ID);
 
   private static final Duration CERTIFICATE_LIFETIME = Duration.ofDays(3_650);
 
@@ -45,14 +36,9 @@ final class Secrets {
     }
     if (!Files.exists(layout.passwordFile())) {
       // No trailing newline, so that programs can use the whole file as the password.
-      PrivateFiles.write(layout.passwordFile(), newPassword());
+      PrivateFiles.write(layout.passwordFile(), Passwords.generate(PASSWORD_LENGTH));
     }
-    return hash(PrivateFiles.readSecret(layout.passwordFile()));
-  }
-
-  /** Returns the Argon2id hash of a password, in PHC format. */
-  static String hash(String password) {
-    return Password.hash(password).addRandomSalt(16).with(ARGON2ID).getResult();
+    return Passwords.hash(PrivateFiles.readSecret(layout.passwordFile()));
   }
 
   /** Generates the secret that authenticates processes to each other. All must be stopped. */
@@ -76,12 +62,5 @@ final class Secrets {
               List.of("127.0.0.1", "::1"),
               CERTIFICATE_LIFETIME);
     }
-  }
-
-  private String newPassword() {
-    return random
-        .ints(PASSWORD_LENGTH, 0, PASSWORD_ALPHABET.length())
-        .mapToObj(i -> PASSWORD_ALPHABET.substring(i, i + 1))
-        .collect(Collectors.joining());
   }
 }

@@ -2,22 +2,12 @@ package io.quorate.gateway.auth;
 
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import java.security.SecureRandom;
 import java.util.Locale;
 
-/**
- * Password policy, which favors length over special characters (NIST SP 800-63B), and generation of
- * one-time passwords.
- */
+/** Password policy, which favors length over special characters (NIST SP 800-63B). */
 public final class NewPassword {
   private static final int MIN_LENGTH = 10;
   private static final int MIN_DISTINCT = 5;
-
-  /** Omits characters that are easily confused. */
-  private static final String ALPHABET =
-      "ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz23456789";
-
-  private static final int ONE_TIME_LENGTH = 20;
 
   private NewPassword() {}
 
@@ -37,15 +27,6 @@ public final class NewPassword {
         && password.toLowerCase(Locale.ROOT).contains(username.toLowerCase(Locale.ROOT))) {
       throw weak("a password must not contain the user name");
     }
-  }
-
-  /** Generates a one-time password, to be replaced by its user: about 117 bits of entropy. */
-  public static String oneTime(SecureRandom random) {
-    StringBuilder password = new StringBuilder(ONE_TIME_LENGTH);
-    for (int i = 0; i < ONE_TIME_LENGTH; i++) {
-      password.append(ALPHABET.charAt(random.nextInt(ALPHABET.length())));
-    }
-    return password.toString();
   }
 
   private static QuorateException weak(String detail) {

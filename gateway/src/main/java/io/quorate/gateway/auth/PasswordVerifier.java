@@ -2,11 +2,10 @@ package io.quorate.gateway.auth;
 
 import com.password4j.Argon2Function;
 import com.password4j.BadParametersException;
-import com.password4j.Password;
-import com.password4j.types.Argon2;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.QueueKind;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.secret.Passwords;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
@@ -28,11 +27,6 @@ import org.slf4j.LoggerFactory;
 public final class PasswordVerifier implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(PasswordVerifier.class);
   private static final String POOL = "quorate-login";
-  private static final int SALT_BYTES = 16;
-
-  /** OWASP's recommendation for Argon2id: 19 MiB, two passes, one lane. */
-  private static final Argon2Function ARGON2ID =
-      Argon2Function.getInstance(19_456, 2, 1, 32, Argon2.ID);
 
   private static final byte[] DUMMY_SALT = "quorate: no one.".getBytes(StandardCharsets.US_ASCII);
 
@@ -42,7 +36,7 @@ public final class PasswordVerifier implements AutoCloseable {
   private final AtomicInteger inFlight = new AtomicInteger();
 
   /** Parameters of the dummy hash for unknown users: the default, then the last real hash's. */
-  private volatile Argon2Function dummy = ARGON2ID;
+  private volatile Argon2Function dummy = Passwords.ARGON2ID;
 
   /**
    * Starts the threads.
@@ -101,8 +95,7 @@ public final class PasswordVerifier implements AutoCloseable {
 
   /** Hashes a new password, in PHC form. Also slow, so it must run inside {@code admit}. */
   Future<String> hash(String password) {
-    return workers.executeBlocking(
-        () -> Password.hash(password).addRandomSalt(SALT_BYTES).with(ARGON2ID).getResult(), false);
+    return workers.executeBlocking(() -> Passwords.hash(password), false);
   }
 
   /** Hashes a password that is set for another user, under the admission limit of sign-ins. */

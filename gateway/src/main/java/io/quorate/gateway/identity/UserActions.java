@@ -24,8 +24,8 @@ import io.quorate.internal.v1.UpdateUserRequest;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.secret.Passwords;
 import io.vertx.core.Future;
-import java.security.SecureRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  * on. One per event loop.
  */
 record UserActions(TenantRecords records, PasswordVerifier passwords) {
-  private static final SecureRandom RANDOM = new SecureRandom();
 
   void mount(ActionRoutes routes) {
     routes.serve(ListUsers.class, this::list);
@@ -87,7 +86,7 @@ record UserActions(TenantRecords records, PasswordVerifier passwords) {
             .setUsername(request.username())
             .addAllRoles(request.roles())
             .setOneTime(chosen == null && !request.serviceAccount());
-    String password = user.getOneTime() ? NewPassword.oneTime(RANDOM) : chosen;
+    String password = user.getOneTime() ? Passwords.oneTime() : chosen;
     Future<CreateUserRequest.Builder> whole =
         password == null
             ? Future.succeededFuture(user)
@@ -115,7 +114,7 @@ record UserActions(TenantRecords records, PasswordVerifier passwords) {
 
   private Future<UserInfo> resetPassword(Call<ResetPassword> call) {
     TenantRecord tenant = records.tenantOf(call, call.request().tenant());
-    String password = NewPassword.oneTime(RANDOM);
+    String password = Passwords.oneTime();
     SetPasswordRequest.Builder set =
         SetPasswordRequest.newBuilder().setUsername(call.request().user()).setOneTime(true);
     return passwords
