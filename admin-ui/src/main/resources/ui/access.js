@@ -90,6 +90,12 @@ class Access extends Page {
   }
 
   /** @param {User} user */
+  isOwn(user) {
+    const own = this.session.user;
+    return user.username === own?.subject && (!this.tenant || this.tenant === own.tenant);
+  }
+
+  /** @param {User} user */
   changeUser(user) {
     this.open(plainAction(`Change the roles of ${user.username}`, 'They apply at once.', 'PATCH', this.path(`users/${encodeURIComponent(user.username)}`),
       `user update ${user.username} --role ROLE${this.of()}`, {
@@ -103,6 +109,8 @@ class Access extends Page {
   userActions(user) {
     const path = `users/${encodeURIComponent(user.username)}`;
     const button = (/** @type {string} */ words, /** @type {() => void} */ act) => html`<button class="small" aria-label="${words} ${user.username}" @click=${act}>${words.split(' ')[0]}…</button>`;
+    // The other actions could end the user's own access, so they are left to another administrator.
+    if (this.isOwn(user)) return button('Password of', () => this.dispatchEvent(new Event('change-password', { bubbles: true })));
     const turn = user.disabled ? 'Enable' : 'Disable';
     return html`${button('Roles of', () => this.changeUser(user))}
       ${user.service_account ? nothing : button('Password of', () => this.open(plainAction(`New password for ${user.username}`,

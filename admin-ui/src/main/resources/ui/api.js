@@ -23,12 +23,12 @@ export class ApiError extends Error {
 /** Whether the same request may succeed in a moment: a gateway restarts, or a group elects its leader. @param {ApiError} problem */
 export const isPassing = ({ status }) => status === 0 || status === 429 || status >= 500;
 
-/** @type {() => Promise<boolean>} */
+/** @type {(sentAt: number) => Promise<boolean>} */
 let reauthenticate = async () => false;
 
 /**
  * Sets what to do when the session has expired: ask for the password over the page.
- * @param {() => Promise<boolean>} handler whether the request is worth repeating
+ * @param {(sentAt: number) => Promise<boolean>} handler whether the request that was sent at this `performance.now()` is worth repeating
  */
 export function onExpired(handler) {
   reauthenticate = handler;
@@ -45,9 +45,10 @@ export function onExpired(handler) {
  */
 export async function request(method, path, body, headers) {
   const once = () => send(method, path, body, { ...UI_HEADERS, ...headers });
+  const sentAt = performance.now();
   let response = await once();
   const signsIn = path.startsWith('/ui/session') || path.startsWith('/v1/auth/');
-  if (response.status === 401 && !signsIn && (await reauthenticate())) {
+  if (response.status === 401 && !signsIn && (await reauthenticate(sentAt))) {
     response = await once();
   }
   if (!response.ok) throw await errorOf(response);
@@ -62,8 +63,9 @@ export async function request(method, path, body, headers) {
 /** By this page's session, which is renewed in place when it has expired. @type {Exchange} */
 export async function exchange(method, path, more = {}) {
   const once = () => answer(method, path, { ...more, headers: { ...UI_HEADERS, ...more.headers } });
+  const sentAt = performance.now();
   let response = await once();
-  if (response.status === 401 && (await reauthenticate())) response = await once();
+  if (response.status === 401 && (await reauthenticate(sentAt))) response = await once();
   return accepted(response);
 }
 

@@ -8,11 +8,13 @@ import { clock, switchZone, zone } from './format.js';
 import { icon, mark } from './icons.js';
 import { Live } from './live.js';
 import { face, skeleton } from './parts.js';
+import { secretDialog } from './secret.js';
 import { Session } from './session.js';
 import { pagesFor } from './pages.js';
 import './groups.js';
 import './overview.js';
 import './palette.js';
+import './password.js';
 import './sign-in.js';
 
 const BASE = '/ui/';
@@ -34,17 +36,18 @@ const LATER = {
 };
 
 class App extends LitElement {
-  static properties = { path: { state: true }, query: { state: true }, finding: { state: true }, menu: { state: true }, isOutdated: { state: true } };
+  static properties = { path: { state: true }, query: { state: true }, finding: { state: true }, changesPassword: { state: true }, menu: { state: true }, isOutdated: { state: true } };
 
   constructor() {
     super();
     this.session = new Session();
     this.live = new Live();
-    this.live.onExpired = () => this.session.renewInPlace();
+    this.live.onExpired = (sentAt) => this.session.renewInPlace(sentAt);
     this.path = location.pathname;
     this.query = location.search;
     /** Whether the palette is open. */
     this.finding = false;
+    this.changesPassword = false;
     /** Whether a narrow screen shows the navigation. */
     this.menu = false;
     /** Whether files of this version are gone. */
@@ -62,15 +65,18 @@ class App extends LitElement {
     window.addEventListener('popstate', () => this.went());
     this.addEventListener('click', (event) => this.follow(event));
     this.addEventListener('go', (event) => this.go(/** @type {CustomEvent<string>} */ (event).detail));
+    this.addEventListener('change-password', () => (this.changesPassword = true));
+    window.addEventListener('beforeunload', (event) => this.session.secret && event.preventDefault());
     window.addEventListener('keydown', (event) => {
       if (event.key !== 'k' || !(event.ctrlKey || event.metaKey) || !this.session.user) return;
       event.preventDefault();
-      this.finding = true;
+      this.finding = !this.session.secret;
     });
     this.session.load();
   }
 
   sessionChanged() {
+    if (!this.session.user) this.changesPassword = false;
     if (!this.session.isStaff()) {
       this.live.stop('off'); // users see their tenant, and not the cluster
     } else if (this.live.status === 'off' || (this.live.status === 'forbidden' && !this.session.expired)) {
@@ -117,7 +123,7 @@ class App extends LitElement {
     const overview = this.live.overview;
     const page = !this.session.user ? 'Sign in' : this.named() ?? pagesFor(this.session).find((one) => one.path === this.path)?.name ?? 'Quorate';
     document.title = `${page} · ${overview ? overview.cluster.name : this.session.user?.tenant ?? 'Quorate'}`;
-    const dialog = /** @type {HTMLDialogElement | null} */ (this.querySelector('dialog.renewal'));
+    const dialog = /** @type {HTMLDialogElement | null} */ (this.querySelector('dialog.renewal, dialog.once'));
     if (dialog && !dialog.open) dialog.showModal();
   }
 
@@ -137,9 +143,17 @@ class App extends LitElement {
         <main id="main" tabindex="-1">${this.staleNotice()}${repeat([this.path], (path) => path, () => this.page())}</main>
       </div>
       ${this.footer()}
-      ${this.finding ? html`<q-palette .overview=${this.live.overview} .session=${this.session}
+      ${this.dialogs()}`;
+  }
+
+  /** The other dialogs wait while a secret is shown, because they would cover it. */
+  dialogs() {
+    const { session } = this;
+    if (session.secret) return secretDialog(session.secret, () => session.showSecret(null));
+    return html`${this.finding ? html`<q-palette .overview=${this.live.overview} .session=${session}
         @closed=${() => (this.finding = false)}></q-palette>` : nothing}
-      ${this.session.expired ? this.renewal() : nothing}`;
+      ${this.changesPassword ? html`<q-password .session=${session} @closed=${() => (this.changesPassword = false)}></q-password>` : nothing}
+      ${session.expired ? this.renewal() : nothing}`;
   }
 
   stranger() {
@@ -199,6 +213,7 @@ class App extends LitElement {
     const user = this.session.user;
     return html`<div class="user">
       <span class="who">${user?.subject}<span class="tenant">@${user?.tenant}</span></span>
+      ${this.session.isReadOnly() ? nothing : html`<button class="quiet small" @click=${() => (this.changesPassword = true)}>Change password…</button>`}
       <button class="quiet small" @click=${() => this.session.signOut()}>Sign out</button>
     </div>`;
   }

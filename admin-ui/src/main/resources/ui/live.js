@@ -44,7 +44,7 @@ export class Live extends EventTarget {
     /** @type {AbortController | null} */
     this.controller = null;
     this.attempt = 0;
-    /** @type {() => Promise<boolean>} */
+    /** @type {(sentAt: number) => Promise<boolean>} */
     this.onExpired = async () => false;
   }
 
@@ -68,6 +68,7 @@ export class Live extends EventTarget {
   async run(signal) {
     this.attempt = 0;
     while (!signal.aborted) {
+      const sentAt = performance.now();
       const problem = await this.readOnce(signal);
       if (signal.aborted) return;
       // The token that opened the stream has expired, but the cookie may have a newer one: the next response decides.
@@ -78,7 +79,7 @@ export class Live extends EventTarget {
       }
       this.set(this.overview ? 'stale' : 'connecting', problem);
       if (problem?.status === 401) {
-        await this.onExpired();
+        await this.onExpired(sentAt);
         continue;
       }
       const wait = RETRY_MS[Math.min(this.attempt++, RETRY_MS.length - 1)];

@@ -6,7 +6,7 @@ import { LitElement, html, nothing } from './vendor/lit/index.js';
 import { isPassing, request } from './api.js';
 import { restoredState } from './format.js';
 import { icon } from './icons.js';
-import { copyButton, refusal } from './parts.js';
+import { refusal } from './parts.js';
 import { progressBar } from './progress.js';
 import { asApiError } from './session.js';
 import './change.js';
@@ -24,7 +24,6 @@ export class Page extends LitElement {
     outcome: { state: true },
     followed: { state: true },
     failures: { state: true },
-    secret: { state: true },
   };
 
   constructor() {
@@ -42,8 +41,6 @@ export class Page extends LitElement {
     this.followed = null;
     /** Of jobs, until the next action. @type {string[]} */
     this.failures = [];
-    /** What the gateway tells once: a password or a key. @type {{what: string, text: string} | null} */
-    this.secret = null;
     /** How often the page is read again; 0: only after an action. */
     this.refreshMs = 0;
     this.reading = false;
@@ -101,7 +98,6 @@ export class Page extends LitElement {
     this.action = null;
     this.outcome = '';
     this.failures = [];
-    this.secret = null;
     await this.updateComplete;
     this.action = action;
   }
@@ -111,7 +107,7 @@ export class Page extends LitElement {
     const title = this.action?.title;
     let answer = event.detail ?? {};
     const text = answer.one_time_password ?? answer.api_key ?? answer.token;
-    if (text) this.secret = { what: title ?? '', text };
+    if (text) this.session.showSecret({ what: title ?? '', text });
     while (answer.job_id && !answer.ended_at && this.isConnected) {
       this.outcome = `${title}: job ${answer.job_id} is running.`;
       this.followed = answer;
@@ -140,8 +136,6 @@ export class Page extends LitElement {
   notices() {
     return html`<div role="status">
         ${this.outcome ? html`<p class="notice ok">${icon('check')}<span>${this.outcome}${this.followed && !this.overview ? progressBar(this.followed) : nothing}</span></p>` : nothing}
-        ${this.secret ? html`<p class="notice warn">${icon('warn')}<span>Copy this now, it is not shown again:
-          <code class="secret">${this.secret.text}</code></span>${copyButton(this.secret.what, this.secret.text)}</p>` : nothing}
       </div>
       ${this.failures.map((failure) => html`<p role="alert" class="notice bad">${icon('stop')}<span>${failure}</span></p>`)}
       ${this.problem ? refusal(this.problem) : nothing}`;

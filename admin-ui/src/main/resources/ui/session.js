@@ -4,6 +4,7 @@
 import { ApiError, onExpired, request } from './api.js';
 
 /** @typedef {{subject: string, tenant: string, roles: string[]}} User */
+/** @typedef {{what: string, text: string}} Secret a password, an API key or a token that the gateway returns only once */
 
 const MIN_RETRY_MS = 1_000;
 const MAX_RETRY_MS = 30_000;
@@ -25,11 +26,22 @@ export class Session extends EventTarget {
     this.timer = undefined;
     /** How long the cookie had left when this page got or found it. */
     this.lifetimeMs = 0;
-    onExpired(() => this.renewInPlace());
+    /** The `performance.now()` of the last sign-in in any tab. */
+    this.signedInAt = 0;
+    /** Resolves when no change of the password is in flight. @type {Promise<unknown>} */
+    this.passwordChange = Promise.resolve();
+    /** It is kept here, because a page can be replaced at any time. @type {Secret | null} */
+    this.secret = null;
+    /** Whether another tab has signed in as another user. */
+    this.isDisplaced = false;
+    onExpired((sentAt) => this.renewInPlace(sentAt));
     // Tabs share the cookie: after another user's sign-in, this page would show one tenant and change another.
     this.tabs = new BroadcastChannel('quorate.sign-in');
     this.tabs.onmessage = ({ data }) => {
-      if (this.user && (data.tenant !== this.user.tenant || data.subject !== this.user.subject)) location.reload();
+      if (!this.user) return;
+      this.isDisplaced = data.tenant !== this.user.tenant || data.subject !== this.user.subject;
+      if (this.isDisplaced) this.changed();
+      else this.begin(data);
     };
   }
 
@@ -51,10 +63,16 @@ export class Session extends EventTarget {
     this.changed();
   }
 
-  /** @param {string} tenant @param {string} username @param {string} password */
-  async signIn(tenant, username, password) {
-    const answer = await request('POST', '/ui/session', { tenant, username, password });
+  /** @param {string} tenant @param {string} username @param {string} password @param {string} [chosen] a new password */
+  async signIn(tenant, username, password, chosen) {
+    const answer = await request('POST', '/ui/session', { tenant, username, password, new_password: chosen });
     this.tabs.postMessage(answer);
+    this.begin(answer);
+  }
+
+  /** @param {User & {expires_in: number}} answer the response to a sign-in */
+  begin(answer) {
+    this.signedInAt = performance.now();
     this.user = answer;
     this.known = true;
     this.expired = false;
@@ -63,12 +81,25 @@ export class Session extends EventTarget {
   }
 
   /**
-   * Puts a password of one's own in the place of a one-time one, and signs in.
+   * Replaces the current or a one-time password. That ends all sessions of the user, and this browser gets a new one.
    * @param {string} tenant @param {string} username @param {string} password @param {string} chosen
    */
   async choosePassword(tenant, username, password, chosen) {
-    await request('POST', '/v1/auth/password', { tenant, username, password, new_password: chosen });
-    await this.signIn(tenant, username, chosen);
+    const change = this.signIn(tenant, username, password, chosen);
+    this.passwordChange = Promise.allSettled([change]);
+    await change;
+  }
+
+  /** Whether a request had the cookie of an earlier sign-in, so that its rejection does not count. @param {number} sentAt */
+  async isReplacedSince(sentAt) {
+    await this.passwordChange;
+    return this.signedInAt > sentAt;
+  }
+
+  /** @param {Secret | null} secret null when the user has saved it */
+  showSecret(secret) {
+    this.secret = secret;
+    this.changed();
   }
 
   async signOut() {
@@ -79,9 +110,10 @@ export class Session extends EventTarget {
     this.changed();
   }
 
-  /** Asks for the password over the page. Resolves when that was given, or not. @returns {Promise<boolean>} */
-  renewInPlace() {
-    if (!this.user) return Promise.resolve(false);
+  /** Asks for the password over the page. Resolves when that was given, or not. @param {number} sentAt @returns {Promise<boolean>} */
+  async renewInPlace(sentAt) {
+    if (await this.isReplacedSince(sentAt)) return true;
+    if (!this.user) return false;
     this.expired = true;
     this.changed();
     return new Promise((resolve) => {
@@ -162,13 +194,15 @@ export class Session extends EventTarget {
   }
 
   async refresh() {
+    await this.passwordChange;
+    const sentAt = performance.now();
     try {
       const answer = await request('POST', '/ui/session/refresh');
       this.user = answer;
       this.refreshBefore(answer.expires_in);
     } catch (failure) {
       if (asApiError(failure).status === 401) {
-        this.expired = true;
+        if (!(await this.isReplacedSince(sentAt))) this.expired = true;
       } else {
         this.refreshSoon(); // the cookie is good for a while yet: try again
       }
@@ -177,6 +211,7 @@ export class Session extends EventTarget {
   }
 
   changed() {
+    if (this.isDisplaced && !this.secret) location.reload();
     this.dispatchEvent(new Event('change'));
   }
 }

@@ -1,5 +1,6 @@
 package io.quorate.gateway.auth;
 
+import io.quorate.client.admin.Schema;
 import io.quorate.gateway.auth.SessionTokens.Issued;
 import io.quorate.gateway.auth.SessionTokens.Session;
 import io.quorate.gateway.auth.SignIn.Credentials;
@@ -16,6 +17,7 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.time.Instant;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,10 +35,24 @@ record UiSessionRoutes(SignIn signIn, SessionTokens tokens, Access access) {
     router.delete("/ui/session").handler(this::end);
   }
 
+  /** A sign-in, which first changes the password if it has a new one. */
+  private record Start(
+      @Schema(maxLength = Credentials.MAX_TENANT_LENGTH) String tenant,
+      String username,
+      @Schema(maxLength = Credentials.MAX_PASSWORD_LENGTH) String password,
+      @Schema(maxLength = Credentials.MAX_PASSWORD_LENGTH) @Nullable String newPassword) {}
+
   private void start(RoutingContext context) {
     SessionCookie.requireUi(context.request());
-    Credentials claimed = RequestReader.read(Credentials.class, context);
-    answer(context, signIn.byPassword(claimed, RequestOrigin.of(context)));
+    Start start = RequestReader.read(Start.class, context);
+    Credentials claimed = new Credentials(start.tenant(), start.username(), start.password());
+    RequestOrigin origin = RequestOrigin.of(context);
+    String chosen = start.newPassword();
+    answer(
+        context,
+        chosen == null
+            ? signIn.byPassword(claimed, origin)
+            : signIn.byNewPassword(claimed, chosen, origin));
   }
 
   private void prolong(RoutingContext context) {

@@ -297,6 +297,7 @@ final class AdminUiPagesIT {
     String key = screen.page.locator("code.secret").innerText();
     assertThat(screen.axe()).isEmpty();
     screen.shoot("flow-api-key");
+    screen.button("I have saved it").click();
     try (QuorateClient bot =
         QuorateClient.builder(cluster.url()).tokens(TokenStore.inMemory()).build()) {
       var unused = bot.auth().loginWithApiKey(key);
