@@ -21,6 +21,8 @@
   <logger name="com.alipay.sofa.jraft.rpc.impl.AbstractClientService" level="OFF" />
   <!-- It reports each reset connection as an error without a text. What that ends is logged by what used the connection. -->
   <logger name="io.vertx.core.net.impl.ConnectionBase" level="OFF" />
+  <!-- It warns that its optional properties file is missing. -->
+  <logger name="com.password4j" level="ERROR" />
   <root level="INFO">
     <appender-ref ref="${quorate.log:-text}" />
   </root>

@@ -4,6 +4,7 @@ import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -36,7 +37,10 @@ abstract sealed class ServerCommand implements Callable<Integer> {
   @Command(
       name = "node",
       header = "Run one storage node from a configuration file.",
-      footer = "  quorate node --config data/n1/config.yaml")
+      footer = {
+        "  quorate node --config data/n1/config.yaml",
+        "  quorate node --config data/n1/config.yaml --reset-admin admin"
+      })
   static final class Node extends ServerCommand {
     @Option(
         names = "--recover-meta",
@@ -45,6 +49,13 @@ abstract sealed class ServerCommand implements Callable<Integer> {
           "next start. Use only when the quorum is lost permanently."
         })
     boolean recoverMeta;
+
+    @Option(
+        names = "--reset-admin",
+        paramLabel = "USER",
+        description =
+            "Do not start the node. Enable a user of the tenant system, give it the role admin, and print its one-time password. The cluster must be running.")
+    @Nullable String resetAdmin;
   }
 
   @Command(

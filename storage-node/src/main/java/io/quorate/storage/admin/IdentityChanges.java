@@ -16,6 +16,7 @@ final class IdentityChanges {
       case UPDATE_USER -> answer.setUser(UserChanges.update(identity, change.getUpdateUser()));
       case SET_PASSWORD ->
           answer.setUser(UserChanges.setPassword(identity, change.getSetPassword()));
+      case RESET_ADMIN -> answer.setUser(UserChanges.resetAdmin(identity, change.getResetAdmin()));
       case DELETE_USER -> answer.setUser(UserChanges.delete(identity, change.getDeleteUser()));
       case START_SESSION -> answer.setSession(Sessions.start(identity, change.getStartSession()));
       case RENEW_SESSION ->

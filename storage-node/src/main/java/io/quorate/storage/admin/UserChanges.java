@@ -6,14 +6,18 @@ import static io.quorate.storage.admin.AdminErrors.conflict;
 
 import io.quorate.internal.v1.CreateUserRequest;
 import io.quorate.internal.v1.DeleteUserRequest;
+import io.quorate.internal.v1.ResetAdminRequest;
 import io.quorate.internal.v1.SetPasswordRequest;
 import io.quorate.internal.v1.UpdateUserRequest;
 import io.quorate.internal.v1.UserRecord;
+import io.quorate.proto.auth.Principal;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Creates, updates and deletes users. Disabling, deletion and a new password revoke the user's
@@ -25,6 +29,8 @@ final class UserChanges {
 
   /** How long a one-time password can be used. */
   static final long ONE_TIME_MS = 7L * 24 * 3_600_000;
+
+  private static final int MAX_SUGGESTED_USERS = 10;
 
   /** No slash: user names are embedded in catalog keys. */
   private static final Pattern USERNAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@+-]{0,127}");
@@ -116,6 +122,51 @@ final class UserChanges {
     identity.put(changed.build());
     Sessions.endAll(identity, request.getUsername());
     return changed.build();
+  }
+
+  /**
+   * Makes a staff user an enabled administrator with a one-time password. If the user was disabled
+   * or lacked the role, its API keys are deleted, because they would gain the same rights.
+   */
+  static UserRecord resetAdmin(Identity identity, ResetAdminRequest request) {
+    String username = request.getUsername();
+    identity.auditAs("user.reset_admin", "user/" + username);
+    checkArgument(
+        identity.tenantId() == Principal.SYSTEM_TENANT_ID,
+        "only the tenant system has administrators");
+    requireName(username);
+    UserRecord current =
+        identity
+            .findUser(username)
+            .filter(user -> !user.getPasswordHash().isEmpty())
+            .orElseThrow(() -> noSuchAdmin(identity, username));
+    UserRecord.Builder changed = current.toBuilder().setDisabled(false);
+    if (!current.getRolesList().contains(Role.ADMIN.id())) {
+      changed.addRoles(Role.ADMIN.id());
+      identity.catalog().detail("roles", String.join(",", changed.getRolesList()));
+    }
+    if (current.getDisabled()) {
+      identity.catalog().detail("disabled", "false");
+    }
+    if (!isOwner(current)) {
+      ApiKeys.deleteAll(identity, username);
+    }
+    password(changed, request.getPasswordHash(), true, identity.nowMs());
+    identity.put(changed.build());
+    Sessions.endAll(identity, username);
+    return changed.build();
+  }
+
+  private static QuorateException noSuchAdmin(Identity identity, String username) {
+    String names =
+        all(identity.catalog(), identity.tenantId()).stream()
+            .filter(UserChanges::isOwner)
+            .limit(MAX_SUGGESTED_USERS)
+            .map(UserRecord::getUsername)
+            .collect(Collectors.joining(", "));
+    return ErrorCode.NOT_FOUND.error(
+        "the tenant system has no user %s with a password; name one of its administrators: %s"
+            .formatted(username, names));
   }
 
   static UserRecord delete(Identity identity, DeleteUserRequest request) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 
 /** Parses a node's configuration file; {@link NodeConfig} documents the values. */
 public final class NodeConfigFile {
@@ -127,6 +128,31 @@ public final class NodeConfigFile {
     return Settings.read(file, environment, SETTINGS, NodeConfigFile::config);
   }
 
+  /**
+   * Reads only addresses and credentials. Other settings may be missing, because a shell in a
+   * node's container lacks the variables that the start script sets.
+   */
+  public static NodeAccess readAccess(Path file, Map<String, String> environment) {
+    return Settings.read(file, environment, SETTINGS, NodeConfigFile::access);
+  }
+
+  private static NodeAccess access(Settings settings) {
+    Stream<HostPort> peers = settings.addresses("peers").values().stream();
+    return new NodeAccess(
+        settings.required("node.id"),
+        Stream.concat(Stream.of(advertised(settings)), peers).distinct().toList(),
+        settings.clusterSecret(),
+        settings.tls("tls", true));
+  }
+
+  private static HostPort advertised(Settings settings) {
+    return settings.text("node.advertise").isPresent()
+        ? settings.address("node.advertise")
+        : settings
+            .addresses("peers")
+            .getOrDefault(settings.required("node.id"), settings.address("node.listen"));
+  }
+
   private static NodeConfig config(Settings settings) {
     HostPort listen = settings.address("node.listen");
     String id = settings.required("node.id");
@@ -139,9 +165,7 @@ public final class NodeConfigFile {
             id,
             settings.path("node.data_dir"),
             listen,
-            settings.text("node.advertise").isPresent()
-                ? settings.address("node.advertise")
-                : peers.getOrDefault(id, listen),
+            advertised(settings),
             settings.address("node.metrics_listen"),
             settings.integer("node.event_loops"),
             settings.text("node.zone").orElse(""),

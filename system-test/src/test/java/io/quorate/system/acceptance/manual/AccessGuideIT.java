@@ -59,6 +59,10 @@ final class AccessGuideIT {
 
     assertThat(runbook.run("A password is lost")).contains("admin of tenant system (admin)");
 
+    runbook.command("quorate logout");
+    assertThat(runbook.run("If no administrator can sign in"))
+        .contains("user.reset_admin", "node/n1");
+
     runbook.replace("\"tenant\":\"default\"", () -> "\"tenant\":\"system\"");
     runbook.instead("whoami", whoami -> runbook.command(whoami.replace("quorate whoami", RESET)));
     runbook.run("Sign in with OpenID Connect");
