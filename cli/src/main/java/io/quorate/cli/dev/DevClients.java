@@ -1,10 +1,14 @@
 package io.quorate.cli.dev;
 
+import io.quorate.cli.CliException;
+import io.quorate.cli.ExitCode;
 import io.quorate.cli.PrivateFiles;
 import io.quorate.client.Admin;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.admin.NewTenant;
 import io.quorate.client.admin.StorageQuota;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -29,7 +33,18 @@ record DevClients(DevLayout layout, Topology topology) {
       builder.ca(layout.certificates().certificateFile());
     }
     QuorateClient client = builder.build();
-    var unused = client.auth().login(tenant, USER, password());
+    try {
+      var unused = client.auth().login(tenant, USER, password());
+    } catch (QuorateException e) {
+      if (e.code() != ErrorCode.UNAUTHENTICATED && e.code() != ErrorCode.PASSWORD_CHANGE_NEEDED) {
+        throw e;
+      }
+      throw new CliException(
+          ExitCode.NOT_ALLOWED,
+          "can't sign in as admin of tenant %s (%s); write its current password to %s"
+              .formatted(tenant, e.detail(), layout.passwordFile()),
+          e);
+    }
     return client;
   }
 

@@ -5,6 +5,8 @@ import io.quorate.cli.ExitCode;
 import io.quorate.cli.UsageChecks;
 import io.quorate.client.admin.MemberRequests.CreateJoinToken;
 import io.quorate.proto.config.HostPort;
+import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -120,7 +122,7 @@ final class DevCluster {
       throws IOException, InterruptedException {
     DevClients clients = new DevClients(layout, topology);
     if (configs.etcdAddress().isPresent()) {
-      clients.createTenant(DevEtcd.TENANT, 1, null);
+      createEtcdTenant(clients);
     }
     DemoState demo = new DemoState(layout);
     if (wishes.demo() && demo.isPending()) {
@@ -128,6 +130,25 @@ final class DevCluster {
       new DemoData(clients).write();
       demo.markFilled();
       progress.accept(DemoData.SUMMARY);
+    }
+  }
+
+  /** A lost password must not fail the start, because resetting it needs a running cluster. */
+  private void createEtcdTenant(DevClients clients) throws IOException {
+    String skipped = "skipped the check that the tenant " + DevEtcd.TENANT + " exists: ";
+    if (!Files.exists(layout.passwordFile())) {
+      progress.accept(skipped + layout.passwordFile() + " is missing");
+      return;
+    }
+    try {
+      clients.createTenant(DevEtcd.TENANT, 1, null);
+    } catch (CliException e) {
+      progress.accept(skipped + e.getMessage());
+    } catch (QuorateException e) {
+      if (e.code() != ErrorCode.PERMISSION_DENIED) {
+        throw e;
+      }
+      progress.accept(skipped + e.detail());
     }
   }
 
