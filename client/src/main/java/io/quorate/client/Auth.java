@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -96,6 +97,19 @@ public final class Auth {
     } finally {
       store.clear();
     }
+  }
+
+  /**
+   * Returns an opaque id of the tenant's data, to save with the progress of resumable work. It
+   * differs for another cluster or tenant, and after a restore in place or a recovery.
+   *
+   * @return empty if the gateway runs a version without this id
+   */
+  public Optional<String> dataId() {
+    return transport.await(
+        HttpCall.get("/v1/auth/whoami"),
+        ResponseDecoder.ofBody(
+            body -> Optional.ofNullable(Json.object(body).path("data_id").textValue())));
   }
 
   public Identity whoami() {

@@ -86,7 +86,8 @@ public final class ExportCommand extends GatewayCommand {
             ExportState.class,
             target.label()
                 + (consistency.isSnapshot() ? "#snapshot " : " ")
-                + (prefix == null ? "" : prefix));
+                + (prefix == null ? "" : prefix),
+            target.client().auth().dataId().orElse(null));
     Thread onSignal =
         new Thread(
             () -> shell.say("\ninterrupted; the same command resumes (state: " + stateFile + ")"),

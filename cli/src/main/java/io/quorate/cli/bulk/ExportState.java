@@ -2,6 +2,7 @@ package io.quorate.cli.bulk;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The checkpoint of an export.
@@ -12,6 +13,7 @@ import java.util.Objects;
  */
 record ExportState(
     @JsonProperty("source") String owner,
+    @Nullable String dataId,
     String pageToken,
     @JsonProperty(required = true) long bytes,
     @JsonProperty(required = true) long records,

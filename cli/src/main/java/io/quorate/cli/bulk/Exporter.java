@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -76,8 +77,11 @@ final class Exporter {
   /** Exports to a partial file, which is renamed when it is complete. */
   void toFile(Path file, StateFile<ExportState> state, boolean restart) throws IOException {
     Path partial = file.resolveSibling(file.getFileName() + ".partial");
-    Optional<ExportState> kept =
-        restart || !Files.exists(partial) ? Optional.empty() : state.load();
+    Optional<ExportState> kept = restart ? Optional.empty() : resumable(partial, state);
+    if (kept.isEmpty()) {
+      // The old checkpoint does not describe the partial file that this run writes.
+      state.delete();
+    }
     try (FileChannel channel =
             FileChannel.open(partial, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         OutputStream out = Channels.newOutputStream(channel)) {
@@ -88,7 +92,9 @@ final class Exporter {
         if (token != null && System.nanoTime() - savedAt > SAVE_EVERY_NANOS) {
           // Sync the data before saving the checkpoint that refers to it.
           channel.force(false);
-          state.save(new ExportState(state.owner(), token, channel.position(), records, skipped));
+          state.save(
+              new ExportState(
+                  state.owner(), state.dataId(), token, channel.position(), records, skipped));
           savedAt = System.nanoTime();
         }
       } while (token != null);
@@ -99,9 +105,23 @@ final class Exporter {
     state.delete();
   }
 
+  private Optional<ExportState> resumable(Path partial, StateFile<ExportState> file)
+      throws IOException {
+    Optional<ExportState> kept = Files.exists(partial) ? file.load() : Optional.empty();
+    if (kept.isEmpty() || Files.size(partial) < kept.get().bytes()) {
+      return Optional.empty();
+    }
+    if (!Objects.equals(kept.get().dataId(), file.dataId())) {
+      progress.say(
+          "starting over: the progress was saved with another version, so its source can't be verified");
+      return Optional.empty();
+    }
+    return kept;
+  }
+
   private @Nullable String resume(FileChannel channel, Optional<ExportState> kept)
       throws IOException {
-    if (kept.isEmpty() || channel.size() < kept.get().bytes()) {
+    if (kept.isEmpty()) {
       channel.truncate(0);
       return null;
     }

@@ -44,8 +44,12 @@ final class ImportCheckpoint {
     this.progress = progress;
   }
 
-  /** Advances the reader to the checkpoint, and verifies that the input is unchanged. */
-  synchronized InputPosition start(LineReader reader, boolean restart) throws IOException {
+  /**
+   * Advances the reader to the checkpoint, and verifies that the input and the target still match
+   * it.
+   */
+  synchronized InputPosition start(LineReader reader, boolean restart, SkippedKeys skipped)
+      throws IOException, InterruptedException {
     if (file != null && restart) {
       // The first lines may overwrite later ones, which the old checkpoint would let a run skip.
       file.delete();
@@ -57,6 +61,9 @@ final class ImportCheckpoint {
     InputPosition wanted = kept.get().position();
     while (reader.position().lines() < wanted.lines() && reader.next()) {
       // The reader checksums the lines that it skips.
+      if (wanted.lines() - reader.line() < SkippedKeys.LINES) {
+        skipped.add(reader);
+      }
     }
     InputPosition found = reader.position();
     if (found.bytes() != wanted.bytes() || found.crc32c() != wanted.crc32c()) {
@@ -65,6 +72,8 @@ final class ImportCheckpoint {
           "the input has changed: its first %s lines differ from those already imported; start over with --restart"
               .formatted(wanted.lines()));
     }
+    skipped.verify(
+        kept.get(), file != null && file.dataId() != null && kept.get().dataId() != null);
     position = wanted;
     saved = wanted;
     id = Objects.requireNonNullElse(kept.get().id(), id);
@@ -119,7 +128,7 @@ final class ImportCheckpoint {
       return;
     }
     try {
-      file.save(ImportState.of(file.owner(), position, id, written));
+      file.save(ImportState.of(file, position, id, written));
       isSaved = true;
       saved = position;
       savedAt = System.nanoTime();

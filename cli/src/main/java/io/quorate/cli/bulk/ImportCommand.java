@@ -6,6 +6,7 @@ import io.quorate.cli.Signals;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ConnectionOptions;
 import io.quorate.cli.context.ResultCommand;
+import io.quorate.client.Auth;
 import io.quorate.client.BulkAdvice;
 import io.quorate.client.Kv;
 import io.quorate.proto.error.ErrorCode;
@@ -42,7 +43,8 @@ import picocli.CommandLine.Parameters;
       "compacts its history, so that the caches of etcd's clients reload.",
       "",
       "Progress is saved in FILE.import-state, so the same command resumes after an",
-      "interruption. It skips the requests that the cluster has acknowledged."
+      "interruption. It skips the requests that the cluster has acknowledged. It does not",
+      "resume into a tenant that was restored or created again."
     },
     footer = {
       "  quorate kv import records.ndjson",
@@ -139,14 +141,16 @@ public final class ImportCommand extends ResultCommand {
     Records records = records(in);
     Progress progress = new Progress(shell, "imported", records.bytes());
     LineReader reader = new LineReader(records.lines());
-    ImportCheckpoint resumption = new ImportCheckpoint(stateFile(target.label()), progress);
-    InputPosition start = resumption.start(reader, restart);
+    Kv kv = target.client().kv();
+    Duration retryFor = Duration.ofSeconds(retryForSeconds);
+    ImportCheckpoint resumption =
+        new ImportCheckpoint(stateFile(target.label(), target.client().auth(), retryFor), progress);
+    InputPosition start =
+        resumption.start(reader, restart, new SkippedKeys(kv, retryFor, progress));
     if (start.lines() > 0) {
       shell.say("continuing after line " + start.lines());
     }
-    BulkSender sender =
-        BulkSender.connect(target.client().kv(), Duration.ofSeconds(retryForSeconds));
-    Kv kv = target.client().kv();
+    BulkSender sender = BulkSender.connect(kv, retryFor);
     boolean replacesEtcd =
         in.format() == InputFormat.ETCD_SNAPSHOT && sender.advice().shards() == 1 && raise(kv);
     Importer importer =
@@ -218,12 +222,14 @@ public final class ImportCommand extends ResultCommand {
             : String.format(Locale.ROOT, ", rejected %,d", report.rejected()));
   }
 
-  private @Nullable StateFile<ImportState> stateFile(String target) {
+  private @Nullable StateFile<ImportState> stateFile(String target, Auth auth, Duration retryFor)
+      throws InterruptedException {
     if (state == null && input.equals("-")) {
       return null;
     }
     Path file = state == null ? Path.of(input + ".import-state") : state;
-    return new StateFile<>(file, ImportState.class, target);
+    return new StateFile<>(
+        file, ImportState.class, target, new Backoff(retryFor).retry(auth::dataId).orElse(null));
   }
 
   /** The shutdown hook for a signal; the signal determines the exit code. */

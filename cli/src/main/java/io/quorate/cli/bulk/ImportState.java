@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ImportState(
     @JsonProperty("target") String owner,
+    @Nullable String dataId,
     long lines,
     long bytes,
     String crc32c,
@@ -32,10 +33,11 @@ record ImportState(
     }
   }
 
-  static ImportState of(String owner, InputPosition position, String id, Set<String> written) {
+  static ImportState of(StateFile<?> file, InputPosition position, String id, Set<String> written) {
     String crc32c = HexFormat.of().toHexDigits(position.crc32c());
     return new ImportState(
-        owner,
+        file.owner(),
+        file.dataId(),
         position.lines(),
         position.bytes(),
         crc32c,

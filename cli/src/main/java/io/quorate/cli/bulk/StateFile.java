@@ -16,11 +16,16 @@ import org.jspecify.annotations.Nullable;
  * The state file of an import or an export, from which the same command resumes.
  *
  * @param owner identifies the data and the cluster; the state of another owner is rejected
+ * @param dataId the current id of the tenant's data; null if the gateway reports none
  */
-record StateFile<S extends StateFile.State>(Path path, Class<S> type, String owner) {
+record StateFile<S extends StateFile.State>(
+    Path path, Class<S> type, String owner, @Nullable String dataId) {
   /** A command's checkpoint: a record that validates its own fields. */
   interface State {
     String owner();
+
+    /** Null if the CLI or the gateway ran a version without data ids. */
+    @Nullable String dataId();
   }
 
   /** Empty when there is nothing to resume. */
@@ -30,6 +35,7 @@ record StateFile<S extends StateFile.State>(Path path, Class<S> type, String own
     }
     S state = read();
     if (state != null && state.owner().equals(owner)) {
+      requireSameData(state);
       return Optional.of(state);
     }
     String reason =
@@ -39,6 +45,15 @@ record StateFile<S extends StateFile.State>(Path path, Class<S> type, String own
     throw new CliException(
         ExitCode.CONFLICT,
         path + reason + "; start over with --restart, or name another file with --state");
+  }
+
+  private void requireSameData(S state) {
+    if (dataId != null && state.dataId() != null && !dataId.equals(state.dataId())) {
+      throw new CliException(
+          ExitCode.CONFLICT,
+          "can't resume from %s: it was saved for another tenant or cluster, or before the tenant was restored, recovered or created again; start over with --restart"
+              .formatted(path));
+    }
   }
 
   private @Nullable S read() throws IOException {

@@ -107,7 +107,8 @@ class ExportTest {
     Files.writeString(home.resolve("out.partial"), first + "{\"key\":\"torn");
     state()
         .save(
-            new ExportState(source(), "m0-4", first.getBytes(StandardCharsets.UTF_8).length, 4, 0));
+            new ExportState(
+                source(), null, "m0-4", first.getBytes(StandardCharsets.UTF_8).length, 4, 0));
     gateway.store().put("k5x", "later");
     Cli.Result result = cli.run("kv", "export", "-o", out.toString());
     assertThat(result.err()).contains("continuing after 4 records");
@@ -119,7 +120,7 @@ class ExportTest {
   void aMomentThatIsForgottenSaysSo() throws IOException {
     gateway.store().put("k", "v");
     Files.writeString(home.resolve("out.partial"), "");
-    state().save(new ExportState(source(), "m9-4", 0, 0, 0));
+    state().save(new ExportState(source(), null, "m9-4", 0, 0, 0));
     Cli.Result result = cli.run("kv", "export", "-o", home.resolve("out").toString());
     assertThat(result.code()).isEqualTo(1);
     assertThat(result.err()).contains("--restart");
@@ -171,7 +172,7 @@ class ExportTest {
   }
 
   private StateFile<ExportState> state() {
-    return new StateFile<>(home.resolve("out.export-state"), ExportState.class, source());
+    return new StateFile<>(home.resolve("out.export-state"), ExportState.class, source(), null);
   }
 
   private String source() {

@@ -115,10 +115,11 @@ class ImportInputFuzzTest {
     try {
       if (ofImport) {
         InputPosition position =
-            new StateFile<>(file, ImportState.class, "t").load().orElseThrow().position();
+            new StateFile<>(file, ImportState.class, "t", null).load().orElseThrow().position();
         assertThat(Math.min(position.lines(), position.bytes())).isNotNegative();
       } else {
-        ExportState state = new StateFile<>(file, ExportState.class, "t").load().orElseThrow();
+        ExportState state =
+            new StateFile<>(file, ExportState.class, "t", null).load().orElseThrow();
         assertThat(Math.min(state.records(), state.bytes())).isNotNegative();
       }
     } catch (CliException refused) {

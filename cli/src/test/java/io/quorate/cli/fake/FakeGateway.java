@@ -43,6 +43,7 @@ public final class FakeGateway implements AutoCloseable {
   private final FakePages pages = new FakePages(store);
   private final FakeBulk bulk = new FakeBulk(store);
   private volatile boolean hasBulk;
+  private volatile String dataIdMember = "";
   private volatile IntPredicate losesResponse = number -> false;
   private volatile ErrorCode lostAs = ErrorCode.OUTCOME_UNKNOWN;
   private final Map<String, String> staffAnswers = new HashMap<>();
@@ -97,6 +98,11 @@ public final class FakeGateway implements AutoCloseable {
   /** Serves the bulk route or, like an older gateway and by default, does not. */
   public void serveBulk(boolean isServed) {
     hasBulk = isServed;
+  }
+
+  /** Reports this data id. By default it reports none, like an older gateway. */
+  public void dataId(String id) {
+    dataIdMember = ",\"data_id\":\"" + id + "\"";
   }
 
   public FakeBulk bulk() {
@@ -201,8 +207,8 @@ public final class FakeGateway implements AutoCloseable {
     if (target.equals("/v1/auth/whoami")) {
       json(
           exchange,
-          "{\"subject\":\"admin\",\"tenant\":\"%s\",\"roles\":[\"admin\"],\"expires_at\":\"2030-01-01T00:00:00Z\"}"
-              .formatted(tenant));
+          "{\"subject\":\"admin\",\"tenant\":\"%s\",\"roles\":[\"admin\"],\"expires_at\":\"2030-01-01T00:00:00Z\"%s}"
+              .formatted(tenant, dataIdMember));
       return;
     }
     boolean staff =

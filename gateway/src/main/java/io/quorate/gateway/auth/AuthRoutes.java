@@ -17,6 +17,7 @@ import io.quorate.gateway.issuer.TokenExchange;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.LoginOutcome;
 import io.quorate.gateway.routing.CatalogSource;
+import io.quorate.gateway.routing.DataLineage;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.auth.Role;
@@ -213,7 +214,9 @@ public final class AuthRoutes implements RouteModule {
   }
 
   private void whoami(RoutingContext context) {
-    send(context, Future.succeededFuture(describe(access.caller(context.request()))));
+    Principal caller = access.caller(context.request());
+    String dataId = new DataLineage(catalogs.current(), caller.tenantId()).id();
+    send(context, Future.succeededFuture(describe(caller).put("data_id", dataId)));
   }
 
   static JsonObject describe(Principal caller) {

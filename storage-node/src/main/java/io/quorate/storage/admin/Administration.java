@@ -111,8 +111,10 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
         LostHistory.beforeRestore(change.getRestoreBackup(), catalog);
         answer.setJob(Backups.restore(change.getRestoreBackup(), catalog, this));
       }
-      case RESTORE_IN_PLACE ->
-          answer.setJob(Backups.restoreInPlace(change.getRestoreInPlace(), catalog));
+      case RESTORE_IN_PLACE -> {
+        answer.setJob(Backups.restoreInPlace(change.getRestoreInPlace(), catalog));
+        LostHistory.restoredInPlace(answer.getJob(), catalog);
+      }
       case ADOPT_BACKUP_STORE ->
           answer.setBackupStore(BackupStores.adopt(change.getAdoptBackupStore(), catalog));
       case RECORD_ARCHIVE_GAP ->

@@ -8,6 +8,7 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RaiseRevisionsRequest;
 import io.quorate.internal.v1.RestoreBackupRequest;
+import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.FormatLevel;
@@ -86,6 +87,12 @@ final class LostHistory {
     JobRecord.Builder job = Jobs.create(catalog).setRaising(true);
     raiseAllGroups(request.getHighestRevision(), job, catalog);
     return Jobs.save(job, catalog);
+  }
+
+  /** Records that a tenant's data goes back, so that its interrupted imports don't resume. */
+  static void restoredInPlace(JobRecord job, CatalogTransaction catalog) {
+    TenantRecord tenant = catalog.tenant(job.getOverwrite().getSource());
+    catalog.put(tenant.toBuilder().setLastInPlaceJob(job.getJobId()).build());
   }
 
   /** Comes before the job of a cluster restore takes its id. */
