@@ -107,7 +107,8 @@ public final class EtcdPort implements Handler<HttpServerRequest> {
     kv.bind(all);
     leases.bind(all);
     new WatchStream.Shared(store, parts.watches(), parts.limits(), config.progressMs()).bind(all);
-    new QueueService(kv, ranges, leases, parts.watches()).bind(all);
+    RenumberedKeys renumbered = new RenumberedKeys(ranges, parts.catalogs());
+    new QueueService(kv, ranges, leases, parts.watches(), renumbered).bind(all);
     new ClusterService(store, tenants, config).bind(all);
     users.bind(all);
     new RoleService(parts.catalog(), users).bind(all);

@@ -39,6 +39,8 @@ import io.vertx.core.Future;
 import io.vertx.grpc.common.GrpcStatus;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +50,8 @@ import org.slf4j.LoggerFactory;
  * and the oldest key holds the lock or leads. Clients that queue by themselves use the same keys,
  * so they exclude those that call these services.
  */
-record QueueService(KeyService kv, Ranges ranges, LeaseService leases, WatchHub hub) {
+record QueueService(
+    KeyService kv, Ranges ranges, LeaseService leases, WatchHub hub, RenumberedKeys renumbered) {
   private static final Logger log = LoggerFactory.getLogger(QueueService.class);
 
   /** The TTL of the lease that a request without one gets. */
@@ -121,16 +124,7 @@ record QueueService(KeyService kv, Ranges ranges, LeaseService leases, WatchHub 
                     Messages.wrap(queue.start())
                         .concat(ByteString.copyFromUtf8(Long.toHexString(id))),
                     id))
-        .compose(
-            own ->
-                awaitTurn(call, queue, own)
-                    .onFailure(failure -> leave(call, own))
-                    .map(
-                        now ->
-                            CampaignResponse.newBuilder()
-                                .setHeader(call.header(now))
-                                .setLeader(own)
-                                .build()));
+        .compose(own -> awaitTurn(call, queue, own).onFailure(failure -> leave(call, own)));
   }
 
   /**
@@ -188,41 +182,54 @@ record QueueService(KeyService kv, Ranges ranges, LeaseService leases, WatchHub 
         .build();
   }
 
-  /** Waits for each older key to be deleted, and returns the revision at which none is left. */
-  private Future<Long> awaitTurn(EtcdCall call, KeyRange queue, LeaderKey own) {
-    RangeQuery lastTwo =
-        new RangeQuery(
-            queue.start(),
-            queue.end(),
-            2,
-            true,
-            RangeQuery.Order.CREATE_REVISION,
-            true,
-            RangeQuery.Bounds.ALL,
-            new RangeQuery.Bounds(0, own.getRev()));
-    long[] revision = new long[1];
+  /**
+   * Waits for each older key to be deleted. The response has the revision at which none is left.
+   */
+  private Future<CampaignResponse> awaitTurn(EtcdCall call, KeyRange queue, LeaderKey own) {
+    CampaignResponse.Builder turn = CampaignResponse.newBuilder().setLeader(own);
     return Loops.whileTrue(
             () ->
                 ranges
-                    .read(call, lastTwo, 0)
-                    .compose(
-                        found -> {
-                          List<Entry> keys = found.rows().entries();
-                          call.release();
-                          revision[0] = found.revision();
-                          if (keys.isEmpty() || keys.get(0).createRevision() != own.getRev()) {
-                            throw new EtcdException(
-                                GrpcStatus.UNKNOWN, "mutex: session is expired");
-                          } else if (keys.size() == 1) {
-                            return call.responses().isOver()
-                                ? EtcdError.STOPPED.failure()
-                                : Future.succeededFuture(false);
-                          }
-                          WatchedKeys before =
-                              WatchedKeys.ofKey(call.tenantId(), keys.get(1).key(), DELETIONS);
-                          return NextChange.of(hub, call, before, found.revision()).map(true);
-                        }))
-        .map(done -> revision[0]);
+                    .read(call, lastTwo(queue, turn.getLeader().getRev()), 0)
+                    .compose(found -> awaitPredecessor(call, found, turn)))
+        .map(done -> turn.build());
+  }
+
+  private static RangeQuery lastTwo(KeyRange queue, long upToRevision) {
+    return new RangeQuery(
+        queue.start(),
+        queue.end(),
+        2,
+        true,
+        RangeQuery.Order.CREATE_REVISION,
+        true,
+        RangeQuery.Bounds.ALL,
+        new RangeQuery.Bounds(0, upToRevision));
+  }
+
+  /** Updates the response, and returns whether the queue must be read again. */
+  private Future<Boolean> awaitPredecessor(
+      EtcdCall call, Ranges.Found found, CampaignResponse.Builder turn) {
+    List<Entry> keys = found.rows().entries();
+    call.release();
+    turn.setHeader(call.header(found.revision()));
+    if (keys.isEmpty() || keys.get(0).createRevision() != turn.getLeader().getRev()) {
+      return renumbered
+          .find(call, turn.getLeader())
+          .map(
+              current -> {
+                turn.setLeader(
+                    current.orElseThrow(
+                        () -> new EtcdException(GrpcStatus.UNKNOWN, "mutex: session is expired")));
+                return true;
+              });
+    } else if (keys.size() == 1) {
+      return call.responses().isOver()
+          ? EtcdError.STOPPED.failure()
+          : Future.succeededFuture(false);
+    }
+    WatchedKeys before = WatchedKeys.ofKey(call.tenantId(), keys.get(1).key(), DELETIONS);
+    return NextChange.of(hub, call, before, found.revision()).map(true);
   }
 
   /** Removes the key of a caller that has stopped waiting, so that it does not block others. */
@@ -236,11 +243,46 @@ record QueueService(KeyService kv, Ranges ranges, LeaseService leases, WatchHub 
                     failure.getMessage()));
   }
 
+  /**
+   * Applies an operation if the leader's key exists, also under the revision that a recovery gave
+   * it.
+   *
+   * @param findRenumbered is called if the key does not have the revision that the client knows
+   */
   private Future<TxnResponse> ifHeld(
-      EtcdCall call, boolean hasLeader, LeaderKey leader, RequestOp operation) {
+      EtcdCall call,
+      boolean hasLeader,
+      LeaderKey leader,
+      RequestOp operation,
+      Supplier<Future<Optional<LeaderKey>>> findRenumbered) {
     if (!hasLeader) {
       throw new EtcdException(GrpcStatus.UNKNOWN, "\"leader\" field must be provided");
     }
+    return ifCreatedAt(call, leader, operation)
+        .compose(
+            done ->
+                done.getSucceeded()
+                    ? Future.succeededFuture(done)
+                    : findRenumbered
+                        .get()
+                        .compose(
+                            current ->
+                                current.isEmpty()
+                                    ? Future.succeededFuture(done)
+                                    : ifCreatedAt(call, current.get(), operation)));
+  }
+
+  /** Keeps a key only if it leads, because a recovery can bring back an earlier leader's key. */
+  private Future<Optional<LeaderKey>> ifFirst(EtcdCall call, Optional<LeaderKey> key) {
+    if (key.isEmpty()) {
+      return Future.succeededFuture(key);
+    }
+    return oldest(call, queue(key.get().getName()), 0)
+        .map(found -> found.rows().entries().stream().map(Entry::createRevision).toList())
+        .map(first -> key.filter(own -> first.contains(own.getRev())));
+  }
+
+  private Future<TxnResponse> ifCreatedAt(EtcdCall call, LeaderKey leader, RequestOp operation) {
     // A create revision of 0 would match an absent key.
     long created = leader.getRev() == 0 ? -1 : leader.getRev();
     return kv.txn(
@@ -257,7 +299,8 @@ record QueueService(KeyService kv, Ranges ranges, LeaseService leases, WatchHub 
             call,
             request.hasLeader(),
             leader,
-            put(leader.getKey(), request.getValue(), leader.getLease()))
+            put(leader.getKey(), request.getValue(), leader.getLease()),
+            () -> renumbered.find(call, leader).compose(current -> ifFirst(call, current)))
         .map(
             done -> {
               if (!done.getSucceeded()) {
@@ -273,7 +316,12 @@ record QueueService(KeyService kv, Ranges ranges, LeaseService leases, WatchHub 
             .setRequestDeleteRange(
                 DeleteRangeRequest.newBuilder().setKey(request.getLeader().getKey()))
             .build();
-    return ifHeld(call, request.hasLeader(), request.getLeader(), delete)
+    return ifHeld(
+            call,
+            request.hasLeader(),
+            request.getLeader(),
+            delete,
+            () -> renumbered.find(call, request.getLeader()))
         .map(done -> call.response(done.getHeader().getRevision()));
   }
 
