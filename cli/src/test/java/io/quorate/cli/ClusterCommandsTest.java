@@ -131,6 +131,15 @@ class ClusterCommandsTest {
   }
 
   @Test
+  void thePlanForANodeWithoutReplicasAnnouncesItsRemoval() {
+    gateway.staff("POST /admin/v1/nodes/n4:drain?dry_run=true", "{\"groups\":[],\"job\":null}");
+
+    assertThat(cli.run("cluster", "decommission", "n4").err())
+        .contains("n4 has no replicas to move, and is ready to be removed")
+        .doesNotContain("nothing to change");
+  }
+
+  @Test
   void aNodeIsNotDecommissionedInSomeOfItsGroups() {
     String group =
         "{\"group_id\":\"%s\",\"voters\":[\"n4\"],\"voters_before\":[\"n3\"],\"learners\":[],\"warnings\":[]}";

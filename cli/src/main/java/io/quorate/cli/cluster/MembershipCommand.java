@@ -57,6 +57,10 @@ abstract class MembershipCommand extends ResultCommand {
   /** Called with the plan after it is shown and before it is confirmed. */
   void shown(MembershipPlan plan) {}
 
+  String emptyPlanText() {
+    return "there is nothing to change";
+  }
+
   /** Called when the plan is empty, for a command that has further steps to confirm. */
   void confirmEmptyPlan() {}
 
@@ -65,10 +69,10 @@ abstract class MembershipCommand extends ResultCommand {
     Admin admin = admin();
     MembershipPlan plan = admin.call(request(true, null));
     if (dryRun) {
-      print(plan, MembershipCommand::text);
+      print(plan, this::summary);
       return ExitCode.OK;
     }
-    shell.say(text(plan));
+    shell.say(summary(plan));
     shown(plan);
     if (plan.groups().isEmpty()) {
       confirmEmptyPlan();
@@ -84,9 +88,9 @@ abstract class MembershipCommand extends ResultCommand {
     return new JobWait(shell, admin).report(this, JobCommand.table(), job, waitOption.waits);
   }
 
-  private static String text(MembershipPlan plan) {
+  private String summary(MembershipPlan plan) {
     return plan.groups().isEmpty()
-        ? "there is nothing to change"
+        ? emptyPlanText()
         : plan.groups().stream().map(MembershipCommand::text).collect(Collectors.joining("\n"));
   }
 
@@ -311,6 +315,11 @@ abstract class MembershipCommand extends ResultCommand {
     @Override
     String warning() {
       return ClusterCommand.removal(node);
+    }
+
+    @Override
+    String emptyPlanText() {
+      return node + " has no replicas to move, and is ready to be removed";
     }
 
     @Override

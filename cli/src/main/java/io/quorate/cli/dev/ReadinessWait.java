@@ -77,7 +77,8 @@ final class ReadinessWait {
       requireAlive(children);
       Map<String, String> pending = pending(topology);
       if (pending.values().stream().allMatch(REMOVED::equals)) {
-        pending.forEach((node, why) -> progress.accept(node + " was " + why));
+        pending.forEach(
+            (node, why) -> progress.accept("ready without " + node + ", which is decommissioned"));
         return;
       }
       long now = System.nanoTime();
@@ -91,7 +92,9 @@ final class ReadinessWait {
       String waiting = "waiting for " + text(pending);
       boolean serves = !pending.containsKey(Topology.GATEWAY);
       if (serves && now - progressAt > Math.min(patience.toNanos(), NODES.toNanos())) {
-        progress.accept("it serves, still " + waiting);
+        progress.accept(
+            "the cluster has started, and you can sign in. Not ready yet: %s. For the next step, run: quorate cluster health"
+                .formatted(text(pending)));
         return;
       }
       if (now - progressAt > patience.toNanos()) {

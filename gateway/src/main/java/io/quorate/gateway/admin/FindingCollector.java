@@ -1,6 +1,7 @@
 package io.quorate.gateway.admin;
 
 import io.quorate.client.admin.Finding;
+import io.quorate.proto.catalog.CatalogKeys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -10,9 +11,13 @@ final class FindingCollector {
   static final String ERROR = "error";
   static final String WARNING = "warning";
 
-  /** Errors before warnings, then by subject and code. */
+  /**
+   * A lost quorum of {@code meta} is first, because every other remedy needs that group. Then
+   * errors come before warnings, each by subject and code.
+   */
   private static final Comparator<Finding> WORST_FIRST =
-      Comparator.comparing(Finding::severity)
+      Comparator.comparing((Finding finding) -> !stopsCatalog(finding))
+          .thenComparing(Finding::severity)
           .thenComparing(Finding::subject)
           .thenComparing(Finding::code);
 
@@ -32,6 +37,10 @@ final class FindingCollector {
 
   List<Finding> worstFirst() {
     return all.stream().sorted(WORST_FIRST).toList();
+  }
+
+  private static boolean stopsCatalog(Finding finding) {
+    return finding.code().equals("no_quorum") && finding.subject().equals(CatalogKeys.GROUP);
   }
 
   /** Converts a finding that a node reported about itself or one of its replicas. */

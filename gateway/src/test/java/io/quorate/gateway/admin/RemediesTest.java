@@ -43,6 +43,12 @@ final class RemediesTest {
   }
 
   @Test
+  void theRecoveryOfMetaComesFirst() {
+    assertThat(remedies(new TestCluster(3).silence("n2", "n3").view()).get(0))
+        .contains("--recover-meta");
+  }
+
+  @Test
   void nodesThatARecoveryGaveUpAreNotToBeStarted() {
     TestCluster cluster =
         new TestCluster(3)

@@ -170,7 +170,7 @@ final class GroupPlanner {
             .formatted(survivor, state.getKeys(), state.getLogLastIndex()));
     if (group.getKnownEpoch() != 0) {
       losses.add(
-          "the catalog went back, and may lack nodes with a newer replica: let those join again first, or their replicas are deleted");
+          "meta was recovered or rolled back, so continue only if `quorate cluster nodes` lists every surviving node: let a missing node join again first, or its replica, which may be newer, is deleted");
     }
     List<String> lost = without(members, survivor).stream().filter(n -> !nodes.isUp(n)).toList();
     if (!lost.isEmpty()) {

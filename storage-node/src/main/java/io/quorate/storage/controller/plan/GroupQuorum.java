@@ -104,7 +104,11 @@ record GroupQuorum(CandidateNodes nodes, GroupRecord group, ObservedGroup state)
       warnings.add("voters that do not reply, or are behind: " + String.join(", ", down));
     }
     if (tolerated(voters, down) == 0) {
-      warnings.add("the loss of one more voter stops the group");
+      warnings.add(
+          "the loss of one more voter stops the group"
+              + (voters.size() < Memberships.LEAST_VOTERS
+                  ? ": add voters afterwards, until it has " + Memberships.LEAST_VOTERS
+                  : ""));
     }
     if (voters.size() % 2 == 0) {
       warnings.add(

@@ -38,7 +38,13 @@ final class RunbookIT {
       List<String> sections = new ArrayList<>(runbook.sections());
       sections.removeAll(List.of("A node is lost", "A majority is lost", FIVE_VOTERS));
       runbook.run("Practise on one machine");
-      assertThat(runbook.run("Practise a recovery")).contains("no_quorum", "hello");
+      assertThat(runbook.run("Practise a recovery"))
+          .contains(
+              "no_quorum",
+              "the cluster has started",
+              "continue only if",
+              "add voters afterwards",
+              "hello");
       runbook.await(HEALTH, "healthy");
 
       runbook.run(sections.toArray(String[]::new));
@@ -47,7 +53,8 @@ final class RunbookIT {
       assertThat(runbook.command("quorate cluster nodes")).contains("n4 ").doesNotContain("n3 ");
 
       // The replacement has made n4 a voter, so n6 takes its place as a new node.
-      runbook.command("quorate dev --detach --nodes 6");
+      assertThat(runbook.attempt("quorate dev --detach --nodes 6").orFail().err())
+          .contains("ready without n3");
       runbook.replace("n4", () -> "n6");
       runbook.run(FIVE_VOTERS);
       assertThat(runbook.command("quorate kv get greeting")).startsWith("hello");
