@@ -27,7 +27,7 @@ class FirstSteps extends Page {
     await this.attempt(async () => {
       const tenants = /** @type {{name: string}[]} */ ((await request('GET', '/admin/v1/tenants')).items);
       const users = /** @type {{username: string, roles: string[]}[]} */ ((await request('GET', '/admin/v1/users?tenant=system')).items);
-      const schedules = (await request('GET', '/admin/v1/backup-schedules')).items;
+      const schedules = /** @type {{tenant: string}[]} */ ((await request('GET', '/admin/v1/backup-schedules')).items);
       const backups = await request('GET', '/admin/v1/backups').then((answer) => answer.items, storeMissing);
       const metrics = await request('GET', '/admin/v1/metrics?range=1m');
       this.steps = [
@@ -37,7 +37,8 @@ class FirstSteps extends Page {
           words: html`<a href="/ui/tenants">Create a tenant</a> for each application` },
         backups ? { done: backups.length > 0, words: html`<a href="/ui/backups">Make a first backup</a>` }
           : { done: false, words: html`Give the nodes a backup store: <code>backup.directory</code> in their configuration` },
-        { done: schedules.length > 0, words: html`<a href="/ui/backups">Schedule backups</a> of the tenant system, which is the whole cluster` },
+        { done: schedules.some((schedule) => schedule.tenant === 'system'),
+          words: html`<a href="/ui/backups">Schedule backups</a> of the tenant system, which is the whole cluster` },
         { done: metrics.scraped_at !== null, words: html`Let Prometheus read <code>/metrics</code> of the nodes and gateways, at <a href="/ui/settings"><code>metrics_listen</code></a>` },
       ];
     });

@@ -308,6 +308,28 @@ final class AdminUiPagesIT {
     screen.waitForText("Suspended");
   }
 
+  @ParameterizedTest
+  @CsvSource({"default, ''", "system, done"})
+  void onlyAScheduleOfSystemCompletesItsFirstStep(String tenant, String state) {
+    open(ColorScheme.LIGHT, Screen.WIDE, "system", "/ui/jobs").button("Sign out").waitFor();
+    screen.stubNext(
+        "/admin/v1/backup-schedules",
+        200,
+        "application/json",
+        "{\"items\":[{\"tenant\":\"%s\"}]}".formatted(tenant));
+    // The list is shown only while a step is open.
+    screen.stubNext("/admin/v1/tenants", 200, "application/json", "{\"items\":[]}");
+
+    screen.link("Overview").click();
+
+    assertThat(
+            screen
+                .page
+                .locator(".first-steps li:has-text('Schedule backups')")
+                .getAttribute("class"))
+        .isEqualTo(state);
+  }
+
   @Test
   void aTenantForEtcdTrustsAnAuthority(@TempDir Path directory) throws IOException {
     CertificateAuthority authority = new CertificateAuthority(directory);
