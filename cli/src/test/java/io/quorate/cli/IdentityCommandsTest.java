@@ -1,9 +1,15 @@
 package io.quorate.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.fake.FakeGateway;
+import io.quorate.cli.main.QuorateCli;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -40,6 +46,25 @@ class IdentityCommandsTest {
     Cli.Result made = cli.run("user", "create", "ada", "--role", "writer");
     assertThat(made.out()).as(made.err()).isEqualTo("once\n");
     assertThat(made.err()).contains("one-time password").contains("quorate login").contains("ada");
+  }
+
+  @Test
+  void aOneTimePasswordThatCannotBePrintedIsAnError() {
+    gateway.staff(
+        "POST /admin/v1/users/ada/password", ADA.formatted(",\"one_time_password\":\"once\""));
+    PrintStream closed = new PrintStream(OutputStream.nullOutputStream(), false, UTF_8);
+    closed.close();
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    Shell shell =
+        new Shell(
+            cli.env(),
+            InputStream.nullInputStream(),
+            closed,
+            new PrintStream(err, true, UTF_8),
+            "");
+
+    assertThat(QuorateCli.run(shell, "user", "password", "ada")).isEqualTo(ExitCode.ERROR);
+    assertThat(err.toString(UTF_8)).contains("is set, but could not be printed");
   }
 
   @Test

@@ -1,8 +1,10 @@
 package io.quorate.cli.identity;
 
+import io.quorate.cli.CliException;
 import io.quorate.cli.CommandGroup;
 import io.quorate.cli.Confirmation;
 import io.quorate.cli.DryRun;
+import io.quorate.cli.ExitCode;
 import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Table;
@@ -162,6 +164,12 @@ public final class UserCommand extends CommandGroup {
   private void show(ResultOptions options, UserInfo user) {
     options.print(user, UserCommand::text);
     if (user.oneTimePassword() != null) {
+      if (shell.out().checkError()) {
+        throw new CliException(
+            ExitCode.ERROR,
+            "the one-time password of %s is set, but could not be printed; reset it again, as \"A password is lost\" in docs/ACCESS.md describes"
+                .formatted(user.username()));
+      }
       shell.say(
           "This is a one-time password. %s replaces it by: quorate login URL --tenant %s --user %1$s"
               .formatted(user.username(), user.tenant()));
