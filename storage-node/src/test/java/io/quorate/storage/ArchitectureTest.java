@@ -79,7 +79,7 @@ class ArchitectureTest {
           .areTopLevelClasses()
           .should()
           .haveNameMatching(
-              ".*\\.(StorageNode|StorageNodeMain|RecoveryPrompt|\\w+Wiring|package-info)");
+              ".*\\.(StorageNode|StorageNodeMain|AdminResetMain|RecoveryPrompt|\\w+Wiring|package-info)");
 
   @ArchTest
   static final ArchRule internalServicesPublicApiAndClientsAreIndependent =
