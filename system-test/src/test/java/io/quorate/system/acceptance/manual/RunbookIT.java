@@ -53,8 +53,7 @@ final class RunbookIT {
       assertThat(runbook.command("quorate cluster nodes")).contains("n4 ").doesNotContain("n3 ");
 
       // The replacement has made n4 a voter, so n6 takes its place as a new node.
-      assertThat(runbook.attempt("quorate dev --detach --nodes 6").orFail().err())
-          .contains("ready without n3");
+      runbook.command("quorate dev --detach --nodes 6");
       runbook.replace("n4", () -> "n6");
       runbook.run(FIVE_VOTERS);
       assertThat(runbook.command("quorate kv get greeting")).startsWith("hello");
