@@ -100,7 +100,7 @@ class Audit extends Page {
         <code>${this.head.digest.slice(0, 16)}…</code>: <code>quorate audit verify</code> checks the chain.</p>` : nothing}
       ${!entries ? this.problem ? nothing : skeleton('Loading the audit log')
         : entries.length === 0 ? html`<p class="empty">${this.next ? 'None of the newest lines is like that.' : 'No line is like that.'}</p>` : table('audit', [
-          ['Time', (entry) => dateTime(entry.time)],
+          ['Time', (entry) => dateTime(entry.time, true)],
           ['Who', (entry) => (entry.actor.subject ? `${entry.actor.tenant}/${entry.actor.subject}` : entry.actor.address ?? 'unknown'), 'whole'],
           ['Action', (entry) => entry.action],
           ['Target', (entry) => entry.target ?? '–', 'whole'],

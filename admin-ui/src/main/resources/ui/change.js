@@ -133,7 +133,9 @@ class ChangeDialog extends LitElement {
     const { method, path, headers, body, input, fields } = this.action;
     const member = input?.member;
     this.readFields();
-    const members = (this.action.shape ?? ((all) => all))(this.members, this.typed);
+    // An age would mean a later time now than in the plan.
+    const planned = this.restore?.at ? { ...this.members, at: this.restore.at } : this.members;
+    const members = (this.action.shape ?? ((all) => all))(planned, this.typed);
     try {
       const answer = await request(
         method,

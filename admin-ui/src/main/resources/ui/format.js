@@ -57,12 +57,13 @@ export function restoredState(job) {
   return ` The restored state is that of ${dateTime(job.reached_at)}${job.warning ? `, but ${job.warning}` : ''}.`;
 }
 
-/** Date and time with the chosen zone, in a form that the API and the CLI accept. @param {string} iso */
-export function dateTime(iso) {
+/** Date and time with the chosen zone, in a form that the API and the CLI accept. @param {string} iso @param {boolean} [withMs] */
+export function dateTime(iso, withMs) {
   const date = new Date(iso);
   const timeZone = zone() === 'UTC' ? 'UTC' : undefined;
   const day = date.toLocaleDateString('en-CA', { timeZone });
-  return `${day} ${date.toLocaleTimeString('en-GB', { timeZone })} ${timeZone ? 'UTC' : offsetOf(date)}`;
+  const ms = withMs ? date.toISOString().slice(-5, -1) : '';
+  return `${day} ${date.toLocaleTimeString('en-GB', { timeZone })}${ms} ${timeZone ? 'UTC' : offsetOf(date)}`;
 }
 
 /** The browser's offset at an instant, such as +01:00. @param {Date} date */

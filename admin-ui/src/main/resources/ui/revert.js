@@ -19,6 +19,8 @@ import { asApiError } from './session.js';
 
 const PATH = '/admin/v1/reverts';
 const FOLLOW_MS = 500;
+/** Nothing holds the history until the job starts, so a preview must be short. */
+const PREVIEW_MS = 10_000;
 const PAGE_KEYS = 5_000;
 const LISTED_KEYS = 10;
 const EFFECTS = [['undelete', 'Brought back'], ['overwrite', 'Given the earlier value'], ['delete', 'Deleted, because created later'],
@@ -32,7 +34,8 @@ class RevertDialog extends LitElement {
     super();
     /** @type {Uint8Array} */
     this.folder;
-    /** The preview of the form's current values. @type {{asOf: string | null, position: string, onlyDeleted: boolean, effects: Map<string, {keys: number, first: Text[]}>} | null} */
+    /** The preview of the form's current values. @type {{asOf: string | null, position: string, onlyDeleted: boolean,
+     *   isPartial: boolean, effects: Map<string, {keys: number, first: Text[]}>} | null} */
     this.plan = null;
     /** @type {Revert | null} */
     this.revert = null;
@@ -78,15 +81,18 @@ class RevertDialog extends LitElement {
     return this.attempt(async () => {
       const first = await read(zonedTime(String(form.get('before'))), null);
       const effects = new Map();
+      const endMs = performance.now() + PREVIEW_MS;
+      let isPartial = false;
       for (let page = first; this.isConnected; page = await read(first.position, page.next_start)) {
         for (const { key, effect } of page.items) {
           const seen = effects.get(effect) ?? { keys: 0, first: [] };
           if (seen.keys++ < LISTED_KEYS) seen.first.push(key);
           effects.set(effect, seen);
         }
-        if (!page.next_start) break;
+        isPartial = !!page.next_start;
+        if (!isPartial || performance.now() > endMs) break;
       }
-      this.plan = { asOf: first.as_of, position: first.position, onlyDeleted, effects };
+      this.plan = { asOf: first.as_of, position: first.position, onlyDeleted, isPartial, effects };
     });
   }
 
@@ -123,7 +129,8 @@ class RevertDialog extends LitElement {
         <div class="buttons">
           <button type="button" @click=${() => this.querySelector('dialog')?.close()}>${revert ? 'Close' : 'Cancel'}</button>
           ${revert ? nothing : html`<button class=${writes > 0 ? '' : 'primary'} ?disabled=${busy}>Preview</button>`}
-          ${body && writes > 0 && !revert ? html`<button type="button" class="primary" ?disabled=${busy} @click=${() => this.start(body)}>Revert ${plural(writes, 'key')}</button>` : nothing}
+          ${body && (writes > 0 || plan?.isPartial) && !revert ? html`<button type="button" class="primary" ?disabled=${busy} @click=${() => this.start(body)}>Revert ${
+            plan?.isPartial ? 'at least ' : ''}${plural(writes, 'key')}</button>` : nothing}
         </div>
       </form>
     </dialog>`;
@@ -133,8 +140,8 @@ class RevertDialog extends LitElement {
     const { plan } = this;
     if (!plan) return nothing;
     const state = plan.asOf ? dateTime(plan.asOf) : plan.position;
-    if (plan.effects.size === 0) return html`<p>There is nothing to revert since ${state}. If keys are missing, choose an earlier time.</p>`;
-    return html`<div class="plan">The keys return to their state of ${state}.<ul>${EFFECTS.map(([effect, words]) => {
+    if (plan.effects.size === 0 && !plan.isPartial) return html`<p>There is nothing to revert since ${state}. If keys are missing, choose an earlier time.</p>`;
+    return html`<div class="plan">The keys return to their state of ${state}.${plan.isPartial ? ' The preview has compared only the first keys.' : ''}<ul>${EFFECTS.map(([effect, words]) => {
       const seen = plan.effects.get(effect);
       return seen && html`<li class=${effect === 'delete' ? 'warn' : ''}>${words} (${count(seen.keys)}): ${
         seen.first.map((key, i) => html`${i > 0 ? ', ' : ''}<code>${label(bytesOf(key))}</code>`)}${seen.keys > seen.first.length ? ', …' : ''}</li>`;

@@ -68,7 +68,7 @@ public final class RestoreCommand extends CommandGroup {
     @Mixin PriorityOption priority = new PriorityOption();
 
     @Nullable String at() {
-      return time == null ? null : time.absolute();
+      return time == null ? null : time.forRequest();
     }
   }
 
@@ -111,7 +111,7 @@ public final class RestoreCommand extends CommandGroup {
               converter = TimeArgument.OrLatest.class,
               description = AT)
           @Nullable TimeArgument time) {
-    String at = time == null ? null : time.absolute();
+    String at = time == null ? null : time.forRequest();
     ChosenBackup chosen = choose(options, named, target == null ? tenant : target, at);
     String backup = chosen.id();
     String source = target == null ? chosen.source() : tenant;
@@ -149,7 +149,7 @@ public final class RestoreCommand extends CommandGroup {
         "Using backup "
             + backup
             + ", the last one before "
-            + (Objects.equals(at, "latest") ? "now" : at));
+            + (Objects.equals(at, "latest") ? "now" : range.at()));
     return new ChosenBackup(backup, range.tenant());
   }
 
@@ -372,7 +372,7 @@ public final class RestoreCommand extends CommandGroup {
             .formatted(
                 target,
                 prefix == null ? "" : " that begin with " + prefix,
-                run.at() == null ? found.createdAt() : run.at()),
+                run.time == null ? found.createdAt() : run.time.absolute()),
         target);
     JobInfo begun =
         admin.call(new RestoreInPlace(backup, target, run.at(), prefix, run.priority.name));

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -47,6 +48,9 @@ import picocli.CommandLine.Option;
     })
 final class RevertCommand extends ResultCommand {
   private static final int PAGE_KEYS = 10_000;
+
+  /** Nothing holds the history until the job starts, so the preview of a prompt must be short. */
+  private static final long PROMPT_PREVIEW_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   @Mixin KeyOption keys = new KeyOption();
   @Mixin Confirmation confirmation = new Confirmation();
@@ -96,7 +100,7 @@ final class RevertCommand extends ResultCommand {
       return run(admin, before.forRequest(), null);
     }
     RevertSummary plan = preview(admin);
-    if (dryRun || plan.restored() + plan.deleted() == 0) {
+    if (dryRun || (plan.restored() + plan.deleted() == 0 && !plan.partial())) {
       print(plan, shown -> shown.keyLines() + (dryRun ? "would be: " : "keys: ") + shown);
       warnIfNothingIsRestored(plan);
       return ExitCode.OK;
@@ -111,14 +115,18 @@ final class RevertCommand extends ResultCommand {
     RevertPreview first = page(admin, before.forRequest(), null);
     Map<String, Long> counts = new HashMap<>();
     List<RevertedKey> listed = new ArrayList<>();
-    for (RevertPreview page = first;
-        page != null;
-        page = page.nextStart() == null ? null : page(admin, first.position(), page.nextStart())) {
+    long endNanos = System.nanoTime() + PROMPT_PREVIEW_NANOS;
+    RevertPreview page = first;
+    while (true) {
       for (RevertedKey item : page.items()) {
         if (counts.merge(item.effect(), 1L, Long::sum) <= limit) {
           listed.add(item);
         }
       }
+      if (page.nextStart() == null || (!dryRun && System.nanoTime() - endNanos > 0)) {
+        break;
+      }
+      page = page(admin, first.position(), page.nextStart());
     }
     ToLongFunction<RevertEffect> count = effect -> counts.getOrDefault(effect.text(), 0L);
     return new RevertSummary(
@@ -128,7 +136,8 @@ final class RevertCommand extends ResultCommand {
         first.asOf(),
         first.position(),
         listed,
-        null);
+        null,
+        page.nextStart() != null);
   }
 
   private RevertPreview page(Admin admin, String state, byte @Nullable [] start) {
@@ -159,7 +168,8 @@ final class RevertCommand extends ResultCommand {
             plannedTime == null ? ended.asOf() : plannedTime,
             ended.position(),
             List.of(),
-            job.jobId());
+            job.jobId(),
+            false);
     print(done, shown -> "keys: " + shown);
     shell.out().flush();
     warnIfNothingIsRestored(done);
@@ -189,7 +199,7 @@ final class RevertCommand extends ResultCommand {
   }
 
   private void warnIfNothingIsRestored(RevertSummary summary) {
-    if (summary.restored() + summary.skipped() == 0) {
+    if (summary.restored() + summary.skipped() == 0 && !summary.partial()) {
       shell.say(
           "note: no key was deleted"
               + (onlyDeleted ? "" : " or overwritten")

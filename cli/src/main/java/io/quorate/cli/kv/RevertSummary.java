@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param asOf the time that was reached; null if a position named the state
  * @param keys of a preview: the first keys of each effect
  * @param jobId null for a preview
+ * @param partial whether the preview has compared only the first keys
  */
 record RevertSummary(
     long restored,
@@ -21,7 +22,8 @@ record RevertSummary(
     @Nullable String asOf,
     String position,
     List<RevertedKey> keys,
-    @Nullable String jobId) {
+    @Nullable String jobId,
+    boolean partial) {
   String keyLines() {
     StringBuilder lines = new StringBuilder();
     for (RevertedKey key : keys) {
@@ -38,7 +40,8 @@ record RevertSummary(
 
   @Override
   public String toString() {
-    return "%s restored, %s deleted that were created since, %s left alone; as of %s"
-        .formatted(restored, deleted, skipped, asOf == null ? position : asOf);
+    return (partial ? "at least " : "")
+        + "%s restored, %s deleted that were created since, %s left alone; as of %s"
+            .formatted(restored, deleted, skipped, asOf == null ? position : asOf);
   }
 }

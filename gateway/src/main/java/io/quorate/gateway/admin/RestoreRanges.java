@@ -5,6 +5,7 @@ import io.quorate.client.admin.BackupRequests.GetRestoreRange;
 import io.quorate.client.admin.RestoreRange;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.StatusRequest;
+import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.admin.RestoreChecks;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.catalog.Memberships;
@@ -15,6 +16,8 @@ import io.vertx.core.Future;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +62,10 @@ record RestoreRanges(BackupActions backups, NodeClient nodes) {
     if (tenant != null && !caller.isStaff()) {
       var unused = backups.catalogs().tenantOf(caller, tenant);
     }
+    // The backups of a former tenant with the same name are not the tenant's.
+    Map<String, Integer> idByName =
+        backups.catalogs().current().getTenantsList().stream()
+            .collect(Collectors.toMap(TenantRecord::getName, TenantRecord::getTenantId));
     String clusterId = backups.catalogs().current().getCluster().getClusterId();
     return backups
         .list(caller)
@@ -70,7 +77,13 @@ record RestoreRanges(BackupActions backups, NodeClient nodes) {
                           backup -> backup.group() == null && backup.clusterId().equals(clusterId))
                       .filter(
                           backup ->
-                              names(backup).anyMatch(name -> tenant == null || name.equals(tenant)))
+                              backup.tenants().stream()
+                                  .anyMatch(
+                                      saved ->
+                                          (tenant == null || saved.name().equals(tenant))
+                                              && idByName.getOrDefault(
+                                                      saved.name(), saved.tenantId())
+                                                  == saved.tenantId()))
                       .sorted(Comparator.comparingLong(RestoreRanges::createdMs))
                       .toList();
               if (tenant == null

@@ -149,8 +149,7 @@ public record RevertRoutes(
                     .map(
                         start ->
                             scans.resolve(
-                                scope.toBuilder().setAsOfMs(start.time().toEpochMilli()).build(),
-                                start.before()))
+                                scope.toBuilder().setAsOfMs(start.timeMs()).build(), start.text()))
                     .orElseGet(() -> scans.resolve(scope, before)));
   }
 

@@ -8,9 +8,9 @@ import io.quorate.proto.audit.PriorState;
 import io.quorate.proto.catalog.RevertWorks;
 import io.vertx.core.Future;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Finds the deletion that has a given time in the audit log, so that a revert to that time undoes
@@ -24,49 +24,23 @@ public record DeletionLookup(AuditReader reader) {
   private static final AuditFilter DELETIONS = new AuditFilter(Map.of("action", "kv.delete_*"));
   private static final int MAX_LINES = 100;
 
-  /**
-   * The start of a deletion.
-   *
-   * @param before the state before it, as a position if that is known, and otherwise as a time
-   */
-  public record DeletionStart(Instant time, String before) {}
-
-  /** Finds the first deletion at a time whose keys may overlap those of a revert. */
-  public Future<Optional<DeletionStart>> at(Instant time, RevertScope scope) {
-    long fromMs = time.toEpochMilli();
-    // The web UI shows whole seconds.
-    long untilMs = fromMs + (time.getNano() == 0 ? 1_000 : 1);
-    String keys = KeyEvents.prefix(RevertWorks.start(scope));
+  /** Finds the state before the deletions at a time whose prefixes overlap the keys of a revert. */
+  public Future<Optional<PriorState>> at(Instant time, RevertScope scope) {
+    long ms = time.toEpochMilli();
     return reader
-        .range(scope.getTenantId(), 0, fromMs, untilMs)
+        .range(scope.getTenantId(), 0, ms, ms + 1)
         .compose(range -> reader.newestFirst(range, DELETIONS, MAX_LINES))
-        .map(
-            page ->
-                page.lines().stream()
-                    .map(AuditLine::read)
-                    .filter(
-                        line ->
-                            !line.getTarget().startsWith(KeyEvents.prefix(new byte[0]))
-                                || line.getTarget().startsWith(keys)
-                                || keys.startsWith(line.getTarget()))
-                    .flatMap(line -> start(line, time).stream())
-                    .min(Comparator.comparing(DeletionStart::time)));
+        .map(page -> before(page.lines().stream().map(AuditLine::read), scope));
   }
 
-  private static Optional<DeletionStart> start(AuditRecord line, Instant wanted) {
-    return detail(line, PriorState.STARTED_AT)
-        .map(
-            started ->
-                new DeletionStart(
-                    Instant.parse(started), detail(line, PriorState.POSITION).orElse(started)))
-        // A revert never returns to a later time than it was given.
-        .filter(start -> !start.time().isAfter(wanted));
-  }
-
-  private static Optional<String> detail(AuditRecord line, String name) {
-    return line.getDetailsList().stream()
-        .filter(detail -> detail.getName().equals(name))
-        .map(AuditRecord.Detail::getValue)
-        .findFirst();
+  static Optional<PriorState> before(Stream<AuditRecord> lines, RevertScope scope) {
+    String keys = KeyEvents.prefix(RevertWorks.start(scope));
+    return lines
+        .filter(
+            line ->
+                keys.startsWith(line.getTarget())
+                    || (!scope.getOneKey() && line.getTarget().startsWith(keys)))
+        .flatMap(line -> PriorState.of(line).stream())
+        .reduce(PriorState::earliest);
   }
 }

@@ -15,8 +15,8 @@ import java.util.stream.LongStream;
 public record DataLineage(CatalogView view, int tenantId) {
   /**
    * Returns an opaque id of the tenant's data. Writes don't change it. It differs for another
-   * cluster or tenant, and after a restore in place or a recovery. Clients save it, so its inputs
-   * must stay the same in later versions.
+   * cluster or tenant, and after a revert, a restore in place or a recovery. Clients save it, so
+   * its inputs must stay the same in later versions.
    */
   public String id() {
     ByteWriter facts = new ByteWriter(128).string(view.getCluster().getClusterId()).i64(tenantId);

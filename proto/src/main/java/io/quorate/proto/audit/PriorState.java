@@ -1,12 +1,14 @@
 package io.quorate.proto.audit;
 
 import io.quorate.internal.v1.AuditEvent;
+import io.quorate.internal.v1.AuditRecord;
 import io.quorate.proto.routing.TenantRoute;
 import io.quorate.proto.watch.Positions;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record PriorState(long receivedMs, Map<String, Long> revisions) {
   /** The detail with the last millisecond before a line's first deletion. */
-  public static final String STARTED_AT = "started_at";
+  private static final String STARTED_AT = "started_at";
 
   /** The detail with each group's revision before that deletion. */
-  public static final String POSITION = "position";
+  private static final String POSITION = "position";
 
   static final PriorState NONE = new PriorState(0, Map.of());
 
@@ -35,7 +37,7 @@ public record PriorState(long receivedMs, Map<String, Long> revisions) {
   }
 
   /** A state before both deletions, which may have run at the same time. */
-  PriorState earliest(PriorState other) {
+  public PriorState earliest(PriorState other) {
     Map<String, Long> lowest = new HashMap<>(revisions);
     lowest.keySet().retainAll(other.revisions.keySet());
     lowest.replaceAll(
@@ -46,11 +48,43 @@ public record PriorState(long receivedMs, Map<String, Long> revisions) {
   void addTo(AuditEvent.Builder event) {
     if (receivedMs != 0) {
       event
-          .setTimeMs(receivedMs - 1)
-          .addDetails(KeyEvents.detail(STARTED_AT, Instant.ofEpochMilli(receivedMs - 1)));
+          .setTimeMs(timeMs())
+          .addDetails(KeyEvents.detail(STARTED_AT, Instant.ofEpochMilli(timeMs())));
     }
     if (!revisions.isEmpty()) {
       event.addDetails(KeyEvents.detail(POSITION, Positions.of(revisions)));
     }
+  }
+
+  /** Reads what {@link #addTo} has written; empty for other lines. */
+  public static Optional<PriorState> of(AuditRecord line) {
+    return detail(line, STARTED_AT)
+        .map(
+            started ->
+                new PriorState(
+                    Instant.parse(started).toEpochMilli() + 1,
+                    detail(line, POSITION).map(Positions::parse).orElse(Map.of())));
+  }
+
+  private static Optional<String> detail(AuditRecord line, String name) {
+    return line.getDetailsList().stream()
+        .filter(detail -> detail.getName().equals(name))
+        .map(AuditRecord.Detail::getValue)
+        .findFirst();
+  }
+
+  /** The last millisecond before the deletion. */
+  public long timeMs() {
+    return receivedMs - 1;
+  }
+
+  /**
+   * This state as the {@code before} of a revert: its position if that is known, and otherwise its
+   * time.
+   */
+  public String text() {
+    return revisions.isEmpty()
+        ? Instant.ofEpochMilli(timeMs()).toString()
+        : Positions.of(revisions).text();
   }
 }

@@ -113,7 +113,8 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
       }
       case RESTORE_IN_PLACE -> {
         answer.setJob(Backups.restoreInPlace(change.getRestoreInPlace(), catalog));
-        LostHistory.restoredInPlace(answer.getJob(), catalog);
+        LostHistory.dataGoesBack(
+            answer.getJob().getOverwrite().getSource(), answer.getJob().getJobId(), catalog);
       }
       case ADOPT_BACKUP_STORE ->
           answer.setBackupStore(BackupStores.adopt(change.getAdoptBackupStore(), catalog));

@@ -90,9 +90,9 @@ final class LostHistory {
   }
 
   /** Records that a tenant's data goes back, so that its interrupted imports don't resume. */
-  static void restoredInPlace(JobRecord job, CatalogTransaction catalog) {
-    TenantRecord tenant = catalog.tenant(job.getOverwrite().getSource());
-    catalog.put(tenant.toBuilder().setLastInPlaceJob(job.getJobId()).build());
+  static void dataGoesBack(String name, long jobId, CatalogTransaction catalog) {
+    TenantRecord tenant = catalog.tenant(name);
+    catalog.put(tenant.toBuilder().setLastInPlaceJob(jobId).build());
   }
 
   /** Comes before the job of a cluster restore takes its id. */

@@ -55,7 +55,11 @@ final class Reverts {
         throw inProgress(job);
       }
     }
-    if (own.size() >= MAX_PER_TENANT || Jobs.running(catalog).size() >= MAX_RUNNING) {
+    // The quota check of one revert does not see the writes of another.
+    boolean hasQuota =
+        tenant.getStorageQuota().getMaxKeys() != 0 || tenant.getStorageQuota().getMaxBytes() != 0;
+    if (own.size() >= (hasQuota ? 1 : MAX_PER_TENANT)
+        || Jobs.running(catalog).size() >= MAX_RUNNING) {
       throw ErrorCode.TOO_MANY_REQUESTS.error(
           "too many reverts are running; retry when one has ended");
     }
@@ -107,6 +111,11 @@ final class Reverts {
     add(step.getCounts(), work.getWriting() ? work.getDoneBuilder() : work.getPlannedBuilder());
     if (!step.getError().isEmpty()) {
       fail(job, step.getError(), "in group %s, %s".formatted(step.getGroupId(), step.getDetail()));
+      if (!work.getWriting() && catalog.cluster().getRecoveredAtMs() > job.getStartedAtMs()) {
+        job.setError(
+            "the catalog was recovered meanwhile, so it is not known which keys were reverted: "
+                + step.getDetail());
+      }
     } else if (others.isEmpty() && !work.getWriting()) {
       beginWriting(job, catalog);
     }
@@ -147,6 +156,9 @@ final class Reverts {
           excess.formatted(bytes, "bytes", quota.getMaxBytes()));
     } else {
       work.setWriting(true).addAllGroups(groups(work.getScope()));
+      if (plan.getRestored() + plan.getDeleted() > 0) {
+        LostHistory.dataGoesBack(tenant.getName(), job.getJobId(), catalog);
+      }
     }
   }
 

@@ -441,7 +441,7 @@ final class Applier {
 
   private CommandResult compact(Command.CompactKeyspace compact) {
     byte[] storeKey = CompactRevisions.recordKey(compact.keyspace());
-    long wanted = holds.limit(Math.min(compact.revision(), revision));
+    long wanted = holds.limit(compact.keyspace(), Math.min(compact.revision(), revision));
     if (wanted > compactRevision(compact.keyspace())) {
       writer.put(storeKey, CompactRevisions.recordValue(wanted), ++revision);
     }

@@ -5,6 +5,7 @@ import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.key.KeyPrefix;
 import io.quorate.storage.command.Command;
+import io.quorate.storage.mvcc.Keyspaces;
 import io.quorate.storage.mvcc.MvccStore;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -18,7 +19,7 @@ import java.util.Map;
  *
  * <pre>
  * key   = "history-holds/" jobId:i64
- * value = format:u8=1 revision:i64 catalogRevision:i64
+ * value = format:u8=1 revision:i64 catalogRevision:i64 tenantId:i32
  * </pre>
  */
 public record HistoryHolds(Map<Long, HeldRevision> byJob) {
@@ -29,8 +30,9 @@ public record HistoryHolds(Map<Long, HeldRevision> byJob) {
    * One job's hold.
    *
    * @param catalogRevision at which the job was running; an older view can't show that it has ended
+   * @param tenantId whose history the job reads; 0 for all tenants
    */
-  public record HeldRevision(long revision, long catalogRevision) {}
+  public record HeldRevision(long revision, long catalogRevision, int tenantId) {}
 
   /** Reads the holds, unpublished ones included; on the apply thread. */
   static HistoryHolds read(MvccStore store) {
@@ -48,7 +50,7 @@ public record HistoryHolds(Map<Long, HeldRevision> byJob) {
           }
           byJob.put(
               new ByteReader(row.key(), start.length, Long.BYTES).i64(),
-              new HeldRevision(in.i64(), in.i64()));
+              new HeldRevision(in.i64(), in.i64(), in.i32()));
         });
     return new HistoryHolds(Map.copyOf(byJob));
   }
@@ -59,9 +61,11 @@ public record HistoryHolds(Map<Long, HeldRevision> byJob) {
 
   /** The write that adds a hold. All replicas must have the format level {@code UNDO}. */
   public static Command.Mutation hold(long jobId, HeldRevision held) {
-    ByteWriter value = new ByteWriter(1 + 2 * Long.BYTES).u8(FORMAT);
+    ByteWriter value = new ByteWriter(1 + 2 * Long.BYTES + Integer.BYTES).u8(FORMAT);
     return new Command.Mutation(
-        key(jobId), false, value.i64(held.revision()).i64(held.catalogRevision()).finish());
+        key(jobId),
+        false,
+        value.i64(held.revision()).i64(held.catalogRevision()).i32(held.tenantId()).finish());
   }
 
   public static Command.Mutation release(long jobId) {
@@ -72,8 +76,22 @@ public record HistoryHolds(Map<Long, HeldRevision> byJob) {
     return new ByteWriter(PREFIX.length + Long.BYTES).raw(PREFIX).i64(jobId).finish();
   }
 
-  /** Lowers a compact revision as far as the holds require. */
+  /** Lowers the whole group's compact revision as far as the holds require. */
   public long limit(long wanted) {
     return byJob.values().stream().mapToLong(HeldRevision::revision).reduce(wanted, Math::min);
+  }
+
+  /**
+   * Lowers one keyspace's compact revision. Other tenants' histories still keep to the byte limit.
+   */
+  long limit(long keyspace, long wanted) {
+    return byJob.values().stream()
+        .filter(
+            held ->
+                held.tenantId() == 0
+                    || keyspace == Keyspaces.ofTenant(held.tenantId())
+                    || keyspace == TenantRevision.KEYSPACE)
+        .mapToLong(HeldRevision::revision)
+        .reduce(wanted, Math::min);
   }
 }

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class GroupRevert {
   private final Group group;
   private final RevertScope scope;
+  private final long heldRevision;
   private final List<ShardRangeRecord> routes;
   private final WriteBatch batch;
 
@@ -61,17 +62,20 @@ public final class GroupRevert {
   }
 
   /**
+   * @param heldRevision from which on the history is held for this revert
    * @param cancelled true makes the methods throw {@link
    *     java.util.concurrent.CancellationException}
    */
   public GroupRevert(
       Group group,
       RevertScope scope,
+      long heldRevision,
       CatalogView catalog,
       BackgroundThrottle throttle,
       BooleanSupplier cancelled) {
     this.group = group;
     this.scope = scope;
+    this.heldRevision = heldRevision;
     this.routes =
         BackupWriter.routes(
             TenantRecord.newBuilder().setTenantId(scope.getTenantId()).build(),
@@ -199,7 +203,8 @@ public final class GroupRevert {
   private long retained(StateView view, long revision) {
     int tenantId = scope.getTenantId();
     long retained =
-        RevisionHistory.of(view, tenantId).retained(revision, view.compactRevision(tenantId));
+        RevisionHistory.of(view, tenantId)
+            .retained(revision, Math.max(heldRevision, view.compactRevision(tenantId)));
     if (retained == RevisionHistory.COMPACTED || retained > view.position().revision()) {
       throw ErrorCode.REVISION_COMPACTED.error(
           "revision %s is no longer in the history; restore a backup instead".formatted(revision));

@@ -396,11 +396,20 @@ public final class Group implements AutoCloseable {
     keptRevisions.remove(reader);
   }
 
-  /** The lowest revision held by a reader or a job; automatic compaction does not go beyond it. */
+  /** The lowest revision held by a reader; automatic compaction does not go beyond it. */
   long keptRevision() {
-    return machine
-        .historyHolds()
-        .limit(keptRevisions.values().stream().reduce(Long.MAX_VALUE, Math::min));
+    return keptRevisions.values().stream().mapToLong(Long::longValue).min().orElse(Long.MAX_VALUE);
+  }
+
+  /**
+   * The revision at a time, by this replica's time marks; 0 if they don't reach back that far.
+   *
+   * @throws io.quorate.storage.mvcc.RevisionException if a compaction overtakes the search
+   */
+  public long revisionAt(long timeMs) {
+    try (StateView view = machine.view()) {
+      return new Timeline(view).at(timeMs, clock.wallMs()).map(Timeline.Point::revision).orElse(0L);
+    }
   }
 
   /** Calls the listener after each publication, on the apply thread: it must not block. */

@@ -195,7 +195,7 @@ public final class Housekeeping implements AutoCloseable {
       long byCount = view.position().revision() - settings.windowRevisions();
       revision = Math.max(revision, Math.max(byCount, shares.groupRevisionFor(limitBytes)));
     }
-    revision = Math.min(revision, maxRevision);
+    revision = group.machine().historyHolds().limit(Math.min(revision, maxRevision));
     List<Command> commands = new ArrayList<>();
     if (revision > view.position().compactRevision()) {
       commands.add(new Command.Compact(revision));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RestoreInPlaceRequest;
 import io.quorate.internal.v1.RevertScope;
@@ -27,6 +28,7 @@ class RevertsTest {
         TenantRecord.newBuilder().setName("acme").setTenantId(3).setShards(2);
     tenant.getStorageQuotaBuilder().setMaxKeys(100);
     catalog.put(CatalogKeys.tenant("acme"), tenant.build());
+    catalog.put(CatalogKeys.CLUSTER, ClusterRecord.getDefaultInstance());
   }
 
   private JobRecord change(CatalogChange.Builder change) {
@@ -115,6 +117,11 @@ class RevertsTest {
                     CatalogChange.newBuilder()
                         .setRestoreInPlace(RestoreInPlaceRequest.newBuilder().setTenant("acme"))))
         .hasMessageContaining("job 1 is reverting");
+    assertThatThrownBy(() -> begin("z/")).hasMessageContaining("too many reverts");
+
+    catalog.put(
+        CatalogKeys.tenant("acme"),
+        TenantRecord.newBuilder().setName("acme").setTenantId(3).setShards(2).build());
     IntStream.range(1, Reverts.MAX_PER_TENANT).forEach(i -> begin(i + "/"));
     assertThatThrownBy(() -> begin("z/")).hasMessageContaining("too many reverts");
   }

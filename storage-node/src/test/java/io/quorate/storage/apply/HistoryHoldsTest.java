@@ -20,25 +20,33 @@ class HistoryHoldsTest {
 
   @Test
   void aHoldHasTheseBytes() {
-    Command.Mutation hold = HistoryHolds.hold(7, new HeldRevision(2, 3));
+    Command.Mutation hold = HistoryHolds.hold(7, new HeldRevision(2, 3, 1));
     assertThat(HexFormat.of().formatHex(hold.key()))
         .isEqualTo("686973746f72792d686f6c64732f0000000000000007");
     assertThat(HexFormat.of().formatHex(hold.value()))
-        .isEqualTo("0100000000000000020000000000000003");
+        .isEqualTo("010000000000000002000000000000000300000001");
   }
 
   @Test
   void noCompactionPassesAHoldEvenAfterARestart() {
     MachineFixture fixture = new MachineFixture(directory);
     fixture.apply(
-        update(HistoryHolds.hold(7, new HeldRevision(1, 9))),
-        update(HistoryHolds.hold(8, new HeldRevision(2, 9))));
+        update(HistoryHolds.hold(7, new HeldRevision(1, 9, 1))),
+        update(HistoryHolds.hold(8, new HeldRevision(2, 9, 1))));
     fixture.restartTrusted();
     assertThat(compactAll(fixture)).isEqualTo(1);
     fixture.apply(update(HistoryHolds.release(7)));
     assertThat(compactAll(fixture)).isEqualTo(2);
     fixture.apply(update(HistoryHolds.release(8)));
     assertThat(compactAll(fixture)).isEqualTo(4);
+  }
+
+  @Test
+  void otherTenantsAreStillCompactedByThemselves() {
+    MachineFixture fixture = new MachineFixture(directory);
+    fixture.apply(update(HistoryHolds.hold(7, new HeldRevision(0, 9, 2))));
+    assertThat(compactAll(fixture)).isEqualTo(1);
+    assertThat(fixture.machine().position().compactRevision()).isZero();
   }
 
   private static long compactAll(MachineFixture fixture) {

@@ -30,7 +30,7 @@ public final class GroupHarness {
     return group(directory, diskFull, () -> System.currentTimeMillis() - lagMs);
   }
 
-  static Group group(Path directory, BooleanSupplier diskFull, LongSupplier wallClockMs) {
+  public static Group group(Path directory, BooleanSupplier diskFull, LongSupplier wallClockMs) {
     GroupStateMachine machine =
         GroupStateMachine.open(
             "g1", directory, new InMemoryStores(), new InMemorySnapshots(), Runnable::run);

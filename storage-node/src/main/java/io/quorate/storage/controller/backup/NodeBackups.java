@@ -31,7 +31,7 @@ public final class NodeBackups {
   private final BackupStore store;
   private final BackupSteps steps;
   private final RevertSteps reverts;
-  private final JobHistory history = new JobHistory();
+  private final JobHistory history;
   private final Archiver archiver;
   private final BackupStoreMonitor monitor;
   private final CatalogFeed feed;
@@ -73,6 +73,7 @@ public final class NodeBackups {
             new BackupWitness(nodeId, peers),
             new RestoreStart(store, catalog, archiver, recordCutSoon));
     this.steps = new BackupSteps(copier, stopping, disk::isNearlyFull, System::nanoTime);
+    this.history = new JobHistory(config.raft().historyMs());
     this.reverts =
         new RevertSteps(
             restores,

@@ -10,6 +10,7 @@ import io.quorate.internal.v1.RevertStep;
 import io.quorate.proto.catalog.RevertWorks;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.storage.apply.HistoryHolds.HeldRevision;
 import io.quorate.storage.apply.Usage;
 import io.quorate.storage.backup.GroupRevert;
 import io.quorate.storage.group.Group;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -38,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RevertSteps {
   private static final Logger LOG = LoggerFactory.getLogger(RevertSteps.class);
-  private static final int THREADS = 2;
+  private static final int THREADS = 4;
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /** How long a group holds its history while it waits for the other groups. */
@@ -70,6 +72,7 @@ final class RevertSteps {
   private final BooleanSupplier stopping;
   private final LongSupplier wallClockMs;
   private final Map<Phase, PhaseRun> runs = new ConcurrentHashMap<>();
+  private final Map<Integer, CompletableFuture<?>> lastAttempts = new HashMap<>();
   // The number of running reverts bounds the queue.
   private final ExecutorService threads =
       Executors.newFixedThreadPool(THREADS, new DefaultThreadFactory("reverts", true));
@@ -103,6 +106,7 @@ final class RevertSteps {
         (phase, job) -> {
           PhaseRun run = runs.computeIfAbsent(phase, first -> new PhaseRun());
           run.priority = job.getPriority();
+          HeldRevision held = group.machine().historyHolds().byJob().get(phase.jobId());
           if (!phase.writing() && ageMs(job) > MAX_PREPARATION_MS) {
             run.result =
                 failed(
@@ -113,21 +117,36 @@ final class RevertSteps {
           } else if (run.isDue
               && System.nanoTime() - run.dueNanos >= 0
               && job.getRevert().getGroupsList().contains(groupId)
-              && group.machine().historyHolds().byJob().containsKey(phase.jobId())) {
+              && held != null) {
             run.isDue = false;
-            threads.execute(() -> attempt(group, job, view, phase, run));
+            submit(held.tenantId(), () -> attempt(group, job, held, view, phase, run));
           }
         });
   }
 
-  private void attempt(Group group, JobRecord job, CatalogView view, Phase phase, PhaseRun run) {
+  /** Runs each tenant's attempts one after the other, so that no tenant takes all threads. */
+  private void submit(int tenantId, Runnable attempt) {
+    lastAttempts.values().removeIf(CompletableFuture::isDone);
+    CompletableFuture<?> last =
+        lastAttempts.getOrDefault(tenantId, CompletableFuture.completedFuture(true));
+    lastAttempts.put(tenantId, last.whenCompleteAsync((result, error) -> attempt.run(), threads));
+  }
+
+  private void attempt(
+      Group group, JobRecord job, HeldRevision held, CatalogView view, Phase phase, PhaseRun run) {
     BooleanSupplier cancelled =
         () ->
             !run.equals(runs.get(phase)) || stopping.getAsBoolean() || !group.replica().isLeader();
     RevertScope scope = job.getRevert().getScope();
     try {
       GroupRevert revert =
-          new GroupRevert(group, scope, view, throttle.withPriority(() -> run.priority), cancelled);
+          new GroupRevert(
+              group,
+              scope,
+              held.revision(),
+              view,
+              throttle.withPriority(() -> run.priority),
+              cancelled);
       RevertCounts.Builder counts = phase.writing() ? revert.write() : revert.plan();
       if (!phase.writing()) {
         // A revert has one group, or all of the tenant's, whose exact usages the job then adds up.

@@ -30,9 +30,9 @@ class RevertStepsTest {
   private static final byte[] KEY = {'a'};
 
   @TempDir Path directory;
-  private final AtomicLong nowMs = new AtomicLong();
+  private final AtomicLong nowMs = new AtomicLong(1_000);
   private final Semaphore reports = new Semaphore(0);
-  private final JobHistory history = new JobHistory();
+  private final JobHistory history = new JobHistory(600_000);
   private final RevertSteps steps =
       new RevertSteps(
           BackgroundThrottle.unlimited(), (led, tenant) -> Usage.NONE, () -> false, nowMs::get);
@@ -41,7 +41,8 @@ class RevertStepsTest {
 
   @BeforeEach
   void deleteAKey() {
-    group = GroupHarness.group(directory, () -> false);
+    group = GroupHarness.group(directory, () -> false, nowMs::get);
+    group.markTime();
     steps.onProgress(reports::release);
     catalog.getClusterBuilder().setFormatLevel(FormatLevel.UNDO.number());
     catalog.addRoutesBuilder().setTenantId(TENANT).setGroupId("g1").setEpoch(EPOCH);
@@ -115,6 +116,14 @@ class RevertStepsTest {
   void aCompactionBeforeTheHoldFailsTheFirstPhase() throws InterruptedException {
     compact();
     assertThat(run(false).getError()).isEqualTo("revision_compacted");
+  }
+
+  @Test
+  void historyBeyondTheWindowIsNotHeldEvenIfItStillExists() throws InterruptedException {
+    catalog.getJobsBuilder(0).setStartedAtMs(nowMs.addAndGet(900_000));
+    assertThat(run(false).getError()).isEqualTo("revision_compacted");
+    assertThat(group.machine().historyHolds().limit(Long.MAX_VALUE))
+        .isEqualTo(catalog.getJobs(0).getRevert().getScope().getReplacedOrThrow("g1"));
   }
 
   @Test

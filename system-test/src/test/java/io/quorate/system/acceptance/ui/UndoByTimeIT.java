@@ -43,7 +43,7 @@ final class UndoByTimeIT {
       String backup = backUp(staff);
       http.putAll(ROWS);
       screen.open("/ui/").signIn("default", "admin", cluster.password()).link("Backups").waitFor();
-      // The UI shows whole seconds, and a restore can reach a state that is another second older.
+      // A restore can reach a state that is a second older than its time.
       Await.until(
           "the keys are three seconds old",
           () -> http.send("GET", "/v1/kv?before=3s", new byte[0]).json().path("items").size(),
@@ -66,7 +66,7 @@ final class UndoByTimeIT {
               .first()
               .innerText()
               .strip();
-      assertThat(shown).matches("[-0-9]{10} [:0-9]{8} \\+0[12]:00");
+      assertThat(shown).matches("[-0-9]{10} [:.0-9]{12} \\+0[12]:00");
       String local = shown.substring(0, shown.lastIndexOf(' '));
       screen.page.getByLabel("Until").fill(local);
       screen.button("Filter").click();
