@@ -56,6 +56,19 @@ public interface RaftReplica extends AutoCloseable {
     return 0;
   }
 
+  /** Whether this replica needs its leader's snapshot, and the download makes no progress. */
+  default boolean isCopyStalled() {
+    return false;
+  }
+
+  /**
+   * Whether this replica leads a follower that is catching up from before the newest snapshot.
+   * Further snapshots would truncate the log that the follower needs, so optional ones should wait.
+   */
+  default boolean isLogNeededByFollower() {
+    return false;
+  }
+
   /** Progress of replaying the log that existed at startup. */
   Replay replay();
 

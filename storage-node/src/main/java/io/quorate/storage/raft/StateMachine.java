@@ -36,6 +36,9 @@ public interface StateMachine {
   /**
    * Pins the state and returns; writes a snapshot of it into the directory in the background and
    * then completes the callback in every case. All files and the directory must be synced by then.
+   *
+   * <p>Each file must have a checksum of its content within its first or last 4 KiB. Followers
+   * recognize the files that they already have by those bytes.
    */
   void saveSnapshot(Path directory, SnapshotDone done);
 

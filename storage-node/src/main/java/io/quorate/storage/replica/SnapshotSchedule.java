@@ -33,7 +33,8 @@ public final class SnapshotSchedule {
     }
     RaftReplica.Status status = replica.status();
     String groupId = replica.groupId();
-    if (isDue(groupId, status.snapshotIndex(), status.appliedIndex(), nowMs)) {
+    if (!replica.isLogNeededByFollower()
+        && isDue(groupId, status.snapshotIndex(), status.appliedIndex(), nowMs)) {
       var unused =
           replica
               .snapshot()

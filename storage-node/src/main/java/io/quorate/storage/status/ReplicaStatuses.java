@@ -5,6 +5,7 @@ import io.quorate.internal.v1.MemberStatus;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.storage.apply.Checkpoint;
 import io.quorate.storage.group.Group;
+import io.quorate.storage.health.Findings;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.raft.RaftReplica;
 import io.quorate.storage.replica.Replica;
@@ -35,7 +36,7 @@ final class ReplicaStatuses {
     return status;
   }
 
-  private static void serving(Group group, ReplicaStatus.Builder into) {
+  static void serving(Group group, ReplicaStatus.Builder into) {
     RaftReplica.Status raft = group.replica().status();
     Position position = group.machine().position();
     String leaderId = raft.leaderId();
@@ -73,9 +74,22 @@ final class ReplicaStatuses {
         status.setSilentMs(member.silentMs());
       }
     }
+    if (group.replica().isCopyStalled()) {
+      into.addFindings(copyStalled(group.groupId()));
+    }
     if (group.machine().failure() != null) {
       into.setRole("failed");
     }
+  }
+
+  private static Finding copyStalled(String groupId) {
+    return Findings.warning(
+        "replica_copy_stalled",
+        "the replica's download of a snapshot of "
+            + groupId
+            + " makes no progress or has started again",
+        "Check the network between this node and the group's leader, and the disks of both. The"
+            + " node's log says why an attempt ended. The download is retried automatically.");
   }
 
   private static long verifiedRevision(@Nullable Checkpoint last) {

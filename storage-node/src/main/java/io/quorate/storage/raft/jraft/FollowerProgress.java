@@ -4,12 +4,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Each follower's replication progress, as seen by the leader's transport; on a follower, the bytes
- * received of the leader's snapshot.
+ * Each follower's replication progress, as seen by the leader's transport.
  *
  * <p>JRaft keeps this inside its replicators and exposes the lag only through metrics that cost a
  * histogram update per message. A successful AppendEntries reply gives the same information: the
@@ -19,7 +17,6 @@ final class FollowerProgress {
   private final ConcurrentMap<String, Position> positions = new ConcurrentHashMap<>();
   private final ConcurrentMap<String, Applying> applying = new ConcurrentHashMap<>();
   private final Set<String> toProbe = ConcurrentHashMap.newKeySet();
-  private final AtomicLong copiedBytes = new AtomicLong();
 
   /**
    * @param matchIndex the follower's log durably matches the leader's up to this index
@@ -85,20 +82,6 @@ final class FollowerProgress {
           long match = old.term == term ? Math.max(old.matchIndex, matched) : matched;
           return new Position(term, match, match + 1, now);
         });
-  }
-
-  /**
-   * @param isFirst whether this is the first chunk of a snapshot transfer
-   */
-  void copied(boolean isFirst, long bytes) {
-    if (isFirst) {
-      copiedBytes.set(0);
-    }
-    copiedBytes.addAndGet(bytes);
-  }
-
-  long copiedBytes() {
-    return copiedBytes.get();
   }
 
   void forget(String nodeId) {

@@ -1,18 +1,22 @@
 package io.quorate.storage.raft.jraft;
 
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
+import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
+import com.alipay.sofa.jraft.storage.SnapshotStorage;
 
-/** Supplies JRaft with log and vote storage on the shared log; other services are its defaults. */
+/** Supplies JRaft with a replica's log, vote and snapshot storage. */
 final class GroupServices extends DefaultJRaftServiceFactory {
   private final JRaftLogStorage log;
   private final JRaftVoteStorage votes;
+  private final ReplicaSnapshotStorage snapshots;
 
-  GroupServices(JRaftLogStorage log, JRaftVoteStorage votes) {
+  GroupServices(JRaftLogStorage log, JRaftVoteStorage votes, ReplicaSnapshotStorage snapshots) {
     this.log = log;
     this.votes = votes;
+    this.snapshots = snapshots;
   }
 
   @Override
@@ -23,5 +27,10 @@ final class GroupServices extends DefaultJRaftServiceFactory {
   @Override
   public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
     return votes;
+  }
+
+  @Override
+  public SnapshotStorage createSnapshotStorage(NodeOptions options) {
+    return snapshots;
   }
 }

@@ -186,6 +186,9 @@ public final class JRaftEngine implements AutoCloseable {
     snapshots.prepare(log.firstIndex(), machine);
     checkSnapshot(groupId, log.firstIndex(), snapshots.snapshots());
     FollowerProgress progress = new FollowerProgress();
+    ReplicaSnapshotStorage snapshotStorage =
+        new ReplicaSnapshotStorage(
+            snapshots.snapshots(), self.getEndpoint(), options, raftOptions());
     ReplicationExecutor.serve(groupId);
     AtomicBoolean closed = new AtomicBoolean();
     ReplicaNode node = new ReplicaNode(groupId, self.copy(), closed::get);
@@ -204,13 +207,15 @@ public final class JRaftEngine implements AutoCloseable {
                     transport,
                     processors,
                     progress,
+                    snapshotStorage.uploads(),
                     logStorage::hasLearner,
                     this::copy,
                     nodeId -> memory.follower(groupId, nodeId)));
     configure(nodeOptions);
     nodeOptions.setInitialConf(initial);
     nodeOptions.setFsm(adapter);
-    nodeOptions.setServiceFactory(new GroupServices(logStorage, new JRaftVoteStorage(log)));
+    nodeOptions.setServiceFactory(
+        new GroupServices(logStorage, new JRaftVoteStorage(log), snapshotStorage));
     nodeOptions.setSnapshotUri(snapshots.snapshots().toString());
     initialMembers.stream()
         .map(Member::nodeId)
@@ -230,6 +235,7 @@ public final class JRaftEngine implements AutoCloseable {
             waiters,
             log,
             logStorage,
+            snapshotStorage,
             progress,
             initial,
             options,
@@ -291,6 +297,7 @@ public final class JRaftEngine implements AutoCloseable {
     node.setRpcProcessorThreadPoolSize(2);
     node.setRpcConnectTimeoutMs(1_000);
     node.setRpcDefaultTimeout(5_000);
+    node.setRpcInstallSnapshotTimeout(options.copyIdleTimeoutMs());
     node.setAppendEntriesExecutors(senders);
     node.setApplyTaskMode(ApplyTaskMode.NonBlocking);
     node.setRaftOptions(raftOptions());

@@ -47,6 +47,7 @@ final class JRaftReplica implements RaftReplica {
   private final AppliedWaiters waiters;
   private final GroupLog log;
   private final JRaftLogStorage logStorage;
+  private final ReplicaSnapshotStorage snapshots;
   private final FollowerProgress progress;
   private final Configuration initial;
   private final ReplicaOptions options;
@@ -75,6 +76,7 @@ final class JRaftReplica implements RaftReplica {
       AppliedWaiters waiters,
       GroupLog log,
       JRaftLogStorage logStorage,
+      ReplicaSnapshotStorage snapshots,
       FollowerProgress progress,
       Configuration initial,
       ReplicaOptions options,
@@ -88,6 +90,7 @@ final class JRaftReplica implements RaftReplica {
     this.waiters = waiters;
     this.log = log;
     this.logStorage = logStorage;
+    this.snapshots = snapshots;
     this.progress = progress;
     this.initial = initial;
     this.options = options;
@@ -276,7 +279,22 @@ final class JRaftReplica implements RaftReplica {
 
   @Override
   public long copiedBytes() {
-    return progress.copiedBytes();
+    return snapshots.download().bytes();
+  }
+
+  @Override
+  public boolean isCopyStalled() {
+    return snapshots.download().isStalled();
+  }
+
+  @Override
+  public boolean isLogNeededByFollower() {
+    boolean mayResume = snapshots.uploads().wasReadRecently();
+    return isLeader()
+        && members(node.getNodeState()).stream()
+            .anyMatch(
+                member ->
+                    member.matchIndex() < machine.snapshotIndex() && (member.alive() || mayResume));
   }
 
   @Override
@@ -401,7 +419,7 @@ final class JRaftReplica implements RaftReplica {
         // After a start, entries count before they are applied.
         || machine.lastIndex() <= machine.snapshotIndex()
         || since < options.snapshotAfterLogBytes()
-        || !options.isSnapshotDue(since, newestSnapshotBytes())) {
+        || !isSnapshotDue(since)) {
       return;
     }
     bytesAtSnapshot = appended;
@@ -413,6 +431,12 @@ final class JRaftReplica implements RaftReplica {
                   return null;
                 })
             .toCompletableFuture();
+  }
+
+  private boolean isSnapshotDue(long appendedBytes) {
+    long newestBytes = newestSnapshotBytes();
+    long retainedBytes = isLogNeededByFollower() ? options.catchUpLogBytes(newestBytes) : 0;
+    return options.isSnapshotDue(appendedBytes - retainedBytes, newestBytes);
   }
 
   private long newestSnapshotBytes() {

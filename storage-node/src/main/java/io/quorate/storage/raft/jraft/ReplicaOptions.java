@@ -8,9 +8,18 @@ package io.quorate.storage.raft.jraft;
  *     half timeouts; for a killed one, see {@link FastFailover}
  * @param snapshotAfterLogBytes a snapshot is taken when this much was appended since the last one,
  *     or up to eight times as much when the last one is larger than that
+ * @param copyIdleTimeoutMs a leader ends the transfer of a snapshot when the follower has requested
+ *     nothing for this long
  */
-public record ReplicaOptions(int electionTimeoutMs, long snapshotAfterLogBytes) {
+public record ReplicaOptions(
+    int electionTimeoutMs, long snapshotAfterLogBytes, int copyIdleTimeoutMs) {
   private static final int MOST_TIMES_LOG = 8;
+  private static final int MOST_TIMES_LOG_FOR_CATCH_UP = 32;
+  private static final int COPY_IDLE_TIMEOUT_MS = 300_000;
+
+  public ReplicaOptions(int electionTimeoutMs, long snapshotAfterLogBytes) {
+    this(electionTimeoutMs, snapshotAfterLogBytes, COPY_IDLE_TIMEOUT_MS);
+  }
 
   public ReplicaOptions {
     if (electionTimeoutMs < 50) {
@@ -28,5 +37,18 @@ public record ReplicaOptions(int electionTimeoutMs, long snapshotAfterLogBytes) 
   boolean isSnapshotDue(long appendedBytes, long newestBytes) {
     long most = snapshotAfterLogBytes * MOST_TIMES_LOG;
     return appendedBytes >= Math.min(most, Math.max(snapshotAfterLogBytes, newestBytes));
+  }
+
+  /**
+   * How much further the log may grow while a follower catches up. Beyond the size of the newest
+   * snapshot, another snapshot is cheaper to copy than the log.
+   */
+  long catchUpLogBytes(long newestBytes) {
+    return Math.min(newestBytes, snapshotAfterLogBytes * MOST_TIMES_LOG_FOR_CATCH_UP);
+  }
+
+  /** A follower reports a download without progress well before its leader ends the transfer. */
+  long copyStalledAfterMs() {
+    return copyIdleTimeoutMs / 5;
   }
 }

@@ -9,14 +9,13 @@ import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
-import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
-import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
-import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.Message;
 import io.quorate.storage.memory.MemoryAccount;
 import io.quorate.storage.raft.transport.RaftTransport;
+import io.quorate.storage.raft.transport.ReplyHandler;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,6 +34,7 @@ final class TransportRpcClient implements RpcClient {
   private final RaftTransport transport;
   private final RequestProcessors processors;
   private final FollowerProgress progress;
+  private final SnapshotUploads uploads;
   private final Predicate<String> learners;
   private final Copier copier;
   private final Function<String, MemoryAccount> newAccount;
@@ -54,6 +54,7 @@ final class TransportRpcClient implements RpcClient {
       RaftTransport transport,
       RequestProcessors processors,
       FollowerProgress progress,
+      SnapshotUploads uploads,
       Predicate<String> learners,
       Copier copier,
       Function<String, MemoryAccount> newAccount) {
@@ -63,6 +64,7 @@ final class TransportRpcClient implements RpcClient {
     this.transport = transport;
     this.processors = processors;
     this.progress = progress;
+    this.uploads = uploads;
   }
 
   @Override
@@ -148,8 +150,6 @@ final class TransportRpcClient implements RpcClient {
       observed = new Observed(nodeId, append, callback);
       CommitBatching batching = commits.computeIfAbsent(nodeId, id -> new CommitBatching());
       message = batching.of(append, System.nanoTime());
-    } else if (request instanceof GetFileRequest file) {
-      observed = new Copied(file, callback);
     }
     boolean urgent = RaftMessage.isUrgent(type, message);
     PendingCall call = new PendingCall(type, observed, executor(nodeId, message, urgent, callback));
@@ -161,6 +161,9 @@ final class TransportRpcClient implements RpcClient {
             .send(
                 isAwaited(nodeId, append),
                 handler -> transport.call(nodeId, type.number(), sent, urgent, handler, timeoutMs));
+      } else if (request instanceof InstallSnapshotRequest install) {
+        ReplyHandler handler = uploads.whileProgressing(install.getUri(), call);
+        transport.call(nodeId, type.number(), message, urgent, handler, timeoutMs);
       } else {
         transport.call(nodeId, type.number(), message, urgent, call, timeoutMs);
       }
@@ -230,32 +233,6 @@ final class TransportRpcClient implements RpcClient {
         }
       }
       callback.complete(reply, error);
-    }
-
-    @Override
-    public @Nullable Executor executor() {
-      return callback.executor();
-    }
-  }
-
-  /** Counts the bytes that this replica receives of its leader's snapshot. */
-  private final class Copied implements InvokeCallback {
-    private final boolean isFirst;
-    private final InvokeCallback callback;
-
-    Copied(GetFileRequest request, InvokeCallback callback) {
-      this.isFirst =
-          request.getOffset() == 0
-              && request.getFilename().equals(Snapshot.JRAFT_SNAPSHOT_META_FILE);
-      this.callback = callback;
-    }
-
-    @Override
-    public void complete(@Nullable Object result, @Nullable Throwable error) {
-      if (result instanceof GetFileResponse part) {
-        progress.copied(isFirst, part.getData().size());
-      }
-      callback.complete(result, error);
     }
 
     @Override

@@ -119,7 +119,9 @@ final class ClientStream {
   void tick(long nowNanos) {
     for (var entry : pending.entrySet()) {
       PendingCall waiting = entry.getValue();
-      if (nowNanos - waiting.deadlineNanos >= 0 && pending.remove(entry.getKey(), waiting)) {
+      if (nowNanos - waiting.deadlineNanos >= 0
+          && !waiting.handler.isProgressing()
+          && pending.remove(entry.getKey(), waiting)) {
         waiting.handler.failed(new TimeoutException("no reply of node " + peer + " in time"));
       }
     }

@@ -2,7 +2,7 @@ package io.quorate.storage.raft.transport;
 
 import java.io.IOException;
 
-/** Receives the outcome of a call to a peer: one method is called, once. Must not block. */
+/** Receives the outcome of a call to a peer: a reply or a failure, once. Must not block. */
 public interface ReplyHandler {
   /**
    * Handles the reply. Runs on the stream's event loop.
@@ -17,4 +17,9 @@ public interface ReplyHandler {
    * @param error a {@link java.util.concurrent.TimeoutException} after the call's deadline
    */
   void failed(Exception error);
+
+  /** Whether the call continues although its deadline has passed. A timer polls it from then on. */
+  default boolean isProgressing() {
+    return false;
+  }
 }

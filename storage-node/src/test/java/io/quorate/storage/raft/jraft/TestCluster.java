@@ -42,6 +42,7 @@ final class TestCluster implements AutoCloseable {
   private final ReplicaOptions options;
   private final boolean keepEntries;
   private final Map<String, SocketAddress> addresses = new ConcurrentHashMap<>();
+  private final Map<String, SocketAddress> proxies = new ConcurrentHashMap<>();
   private final Map<String, TestNode> nodes = new LinkedHashMap<>();
   private final List<Member> members = new ArrayList<>();
 
@@ -84,7 +85,8 @@ final class TestCluster implements AutoCloseable {
                   () -> Hellos.of(id),
                   new ClusterKey("secret"),
                   peer -> Optional.empty(),
-                  peer -> Stream.ofNullable(addresses.get(peer)).toList(),
+                  peer ->
+                      Stream.ofNullable(proxies.getOrDefault(peer, addresses.get(peer))).toList(),
                   RaftTransportOptions.httpClientOptions()),
               SharedLog.open(directory.resolve(id).resolve("log")),
               options,
@@ -140,6 +142,13 @@ final class TestCluster implements AutoCloseable {
     TestNode node = new TestNode(id);
     nodes.put(id, node);
     return node;
+  }
+
+  /** Routes all later connections to a node through a proxy. */
+  SlowProxy proxy(TestNode node, long delayMs) {
+    SlowProxy proxy = new SlowProxy(vertx, addresses.get(node.id), delayMs);
+    proxies.put(node.id, proxy.address());
+    return proxy;
   }
 
   void stop(String id) {

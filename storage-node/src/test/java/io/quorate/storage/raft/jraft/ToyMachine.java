@@ -25,6 +25,8 @@ final class ToyMachine implements StateMachine {
   private volatile long appliedIndex;
   private volatile Throwable failure;
   volatile CompletableFuture<Void> disk = CompletableFuture.completedFuture(null);
+  // Further files that each snapshot links.
+  volatile List<Path> parts = List.of();
   private volatile int snapshotsLoaded;
   private volatile Consumer<String> beforeEntry = entry -> {};
 
@@ -95,6 +97,9 @@ final class ToyMachine implements StateMachine {
             () -> {
               try {
                 disk.join();
+                for (Path part : parts) {
+                  Files.createLink(directory.resolve(part.getFileName()), part);
+                }
                 ByteBuffer file = ByteBuffer.allocate(8 + content.length);
                 Files.write(
                     directory.resolve("state"),
