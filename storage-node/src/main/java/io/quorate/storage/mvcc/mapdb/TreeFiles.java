@@ -18,14 +18,8 @@ import org.mapdb.Utils;
 
 /** Creates, reopens and bulk-loads the file of a {@link CurrentTree}. Methods block. */
 final class TreeFiles {
-  /**
-   * The smallest increment by which the file is mapped and grown. MapDB prefers 16 MiB or more,
-   * since each increment uses one of the process's 65,530 mappings; a node with 64 mostly small
-   * groups needs less. Larger files use larger increments from the next open on.
-   */
-  private static final long SMALLEST_STEP_BYTES = 4L << 20;
-
-  private static final long LARGEST_STEP_BYTES = 64L << 20;
+  /** The size of a slice of the {@link TreeVolume}; small, since most groups are small. */
+  private static final long SLICE_BYTES = 4L << 20;
 
   private static final int LOCK_STRIPES = 64;
   private static final String TREE = "current";
@@ -117,12 +111,6 @@ final class TreeFiles {
   }
 
   private static Opened open(Path file, long fileBytes, boolean checksHeader) {
-    long step = Long.highestOneBit(Math.max(1, fileBytes / 16));
-    step = Math.min(LARGEST_STEP_BYTES, Math.max(SMALLEST_STEP_BYTES, step));
-    while (step > SMALLEST_STEP_BYTES && fileBytes % step != 0) {
-      // A mapping beyond the end of the file would extend it with unallocated blocks.
-      step /= 2;
-    }
     TreeVolume.Factory volumes = new TreeVolume.Factory();
     StoreDirect store =
         StoreDirect.Companion.make(
@@ -132,8 +120,8 @@ final class TreeFiles {
             /* isReadOnly= */ false,
             /* isThreadSafe= */ true,
             Integer.numberOfTrailingZeros(LOCK_STRIPES),
-            step,
-            SMALLEST_STEP_BYTES,
+            SLICE_BYTES,
+            SLICE_BYTES,
             /* fileDeleteAfterClose= */ false,
             /* fileDeleteAfterOpen= */ false,
             /* checksum= */ false,

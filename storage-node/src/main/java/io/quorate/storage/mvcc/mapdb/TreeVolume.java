@@ -13,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.mapdb.DBException;
 import org.mapdb.DataInput2;
@@ -36,11 +38,18 @@ final class TreeVolume extends Volume {
 
   private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(ZERO_BYTES).asReadOnlyBuffer();
 
+  /** Linux allows a process 65,530 mappings by default, so one mapping covers several slices. */
+  private static final long MAX_MAPPING_BYTES = 64L << 20;
+
+  /** A file grows by at most its size divided by this, or by one slice. */
+  private static final int GROWTH_DIVISOR = 16;
+
   private final Path file;
   private final FileChannel channel;
   private final int sliceShift;
   private final int sliceSize;
   private volatile ByteBuffer[] slices = new ByteBuffer[0];
+  private final Queue<MappedByteBuffer> mappings = new ConcurrentLinkedQueue<>();
 
   // For the writer.
   private @Nullable UndoLog undo;
@@ -206,23 +215,30 @@ final class TreeVolume extends Volume {
   public synchronized void ensureAvailable(long bytes) {
     try {
       while ((long) slices.length * sliceSize < bytes) {
-        addSlice();
+        addMapping();
       }
     } catch (IOException e) {
       throw new DBException.VolumeIOError(e);
     }
   }
 
-  private void addSlice() throws IOException {
+  private void addMapping() throws IOException {
     long start = (long) slices.length * sliceSize;
-    long end = start + sliceSize;
-    ByteBuffer zeros = ZEROS.duplicate();
     long size = channel.size();
+    // Opening a file must not grow it, because the disk may be full.
+    long wanted = size > start ? size - start : start / GROWTH_DIVISOR;
+    int count = (int) Math.max(1, Math.min(wanted, MAX_MAPPING_BYTES) / sliceSize);
+    long end = start + (long) count * sliceSize;
+    ByteBuffer zeros = ZEROS.duplicate();
     while (size < end) {
       size += channel.write(zeros.clear().limit((int) Math.min(ZERO_BYTES, end - size)), size);
     }
-    ByteBuffer[] more = Arrays.copyOf(slices, slices.length + 1);
-    more[slices.length] = channel.map(FileChannel.MapMode.READ_WRITE, start, sliceSize);
+    MappedByteBuffer mapping = channel.map(FileChannel.MapMode.READ_WRITE, start, end - start);
+    mappings.add(mapping);
+    ByteBuffer[] more = Arrays.copyOf(slices, slices.length + count);
+    for (int i = 0; i < count; i++) {
+      more[slices.length + i] = mapping.slice(i * sliceSize, sliceSize);
+    }
     slices = more;
   }
 
@@ -233,9 +249,7 @@ final class TreeVolume extends Volume {
 
   @Override
   public void sync() {
-    for (ByteBuffer slice : slices) {
-      ((MappedByteBuffer) slice).force();
-    }
+    mappings.forEach(MappedByteBuffer::force);
   }
 
   @Override
@@ -243,10 +257,9 @@ final class TreeVolume extends Volume {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    ByteBuffer[] mapped = slices;
     slices = new ByteBuffer[0];
-    for (ByteBuffer slice : mapped) {
-      MappedFile.unmap((MappedByteBuffer) slice);
+    while (!mappings.isEmpty()) {
+      MappedFile.unmap(mappings.remove());
     }
     try {
       channel.close();
