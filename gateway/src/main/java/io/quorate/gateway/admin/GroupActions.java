@@ -35,6 +35,7 @@ import io.quorate.internal.v1.SnapshotRequest;
 import io.quorate.internal.v1.TransferLeaderRequest;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.Limits;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.proto.time.TimeSpan;
@@ -59,6 +60,7 @@ record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
   private static final long TRANSFER_TIMEOUT_MS = 10_000;
   private static final long COMPACT_TIMEOUT_MS = 10_000;
   private static final long SNAPSHOT_TIMEOUT_MS = 120_000;
+  private static final long SLOWEST_SNAPSHOT_BYTES_PER_MS = 1_000;
 
   /** More snapshots than a node ever has, so that all are kept. */
   private static final int MAX_KEPT = 100;
@@ -140,11 +142,15 @@ record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
   private Future<SnapshotInfo> createSnapshot(CreateSnapshot request) {
     var create = CreateSnapshotRequest.newBuilder().setGroupId(request.group()).build();
     return group(request.group())
-        .map(
-            group ->
-                request.node() == null ? leaderOf(group) : memberOf(group, request.node()).nodeId())
         .compose(
-            node -> nodes.call(node, Methods.NODE_CREATE_SNAPSHOT, create, SNAPSHOT_TIMEOUT_MS))
+            group -> {
+              String node =
+                  request.node() == null
+                      ? leaderOf(group)
+                      : memberOf(group, request.node()).nodeId();
+              return nodes.call(
+                  node, Methods.NODE_CREATE_SNAPSHOT, create, snapshotTimeoutMs(group));
+            })
         .map(GroupActions::snapshot);
   }
 
@@ -157,12 +163,27 @@ record GroupActions(NodeClient nodes, Supplier<Future<ClusterView>> views) {
     return group(request.group())
         .compose(
             group ->
-                request.node() == null
-                    ? snapshots(group).map(found -> find(request.snapshot(), null, found).nodeId())
-                    : Future.succeededFuture(memberOf(group, request.node()).nodeId()))
-        .compose(
-            node -> nodes.call(node, Methods.NODE_VERIFY_SNAPSHOT, verify, SNAPSHOT_TIMEOUT_MS))
+                verifyingNode(group, request)
+                    .compose(
+                        node ->
+                            nodes.call(
+                                node,
+                                Methods.NODE_VERIFY_SNAPSHOT,
+                                verify,
+                                snapshotTimeoutMs(group))))
         .map(GroupActions::snapshot);
+  }
+
+  private Future<String> verifyingNode(GroupInfo group, VerifySnapshot request) {
+    return request.node() == null
+        ? snapshots(group).map(found -> find(request.snapshot(), null, found).nodeId())
+        : Future.succeededFuture(memberOf(group, request.node()).nodeId());
+  }
+
+  private static long snapshotTimeoutMs(GroupInfo group) {
+    return Math.min(
+        Limits.MAX_FULL_PASS_SECONDS * 1_000L,
+        SNAPSHOT_TIMEOUT_MS + group.sizeBytes() / SLOWEST_SNAPSHOT_BYTES_PER_MS);
   }
 
   private Future<byte[]> download(Call<DownloadSnapshot> call, HttpServerRequest request) {

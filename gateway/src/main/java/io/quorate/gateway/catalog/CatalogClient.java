@@ -34,6 +34,7 @@ import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.op.Limits;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Context;
@@ -55,7 +56,7 @@ public final class CatalogClient {
   private static final long CHANGE_TIMEOUT_MS = 10_000;
   private static final long SIGN_IN_TIMEOUT_MS = 2_000;
 
-  /** A large backup takes minutes to verify. */
+  /** A large backup takes minutes to delete. */
   private static final long BACKUP_TIMEOUT_MS = 600_000;
 
   private static final long ELECTION_PAUSE_MS = 100;
@@ -218,8 +219,8 @@ public final class CatalogClient {
         BackupRequest.newBuilder().setBackupId(backupId).setTenant(tenant).build();
     // Verifying a large backup continues past the deadline, so it must not be retried elsewhere.
     boolean repeatable = !method.equals(Methods.NODE_VERIFY_BACKUP);
-    Asked<BackupRequest, BackupList> asked =
-        new Asked<>(method, request, BACKUP_TIMEOUT_MS, repeatable);
+    long timeoutMs = repeatable ? BACKUP_TIMEOUT_MS : Limits.MAX_FULL_PASS_SECONDS * 1_000L;
+    Asked<BackupRequest, BackupList> asked = new Asked<>(method, request, timeoutMs, repeatable);
     return ask(asked)
         .recover(
             failure -> atOtherNodes(asked, failure, catalogs.current().getNodesList().iterator()))

@@ -377,6 +377,15 @@ final class AdminRoutesTest {
   }
 
   @Test
+  void theSnapshotOfALargeGroupGetsMoreTime() {
+    cluster.replica("g1", "n2", leader -> leader.setSizeBytes(5_000_000_000L));
+
+    assertThat(post(SNAPSHOTS, "operator", "{}").statusCode()).isEqualTo(201);
+
+    assertThat(nodes.timeoutsMs.get(Methods.NODE_CREATE_SNAPSHOT)).isGreaterThan(3_600_000);
+  }
+
+  @Test
   void headIsTakenWhereGetIs() {
     assertThat(send("HEAD", "/admin/v1/cluster").statusCode()).isEqualTo(200);
   }

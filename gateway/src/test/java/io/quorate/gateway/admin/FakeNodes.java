@@ -69,6 +69,7 @@ final class FakeNodes implements NodeClient {
   final TestCluster cluster;
   final Set<String> stalled = ConcurrentHashMap.newKeySet();
   final List<String> calls = new CopyOnWriteArrayList<>();
+  final Map<Method<?, ?>, Long> timeoutsMs = new ConcurrentHashMap<>();
   final List<CatalogChange> changes = new CopyOnWriteArrayList<>();
   final List<SnapshotInfo> snapshots = new CopyOnWriteArrayList<>();
   final List<String> deletions = new CopyOnWriteArrayList<>();
@@ -118,6 +119,7 @@ final class FakeNodes implements NodeClient {
   @SuppressWarnings("unchecked") // the method tells the types
   public <Q, R> Future<R> call(String nodeId, Method<Q, R> method, Q request, long timeoutMs) {
     calls.add(nodeId + " " + method.server().methodName());
+    timeoutsMs.put(method, timeoutMs);
     if (stalled.contains(nodeId)) {
       return Promise.<R>promise().future();
     }

@@ -87,6 +87,9 @@ public final class Limits {
   /** The longest time that a group holds a watch's long poll before it replies with no changes. */
   public static final int MAX_WATCH_WAIT_MS = 60_000;
 
+  /** The longest wait for a request that reads or writes a whole snapshot or backup. */
+  public static final int MAX_FULL_PASS_SECONDS = 6 * 3_600;
+
   /** Changes in one reply. The reply ends after the revision that reaches this count. */
   public static final int MAX_CHANGES = 1_000;
 
