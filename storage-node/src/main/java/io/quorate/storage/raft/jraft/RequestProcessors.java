@@ -5,6 +5,7 @@ import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcProcessor;
 import com.alipay.sofa.jraft.rpc.RpcRequests.GetFileRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.impl.ConnectionClosedEventListener;
 import com.alipay.sofa.jraft.rpc.impl.PingRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.AppendEntriesRequestProcessor;
@@ -15,6 +16,7 @@ import com.alipay.sofa.jraft.rpc.impl.core.RequestVoteRequestProcessor;
 import com.alipay.sofa.jraft.rpc.impl.core.TimeoutNowRequestProcessor;
 import com.alipay.sofa.jraft.util.NamedThreadFactory;
 import com.google.protobuf.Message;
+import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.storage.raft.CopyPace;
 import io.quorate.storage.raft.transport.PeerListener;
 import io.quorate.storage.raft.transport.RequestHandler;
@@ -51,6 +53,8 @@ final class RequestProcessors implements PeerListener, AutoCloseable {
   private final ConnectionClosedEventListener closedListener;
   private final ThreadPoolExecutor workers = pool("raft-requests-");
   private final ThreadPoolExecutor installers = pool("raft-installs-");
+  // Downloads of data groups can take hours, and the catalog must not wait for them.
+  private final ThreadPoolExecutor metaInstallers = pool("raft-meta-installs-");
   private final Set<ReplicatorGroup> groups = ConcurrentHashMap.newKeySet();
   private final Consumer<String> gone;
   private final CopyPace pace;
@@ -136,9 +140,11 @@ final class RequestProcessors implements PeerListener, AutoCloseable {
       int bytes = (int) Math.min(file.getCount(), Integer.MAX_VALUE);
       copier.execute(
           context.getRemoteAddress(), () -> processor.handleRequest(context, request), bytes);
-    } else {
-      (type == RaftMessage.INSTALL_SNAPSHOT ? installers : workers)
+    } else if (request instanceof InstallSnapshotRequest install) {
+      (install.getGroupId().equals(CatalogKeys.GROUP) ? metaInstallers : installers)
           .execute(() -> processor.handleRequest(context, request));
+    } else {
+      workers.execute(() -> processor.handleRequest(context, request));
     }
   }
 
@@ -151,5 +157,6 @@ final class RequestProcessors implements PeerListener, AutoCloseable {
   public void close() {
     workers.shutdown();
     installers.shutdown();
+    metaInstallers.shutdown();
   }
 }
