@@ -31,7 +31,6 @@ import io.quorate.proto.admin.StoredBackups;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.op.Limits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,7 +56,7 @@ public final class BackupCommand extends CommandGroup {
   static final String ID = "The backup, as `quorate backup list` shows it.";
 
   /** Verifying reads all of a backup. */
-  private static final int TIMEOUT_SECONDS = Limits.MAX_FULL_PASS_SECONDS;
+  private static final int TIMEOUT_SECONDS = 600;
 
   /** The scope of a backup: a tenant, a group or the cluster. */
   static final class Scope {

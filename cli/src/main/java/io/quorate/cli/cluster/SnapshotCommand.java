@@ -13,7 +13,6 @@ import io.quorate.client.admin.GroupRequests.DeleteSnapshots;
 import io.quorate.client.admin.GroupRequests.DownloadSnapshot;
 import io.quorate.client.admin.GroupRequests.VerifySnapshot;
 import io.quorate.client.admin.SnapshotInfo;
-import io.quorate.proto.op.Limits;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -31,7 +30,7 @@ import picocli.CommandLine.Parameters;
     footer = {"  quorate snapshot create g1", "  quorate snapshot list g1"})
 public final class SnapshotCommand extends CommandGroup {
   /** A snapshot covers all keys of a group, so it needs more than the default timeout. */
-  private static final int TIMEOUT_SECONDS = Limits.MAX_FULL_PASS_SECONDS;
+  private static final int TIMEOUT_SECONDS = 120;
 
   /** The snapshot that a command reads. */
   static final class SnapshotArguments {

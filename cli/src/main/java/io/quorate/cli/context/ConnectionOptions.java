@@ -12,6 +12,7 @@ import io.quorate.client.Tokens;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -64,9 +65,8 @@ public final class ConnectionOptions {
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
-      defaultValue = "10",
-      description = "Deadline of a request, with its retries (default: ${DEFAULT-VALUE}).")
-  int timeoutSeconds;
+      description = "Deadline of a request, with its retries (default: 10).")
+  @Nullable Integer timeoutSeconds;
 
   /** The identity that the command used, for error messages; null before it connects. */
   private @Nullable String identity;
@@ -157,8 +157,9 @@ public final class ConnectionOptions {
 
   /** Returns the deadline of one request, including its retries. */
   public Duration timeout() {
-    UsageChecks.check("--timeout", timeoutSeconds, 1, Integer.MAX_VALUE);
-    return Duration.ofSeconds(timeoutSeconds);
+    int seconds = Objects.requireNonNullElse(timeoutSeconds, 10);
+    UsageChecks.check("--timeout", seconds, 1, Integer.MAX_VALUE);
+    return Duration.ofSeconds(seconds);
   }
 
   static QuorateClient build(

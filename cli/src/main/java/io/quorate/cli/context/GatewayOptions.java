@@ -4,6 +4,7 @@ import io.quorate.cli.ShellCommand;
 import io.quorate.cli.context.ConnectionOptions.Audience;
 import io.quorate.client.Admin;
 import io.quorate.client.QuorateClient;
+import io.quorate.proto.op.Limits;
 import picocli.CommandLine.Mixin;
 
 /**
@@ -31,8 +32,14 @@ public class GatewayOptions extends ShellCommand {
     return connection.admin(shell);
   }
 
-  /** Raises the deadline for slow requests; a longer --timeout is kept. */
+  /**
+   * For a request that reads all data: raises a given --timeout, and otherwise waits as long as the
+   * gateway does.
+   */
   public void timeoutAtLeast(int seconds) {
-    connection.timeoutSeconds = Math.max(connection.timeoutSeconds, seconds);
+    connection.timeoutSeconds =
+        connection.timeoutSeconds == null
+            ? Limits.MAX_FULL_PASS_SECONDS
+            : Math.max(connection.timeoutSeconds, seconds);
   }
 }
