@@ -18,7 +18,9 @@ import io.quorate.storage.group.Group;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.throttle.BackgroundThrottle;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,7 +34,6 @@ class RevertStepsTest {
   @TempDir Path directory;
   private final AtomicLong nowMs = new AtomicLong(1_000);
   private final Semaphore reports = new Semaphore(0);
-  private final JobHistory history = new JobHistory(600_000);
   private final RevertSteps steps =
       new RevertSteps(
           BackgroundThrottle.unlimited(), (led, tenant) -> Usage.NONE, () -> false, nowMs::get);
@@ -77,10 +78,17 @@ class RevertStepsTest {
 
   private RevertStep run(boolean writing) throws InterruptedException {
     catalog.getJobsBuilder(0).getRevertBuilder().setWriting(writing);
-    history.tick(group, catalog.build());
+    updateHolds(catalog.build());
     steps.tick(group, catalog.build());
-    reports.acquire();
+    assertThat(reports.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
     return steps.results("g1").get(0);
+  }
+
+  private void updateHolds(CatalogView view) {
+    new JobHistory(600_000).tick(group, view);
+    // Proposals are applied in order.
+    var unused =
+        group.propose(new Command.CatalogUpdate(List.of(), List.of())).toCompletableFuture().join();
   }
 
   private Position compact() {
@@ -137,10 +145,10 @@ class RevertStepsTest {
 
   @Test
   void onlyANewerCatalogReleasesAHold() {
-    history.tick(group, catalog.build());
-    history.tick(group, catalog.clearJobs().setRevision(9).build());
+    updateHolds(catalog.build());
+    updateHolds(catalog.clearJobs().setRevision(9).build());
     assertThat(group.machine().historyHolds().byJob()).containsOnlyKeys(1L);
-    history.tick(group, catalog.setRevision(11).build());
+    updateHolds(catalog.setRevision(11).build());
     assertThat(group.machine().historyHolds().byJob()).isEmpty();
   }
 }
