@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Progress is saved in FILE.import-state, so the same command resumes after an",
       "interruption. It skips the requests that the cluster has acknowledged. It does not",
-      "resume into a tenant that was restored or created again."
+      "resume into a tenant that was reverted, restored or created again."
     },
     footer = {
       "  quorate kv import records.ndjson",

@@ -13,9 +13,8 @@ import java.util.List;
 
 /**
  * A spot check that the last keys which a resumed import skips are in the tenant. It detects a
- * deletion or a revert, which keep the data id, and it is the only check of a checkpoint without a
- * data id. Applications may delete single keys, so it fails only if all are missing. Not
- * thread-safe.
+ * deletion, which keeps the data id, and it is the only check of a checkpoint without a data id.
+ * Applications may delete single keys, so it fails only if all are missing. Not thread-safe.
  */
 final class SkippedKeys {
   /** The number of lines before the checkpoint whose keys are looked up. */
@@ -53,6 +52,7 @@ final class SkippedKeys {
   /** Fails if the tenant has none of the keys, and warns if the checkpoint can't be verified. */
   void verify(ImportState state, boolean hasSameDataId) throws InterruptedException {
     String obstacle = "the last of them were rejected or can have expired";
+    boolean areAllMissing = false;
     try {
       for (byte[] key : keys) {
         if (new Backoff(retryFor).retry(() -> kv.get(key)).isPresent()) {
@@ -65,6 +65,7 @@ final class SkippedKeys {
             "can't resume after line %s: the last keys that were imported are not in the tenant; start over with --restart"
                 .formatted(state.lines()));
       }
+      areAllMissing = !keys.isEmpty();
     } catch (QuorateException e) {
       // A role may lack the right to read, and the key of a rejected line may be invalid.
       if (Backoff.isTransient(e.code())
@@ -73,9 +74,9 @@ final class SkippedKeys {
       }
       obstacle = e.detail();
     }
-    if (!hasSameDataId) {
+    if (!hasSameDataId || areAllMissing) {
       progress.say(
-          "warning: can't verify that the tenant has the first %s lines (%s); if it was restored or created again, use --restart"
+          "warning: can't verify that the tenant has the first %s lines (%s); if they were deleted, or it was restored or created again, use --restart"
               .formatted(state.lines(), obstacle));
     }
   }

@@ -51,7 +51,7 @@ record StateFile<S extends StateFile.State>(
     if (dataId != null && state.dataId() != null && !dataId.equals(state.dataId())) {
       throw new CliException(
           ExitCode.CONFLICT,
-          "can't resume from %s: it was saved for another tenant or cluster, or before the tenant was restored, recovered or created again; start over with --restart"
+          "can't resume from %s: it was saved for another tenant or cluster, or before the tenant was restored, reverted, recovered or created again; start over with --restart"
               .formatted(path));
     }
   }
