@@ -119,16 +119,18 @@ class LogReplayTest {
   void whatAReusedFileHadBeforeIsNeverTaken() throws Exception {
     try (NodeLog log = open()) {
       log.write(LogChange.create(1, "g"));
-      // All records are alike, so old ones lie exactly where the next one would.
-      for (int i = 1; i <= 1_000; i++) {
-        append(log, "g", 4_000, i);
-        log.write(LogChange.to(LogChange.DROP_PREFIX, 1, i - 5));
-        if (i % 100 == 0) {
-          assertThat(lastIndex()).isEqualTo(i);
+    }
+    for (int last = 400; last <= 2_000; last += 400) {
+      // The cleaner of an open log would rename files during the replay.
+      try (NodeLog log = open()) {
+        // All records are alike, so old ones lie exactly where the next one would.
+        for (int i = last - 399; i <= last; i++) {
+          append(log, "g", 4_000, i);
+          log.write(LogChange.to(LogChange.DROP_PREFIX, 1, i - 5));
         }
       }
+      assertThat(lastIndex()).isEqualTo(last);
     }
-    assertThat(lastIndex()).isEqualTo(1_000);
   }
 
   /** Two groups take turns in several segments; what one of them lacks is of no concern to both. */
