@@ -626,13 +626,21 @@ class ClusterBackupTest extends BackupCalls {
     var unused = createTenant("raced", 1);
     ShardRangeRecord route =
         TestCluster.eventually(20_000, "routes", () -> routes(tenant("raced")).get(0));
-    put("raced", Map.of("a", "1", "b", "1", "d", "1"), Lifetime.FOREVER);
+    put(
+        "raced",
+        Map.of("a", "1", "b", "1", "d", "1", "session", "1", "task", "1"),
+        Lifetime.FOREVER);
     String backupId = ended(create("raced")).getBackup().getBackupId();
     put("raced", Map.of("a", "2"), Lifetime.FOREVER);
+    put("raced", Map.of("session", "2"), Lifetime.ofTtl(3_600_000));
+    delete("raced", "task");
     Group group = leader(route.getGroupId());
     long savedRevision = group.machine().position().revision();
     put("raced", Map.of("b", "2", "c", "2"), Lifetime.FOREVER);
     delete("raced", "d");
+    delete("raced", "session");
+    put("raced", Map.of("task", "2"), Lifetime.FOREVER);
+    delete("raced", "task");
     BackupWork work =
         BackupWork.newBuilder()
             .setBackupId(backupId)
@@ -660,9 +668,10 @@ class ClusterBackupTest extends BackupCalls {
             BackgroundThrottle.unlimited(),
             () -> false,
             new LongAdder(),
-            Long.MAX_VALUE)
+            group.machine().position().revision())
         .restore(view);
-    assertThat(contents("raced")).isEqualTo(Map.of("a", "1", "b", "1", "d", "1"));
+    assertThat(contents("raced"))
+        .isEqualTo(Map.of("a", "1", "b", "1", "d", "1", "session", "1", "task", "1"));
   }
 
   @Test
