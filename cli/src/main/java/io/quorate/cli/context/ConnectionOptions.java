@@ -119,7 +119,7 @@ public final class ConnectionOptions {
       return new Connection(client, tenant + "@" + address.get(), caFile.orElse(null));
     }
     ContextFile file = new ContextFile(shell.configDirectory());
-    Context chosen = choose(shell, file.read(), audience);
+    Context chosen = choose(shell, file.read(), audience, address.orElse("http://127.0.0.1:8080"));
     identity =
         token.isPresent()
             ? "the token in QUORATE_TOKEN"
@@ -140,7 +140,7 @@ public final class ConnectionOptions {
     return context == null ? shell.variable(name) : Optional.empty();
   }
 
-  private Context choose(Shell shell, Contexts contexts, Audience audience) {
+  private Context choose(Shell shell, Contexts contexts, Audience audience, String suggestedUrl) {
     Optional<String> name =
         Optional.ofNullable(context).or(() -> shell.variable("QUORATE_CONTEXT"));
     if (name.isPresent()) {
@@ -152,7 +152,7 @@ public final class ConnectionOptions {
         () ->
             new CliException(
                 ExitCode.NOT_ALLOWED,
-                "not signed in; start with: quorate login http://127.0.0.1:8080 --user admin"));
+                "not signed in; start with: quorate login " + suggestedUrl + " --user admin"));
   }
 
   /** Returns the deadline of one request, including its retries. */

@@ -199,11 +199,14 @@ final class RevertCommand extends ResultCommand {
   }
 
   private void warnIfNothingIsRestored(RevertSummary summary) {
-    if (summary.restored() + summary.skipped() == 0 && !summary.partial()) {
+    if (summary.restored() + summary.skipped() == 0
+        && !summary.partial()
+        && summary.asOf() != null) {
       shell.say(
-          "note: no key was deleted"
-              + (onlyDeleted ? "" : " or overwritten")
-              + " after that time; if keys are missing, choose an earlier time");
+          "note: there is nothing to restore; if keys are missing, choose an earlier time, and check the spelling"
+              + (named().contains("%")
+                  ? " (the audit log percent-encodes keys, and this command does not decode them)"
+                  : ""));
     }
   }
 

@@ -35,7 +35,13 @@ record RevertSummary(
                   key.effect().equals(RevertEffect.SKIP.text()) ? "  (TTL or lease)" : ""));
     }
     long others = restored + deleted + skipped - keys.size();
-    return lines + (others == 0 ? "" : "  and " + others + " more, which a higher --limit lists\n");
+    if (others > 0) {
+      lines.append("  and ").append(others).append(" more, which a higher --limit lists\n");
+    }
+    if (restored > 0 && deleted > 0) {
+      lines.append("To keep all keys that exist now, add --only-deleted.\n");
+    }
+    return lines.toString();
   }
 
   @Override

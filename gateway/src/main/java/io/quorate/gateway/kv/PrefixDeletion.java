@@ -21,6 +21,7 @@ import io.quorate.proto.op.Outcome;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.routing.TenantRoute;
 import io.quorate.proto.scan.ScanRange;
+import io.quorate.proto.watch.Positions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.json.JsonObject;
@@ -193,6 +194,11 @@ public final class PrefixDeletion {
     }
 
     void respond() {
+      if (exchange.open()) {
+        exchange
+            .response()
+            .putHeader("Quorate-Undo-Position", Positions.of(revisionsBefore).text());
+      }
       exchange.json(new JsonObject().put("deleted", deleted));
     }
 

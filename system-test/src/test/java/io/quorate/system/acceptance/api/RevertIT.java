@@ -216,7 +216,9 @@ final class RevertIT {
 
     assertThat(expectProblem(delete(prefix + "pro+x"), 400, "invalid_argument"))
         .startsWith("nothing was deleted");
-    delete(prefix + "pro%20x").expect(200);
+    String before =
+        delete(prefix + "pro%20x").expect(200).header("quorate-undo-position").orElseThrow();
+    assertThat(http.items("/v1/kv?prefix=" + prefix + "&before=" + before)).hasSize(2);
     assertThat(http.scan(prefix)).containsOnlyKeys(prefix + "pro+x");
   }
 }
