@@ -38,7 +38,6 @@ public final class JobSteps {
                     .map(job -> restarted(job, states)))
         .or(() -> view.getJobsList().stream().flatMap(job -> copied(job, states)).findFirst())
         .or(() -> raised(view, states))
-        .or(() -> reverted(view, states))
         .map(event -> CatalogChange.newBuilder().setAdvanceJob(event));
   }
 
@@ -101,7 +100,7 @@ public final class JobSteps {
             job -> AdvanceJobRequest.newBuilder().setJobId(job.getJobId()).setRaised(true).build());
   }
 
-  private static Optional<AdvanceJobRequest> reverted(CatalogView view, NodeStates states) {
+  static Optional<AdvanceJobRequest> nextOfReverts(CatalogView view, NodeStates states) {
     return view.getJobsList().stream()
         .flatMap(job -> states.revertStep(job).stream())
         .findFirst()

@@ -1,5 +1,6 @@
 package io.quorate.storage.controller;
 
+import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.config.HostPort;
@@ -43,6 +44,8 @@ public final class MetaLeader {
   private final MetaRecovery recovery;
   private final SigningKeyRotator signingKeys;
   private final PendingStep step = new PendingStep();
+  // Any writer can start reverts, so their steps must not delay repairs and backups.
+  private final PendingStep revertStep = new PendingStep();
   private long migratedRevision = -1;
 
   /**
@@ -100,6 +103,13 @@ public final class MetaLeader {
                     step.begin(
                         catalogService.change(meta, change),
                         change.getChangeCase().name().toLowerCase(Locale.ROOT)));
+      }
+      if (revertStep.isDone()) {
+        JobSteps.nextOfReverts(catalog.view(), states)
+            .map(event -> CatalogChange.newBuilder().setAdvanceJob(event))
+            .ifPresent(
+                change ->
+                    revertStep.begin(catalogService.change(meta, change), "advancing a revert"));
       }
       signingKeys.tick(meta, catalog, nowMs);
     }
