@@ -21,12 +21,11 @@ final class BackgroundWrites {
   /** Of each slice, which does not count: the first requests of connections take longer. */
   private static final Duration START = Duration.ofMillis(500);
 
-  private static final Duration WARM_UP = Duration.ofSeconds(60);
-
   private final DevCluster cluster;
   private final Jobs jobs;
   private final int perSecond;
   private final Map<String, Long> errors = new TreeMap<>();
+  private boolean isWarm;
 
   /**
    * How it went.
@@ -41,15 +40,19 @@ final class BackgroundWrites {
     this.perSecond = perSecond;
   }
 
-  /**
-   * Writes as fast as it goes, and then at the rate, at which the compilers have time: later
-   * nothing is left to compile.
-   */
-  void warmUp() throws IOException, InterruptedException {
-    System.out.println("warming up for " + 2 * WARM_UP.toSeconds() + " s");
-    var unusedWarmUp = load(LoadPlans.closed(TenantLoad.PUTS, 2 * WRITERS, WARM_UP));
-    var unusedSteady = run(WARM_UP);
-    errors.clear();
+  /** Writes at full speed, and then at the steady rate, whose small batches take other paths. */
+  void warmUp(MeasuringLoop loop) throws IOException, InterruptedException {
+    isWarm =
+        loop.warmUp(
+            "Writes at full speed",
+            Subject.of(
+                cluster, length -> load(LoadPlans.closed(TenantLoad.PUTS, 2 * WRITERS, length))));
+    isWarm &=
+        loop.warmUp(
+            "Steady writes",
+            Subject.of(
+                cluster,
+                length -> load(LoadPlans.atRate(perSecond, TenantLoad.PUTS, WRITERS, length))));
   }
 
   Histogram run(Duration length) throws IOException, InterruptedException {
@@ -112,6 +115,9 @@ final class BackgroundWrites {
     ResultTable table = new ResultTable("Phase", "Duration", "Write p50 / p99, ms");
     table.note(
         errors.isEmpty() ? "No write failed." : "Failed writes, not retried: " + errors + ".");
+    if (!isWarm) {
+      table.note(WarmUp.UNFINISHED);
+    }
     return table;
   }
 }

@@ -7,30 +7,28 @@ import static io.quorate.system.harness.ResultTable.cell;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.TokenStore;
 import io.quorate.client.admin.UserRequests.CreateUser;
-import io.quorate.system.bench.profile.LayerProfile;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.ResultTable;
 import io.quorate.system.workload.LoadSpec;
 import io.quorate.system.workload.TenantContents;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Backs up and restores a tenant, first on an idle cluster and then beside writes. */
 @CommandLine.Command(
     name = "backup",
-    description = {
-      "Measure backups and restores, and their effect on writes (15 minutes).",
-      "If ASYNC_PROFILER names the directory of an async-profiler, also CPU time by layer."
-    })
+    description = "Measure backups and restores, and their effect on writes (15 minutes).")
 final class BackupBench extends Benchmark {
   private static final int WRITES_PER_SECOND = 1_000;
-  private static final Duration BASELINE = Duration.ofSeconds(30);
+
   private static final String PASSWORD = "a long enough password";
+
+  @Mixin final MeasuringLoop loop = new MeasuringLoop();
 
   @Option(names = "--keys", paramLabel = "N", description = "Keys to store (${DEFAULT-VALUE}).")
   int keys = 1_000_000;
@@ -62,21 +60,23 @@ final class BackupBench extends Benchmark {
 
   private void runJobs(DevCluster cluster) throws IOException, InterruptedException {
     BackgroundWrites writes = new BackgroundWrites(cluster, WRITES_PER_SECOND);
-    LayerProfile profile = new LayerProfile();
+
     Map<String, Long> pids = QuorateSide.pids(cluster);
     // The first one waits for the snapshots that the filling has begun, and compiles its code.
     String first = Jobs.restoreOf(writes.without(BACKUPS, "{}").job(), "alone");
     BackgroundWrites.Run idleBackup =
-        profile.add("Backup of one key", pids, () -> writes.without(BACKUPS, "{}"), run -> keys);
+        loop.profile.run(
+            "Backup of one key", pids, () -> writes.without(BACKUPS, "{}"), run -> keys);
     BackgroundWrites.Run idleRestore =
-        profile.add("Restore of one key", pids, () -> writes.without(RESTORES, first), run -> keys);
-    writes.warmUp();
-    Histogram alone = writes.alone(BASELINE, idleRestore);
+        loop.profile.run(
+            "Restore of one key", pids, () -> writes.without(RESTORES, first), run -> keys);
+    writes.warmUp(loop);
+    Histogram alone = writes.alone(loop.plan().total(), idleRestore);
     BackgroundWrites.Run backup = writes.during(BACKUPS, "{}");
     BackgroundWrites.Run restore =
         writes.during(RESTORES, Jobs.restoreOf(backup.job(), "restored"));
     // The machine's speed changes from minute to minute.
-    alone.add(writes.alone(BASELINE, idleRestore));
+    alone.add(writes.alone(loop.plan().total(), idleRestore));
 
     ResultTable table = writes.table();
     table.add("Backup of an idle cluster", duration(idleBackup), "");
@@ -84,8 +84,7 @@ final class BackupBench extends Benchmark {
     table.add("Writes alone", "", Figures.latency(alone));
     table.add("Backup beside the writes", duration(backup), Figures.latency(backup.nanos()));
     table.add("Restore beside the writes", duration(restore), Figures.latency(restore.nanos()));
-    page.publish("backup", table);
-    profile.publish(page, "backup-layers");
+    print(table);
   }
 
   private String duration(BackgroundWrites.Run run) {

@@ -1,13 +1,17 @@
 package io.quorate.system.bench;
 
-import io.quorate.system.harness.ResultPage;
-import picocli.CommandLine.Mixin;
+import io.quorate.system.harness.ResultTable;
 
-/** A benchmark that has its tables in docs/BENCHMARKS.md. */
+/** A benchmark that reports figures, and has no limit that they must meet. */
 abstract class Benchmark extends BenchmarkCommand {
-  @Mixin final ResultPage page = new ResultPage("BENCHMARKS.md");
+  /** The page of the manual that has the comparisons with etcd. */
+  static final String PAGE = "BENCHMARKS.md";
 
-  /** Starts its clusters, measures, and publishes its tables on the {@link #page}. */
+  static void print(ResultTable table) {
+    System.out.println("\n" + table.text("The benchmark has finished."));
+  }
+
+  /** Starts its clusters, measures, and prints or publishes its tables. */
   abstract void measure() throws Exception;
 
   @Override

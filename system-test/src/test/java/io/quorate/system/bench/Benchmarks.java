@@ -7,15 +7,14 @@ import picocli.CommandLine;
 @CommandLine.Command(
     name = "system-test/bench",
     description = {
-      "Run a benchmark. The results are in docs/BENCHMARKS.md.",
+      "Run a benchmark. The method is in docs/BENCHMARKS.md.",
       "The deadline is 20 minutes, or 180 if arguments select what is measured."
     },
     subcommands = {
       EtcdBench.class,
-      EtcdApiBench.class,
       LargeBench.class,
       CommitBench.class,
-      CpuBench.class,
+      IdleBench.class,
       ScalingBench.class,
       WatchBench.class,
       NoisyBench.class,

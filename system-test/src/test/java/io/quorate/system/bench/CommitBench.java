@@ -4,7 +4,6 @@ import static io.quorate.system.harness.ResultTable.cell;
 
 import io.quorate.system.harness.OlderBuild;
 import io.quorate.system.harness.ResultTable;
-import io.quorate.system.workload.LoadSpec;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +36,12 @@ final class CommitBench extends BenchmarkCommand {
   /** Short windows of one round scatter. */
   private static final double LEAST_QUICK = 0.8;
 
-  @Mixin final Timing timing = new Timing();
+  /** A smaller difference in throughput is within what measurements vary. */
+  private static final double LEAST = 0.95;
+
+  private static final int LEAST_SECONDS = 8;
+
+  @Mixin final MeasuringLoop loop = new MeasuringLoop();
   @Mixin final LoadSelection selection = new LoadSelection();
 
   @Option(names = "--rounds", paramLabel = "N", description = "Rounds (${DEFAULT-VALUE}).")
@@ -46,26 +50,26 @@ final class CommitBench extends BenchmarkCommand {
   @Parameters(
       index = "0",
       paramLabel = "COMMIT",
-      description = "The commit to compare with, or a directory of its jars.")
+      description =
+          "The commit to compare with, or a directory of its jars. With self, the ratios show"
+              + " how much two clusters of this build differ.")
   String commit;
 
   @Parameters(index = "1..*", paramLabel = "LOAD", description = ComparedLoad.HELP)
   List<ComparedLoad> named = List.of(ComparedLoad.HTTP_PUT_64, ComparedLoad.HTTP_GET_64);
 
   /**
-   * One round: the medians of its turns, and the ratios of their sums. A ratio of medians would
-   * leave out what costs only now and then, such as snapshots.
+   * One round: its turns, and the ratios of their sums. A ratio of medians would leave out what
+   * costs only now and then, such as snapshots.
    */
-  private record Round(Figures now, Figures then, double rate, double cpu) {
-    static Round of(List<Figures> now, List<Figures> then) {
-      double rate = sum(now, Figures::perSecond) / sum(then, Figures::perSecond);
-      ToDoubleFunction<Figures> cpuTime = turn -> turn.cpuMicros() * turn.perSecond();
-      double cpu = sum(now, cpuTime) / sum(then, cpuTime) / rate;
-      return new Round(Figures.median(now), Figures.median(then), rate, cpu);
+  private record Round(Turns now, Turns then) {
+    double rate() {
+      return now.sum(Figures::perSecond) / then.sum(Figures::perSecond);
     }
 
-    private static double sum(List<Figures> turns, ToDoubleFunction<Figures> figure) {
-      return turns.stream().mapToDouble(figure).sum();
+    double cpu() {
+      ToDoubleFunction<Figures> cpuTime = turn -> turn.cpuMicros() * turn.perSecond();
+      return now.sum(cpuTime) / then.sum(cpuTime) / rate();
     }
   }
 
@@ -81,53 +85,51 @@ final class CommitBench extends BenchmarkCommand {
     }
     List<ComparedLoad> loads = selection.of(named);
     Map<String, String> ofNow =
-        timing.isQuick
+        loop.isQuick
             ? Map.of("QUORATE_NODE_OPTS", QUICK_JVM, "QUORATE_GATEWAY_OPTS", QUICK_JVM)
             : Map.of();
     Map<String, String> ofThen = new HashMap<>(ofNow);
-    ofThen.put("QUORATE_LIB", OlderBuild.jars(commit));
+    if (!commit.equals("self")) {
+      ofThen.put("QUORATE_LIB", OlderBuild.jars(commit));
+    }
+    boolean hasEtcdPort = ComparedLoad.needEtcdPort(loads);
     Map<ComparedLoad, List<Round>> rounds = new LinkedHashMap<>();
     for (int round = 1; round <= roundCount; round++) {
       System.out.printf("round %d of %d%n", round, roundCount);
-      try (Side then = QuorateSide.start("compare-then", ofThen);
-          Side now = QuorateSide.start("compare-now", ofNow)) {
+      try (Side then = QuorateSide.start("compare-then", ofThen, hasEtcdPort);
+          Side now = QuorateSide.start("compare-now", ofNow, hasEtcdPort)) {
         ComparedLoad.fill(now, loads);
         ComparedLoad.fill(then, loads);
         for (ComparedLoad load : loads) {
-          System.out.println(load.title);
-          rounds.computeIfAbsent(load, key -> new ArrayList<>()).add(compare(load.spec, now, then));
+          rounds.computeIfAbsent(load, key -> new ArrayList<>()).add(compare(load, now, then));
         }
       }
     }
     return report(rounds);
   }
 
-  private Round compare(LoadSpec load, Side now, Side then)
+  private Round compare(ComparedLoad load, Side now, Side then)
       throws IOException, InterruptedException {
-    for (Side side : List.of(then, now)) {
-      Measured.warmUp(side, load, timing.warmUp());
-    }
-    List<Figures> ofNow = new ArrayList<>();
-    List<Figures> ofThen = new ArrayList<>();
-    // A put of a large value can take a second by itself.
-    boolean isLarge = load.hasLargeValues();
-    Duration window = isLarge ? timing.measured() : Duration.ofSeconds(1);
-    int turns = isLarge ? 4 : timing.isQuick ? 8 : 24;
-    for (int turn = 0; turn < turns; turn++) {
-      // The second finds the machine warmer, or throttled, so the order alternates.
-      boolean isNowFirst = turn % 2 == 0;
-      for (boolean isNow : new boolean[] {isNowFirst, !isNowFirst}) {
-        (isNow ? ofNow : ofThen).add(Figures.of(Measured.once(isNow ? now : then, load, window)));
-      }
-    }
-    Round round = Round.of(ofNow, ofThen);
+    // A put of a large value can take a second by itself, so its turns stay whole.
+    MeasuringLoop.Plan whole = loop.plan();
+    int seconds = Math.max(LEAST_SECONDS, (int) whole.total().toSeconds());
+    MeasuringLoop.Plan plan =
+        load.spec.hasLargeValues()
+            ? whole
+            : new MeasuringLoop.Plan(seconds, Duration.ofSeconds(1), false);
+    List<Subject> subjects =
+        List.of(
+            Subject.of("the other build", then, load.spec),
+            Subject.of("this build", now, load.spec));
+    List<Turns> turns = loop.measure(load.title, subjects, plan);
+    Round round = new Round(turns.get(1), turns.get(0));
     System.out.println(cell("  rate %.2f ×, CPU %.2f ×", round.rate(), round.cpu()));
     return round;
   }
 
   /** Prints the medians, and returns whether this build is fast enough. */
   private boolean report(Map<ComparedLoad, List<Round>> rounds) {
-    double least = timing.isQuick || roundCount < 3 ? LEAST_QUICK : Comparison.LEAST_OF_BASELINE;
+    double least = loop.isQuick || roundCount < 3 ? LEAST_QUICK : LEAST;
     ResultTable table = new ResultTable("Load", "This build", commit, "Rate", "CPU");
     List<ComparedLoad> slower = new ArrayList<>();
     rounds.forEach(
@@ -150,8 +152,12 @@ final class CommitBench extends BenchmarkCommand {
     return slower.isEmpty();
   }
 
-  private static String median(List<Figures> rounds) {
-    Figures median = Figures.median(rounds);
-    return cell("%s/s, p50 / p99 %s ms, %s µs CPU", median.rate(), median.latency(), median.cpu());
+  private static String median(List<Turns> rounds) {
+    Turns all =
+        new Turns(
+            rounds.stream().map(Turns::median).toList(), rounds.stream().allMatch(Turns::isWarm));
+    Figures median = all.median();
+    return cell(
+        "%s a second, p50 / p99 %s ms, %s µs CPU", all.rate(), median.latency(), median.cpu());
   }
 }

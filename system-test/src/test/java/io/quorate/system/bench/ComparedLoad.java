@@ -4,6 +4,7 @@ import io.quorate.cli.bench.workload.Distribution;
 import io.quorate.cli.bench.workload.KeySpace;
 import io.quorate.cli.bench.workload.Mix;
 import io.quorate.cli.bench.workload.Workload;
+import io.quorate.system.bench.etcd.EtcdApi;
 import io.quorate.system.workload.LoadSpec;
 import java.io.IOException;
 import java.util.HashSet;
@@ -22,6 +23,10 @@ enum ComparedLoad {
   PUT_1("HTTP put, 1 connection", LoadSpec.http(Mix.PUTS, 1)),
   OPEN_4000(
       "HTTP put at a fixed 4,000/s, 64 connections", LoadSpec.http(Mix.PUTS, 64).atRate(4_000)),
+  ETCD_PUT("etcd's API: put, 64 streams", etcdApi(LoadSpec.Wire.ETCD, Mix.PUTS)),
+  ETCD_TXN("etcd's API: compare and put, 64 streams", etcdApi(LoadSpec.Wire.ETCD_TXN, Mix.PUTS)),
+  ETCD_GET("etcd's API: get, 64 streams", etcdApi(LoadSpec.Wire.ETCD, Mix.GETS)),
+  ETCD_LIST("etcd's API: list of 10,000 keys, 4 streams", lists(10_000)),
   PUT_64K("HTTP put of 64 KiB, 16 connections", largeValues(1_000, 64 << 10)),
   PUT_1M("HTTP put of 1 MiB, 16 connections", largeValues(100, 1 << 20));
 
@@ -38,19 +43,42 @@ enum ComparedLoad {
     this.spec = spec;
   }
 
+  private static LoadSpec etcdApi(LoadSpec.Wire wire, Mix mix) {
+    return new LoadSpec(LoadSpec.workload(mix), wire, 4, 16, 0);
+  }
+
+  private static LoadSpec lists(int keys) {
+    KeySpace own = new KeySpace("list/", keys);
+    Workload workload =
+        new Workload(Mix.SCANS, Distribution.UNIFORM, 2L * keys, own, LoadSpec.VALUE_BYTES, 1);
+    return new LoadSpec(workload, LoadSpec.Wire.ETCD, 4, 1, 0);
+  }
+
   private static LoadSpec largeValues(long keys, int valueBytes) {
     KeySpace own = new KeySpace("large/", 0);
     return LoadSpec.http(Mix.PUTS, 16)
         .of(new Workload(Mix.PUTS, Distribution.UNIFORM, keys, own, valueBytes, 1));
   }
 
+  static boolean needEtcdPort(List<ComparedLoad> loads) {
+    return loads.stream().anyMatch(load -> load.spec.wire().isEtcdApi());
+  }
+
   /** Stores the keys of some loads, each key space once. */
   static void fill(Side side, List<ComparedLoad> loads) throws IOException, InterruptedException {
+    // Quorate serves etcd's API from a tenant of its own.
     Set<KeySpace> stored = new HashSet<>();
+    Set<KeySpace> storedByEtcdApi = side instanceof QuorateSide ? new HashSet<>() : stored;
     for (ComparedLoad load : loads) {
-      if (stored.add(load.spec.workload().keySpace())) {
+      Workload workload = load.spec.workload();
+      boolean isEtcdApi = load.spec.wire().isEtcdApi();
+      if ((isEtcdApi ? storedByEtcdApi : stored).add(workload.keySpace())) {
         System.out.println("storing the keys in " + side.name());
-        side.fill(load.spec.workload());
+        if (isEtcdApi) {
+          EtcdApi.fill(side.etcdUrl(), workload);
+        } else {
+          side.fill(workload);
+        }
       }
     }
   }

@@ -1,12 +1,18 @@
 package io.quorate.system.bench;
 
+import io.quorate.storage.replica.IncrementSchedule;
 import io.quorate.system.harness.Await;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** The CPU time that named processes use between its making and a reading. */
 public final class CpuMeter {
+  /** Quorate writes an increment once its writes have paused for nearly this long. */
+  static final Duration INCREMENT_DELAY =
+      Duration.ofMillis(IncrementSchedule.IDLE_MS).plusSeconds(1);
+
   private static final long IDLE_WINDOW_MS = 300;
 
   /** A third of a core, for all processes together. Heartbeats take less. */
@@ -27,7 +33,7 @@ public final class CpuMeter {
 
   /** Waits until nodes whose writes have just ended have saved them, and are idle. */
   public static void awaitIncrements(Map<String, Long> pids) throws InterruptedException {
-    Thread.sleep(Rounds.INCREMENT_DELAY.toMillis());
+    Thread.sleep(INCREMENT_DELAY.toMillis());
     awaitIdle(pids);
   }
 

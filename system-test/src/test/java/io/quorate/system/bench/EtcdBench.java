@@ -1,77 +1,72 @@
 package io.quorate.system.bench;
 
-import io.quorate.system.harness.OlderBuild;
-import io.quorate.system.harness.ResultTable;
+import io.quorate.system.harness.ResultPage;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * Both systems under the same loads, and optionally an older build of Quorate. All clusters run
- * from start to end, so each is warmed up only once, and one of them is under load at a time. A
- * machine's speed changes from minute to minute, so the rounds of a load follow each other
- * directly, each begins with another system, and the figures are their medians.
+ * Both systems under the same loads, first directly after their start and then warm. Both clusters
+ * run until the end, and one of them is under load at a time.
  */
 @CommandLine.Command(
     name = "etcd",
-    description = "Compare Quorate with the first etcd on the PATH (10 minutes, or 30 with --all).")
+    description = "Compare Quorate with the first etcd on the PATH (10 minutes, or 35 with --all).")
 final class EtcdBench extends Benchmark {
-  @Mixin final Rounds rounds = new Rounds();
+  @Mixin final ResultPage page = new ResultPage(PAGE);
+  @Mixin final MeasuringLoop loop = new MeasuringLoop();
   @Mixin final LoadSelection selection = new LoadSelection();
 
-  @Option(
-      names = "--baseline",
-      paramLabel = "COMMIT",
-      description = "Also measure this commit, or the jars in this directory.")
-  @Nullable String baseline;
-
-  @Parameters(paramLabel = "LOAD", description = ComparedLoad.HELP)
+  @Parameters(
+      paramLabel = "LOAD",
+      description = ComparedLoad.HELP + " With http-put-64, it also measures the first minute.")
   List<ComparedLoad> named =
       List.of(ComparedLoad.HTTP_PUT_64, ComparedLoad.HTTP_GET_64, ComparedLoad.GRPC_PUT);
 
   @Override
   Requirements requirements() {
-    return selection.requirements(named, baseline == null ? 2 : 3);
+    return selection.requirements(named, 2);
   }
 
   @Override
   void measure() throws IOException, InterruptedException {
     List<ComparedLoad> loads = selection.of(named);
-    String version = EtcdSide.version();
-    String jars = baseline == null ? null : OlderBuild.jars(baseline);
+    String other = "The other system is " + EtcdSide.version() + ".";
     Comparison comparison = new Comparison();
-    try (Side quorate = QuorateSide.start("compare-quorate");
-        Side older =
-            jars == null ? null : QuorateSide.start("compare-then", Map.of("QUORATE_LIB", jars));
-        Side etcd = new EtcdSide("compare-etcd")) {
-      Map<String, Side> sides = new LinkedHashMap<>();
-      sides.put("Quorate", quorate);
-      sides.put("etcd", etcd);
-      if (older != null) {
-        sides.put("baseline", older);
-      }
-      for (Side side : sides.values()) {
-        ComparedLoad.fill(side, loads);
-      }
-      for (ComparedLoad load : loads) {
-        System.out.println(load.title);
-        Map<Side, Figures> figures = rounds.measure(sides, quorate, etcd, load.spec);
-        comparison.add(load, figures.get(quorate), figures.get(etcd), figures.get(older));
+    try (Side etcd = new EtcdSide("compare-etcd")) {
+      ColdStart coldEtcd = coldStart(etcd, loads);
+      try (Side quorate =
+          QuorateSide.start("compare-quorate", Map.of(), ComparedLoad.needEtcdPort(loads))) {
+        ColdStart cold = coldStart(quorate, loads);
+        ComparedLoad.fill(quorate, loads);
+        ComparedLoad.fill(etcd, loads);
+        for (ComparedLoad load : loads) {
+          List<Subject> subjects =
+              Stream.of(quorate, etcd)
+                  .map(side -> Subject.of(side.name(), side, load.spec))
+                  .toList();
+          List<Turns> turns = loop.measure(load.title, subjects, loop.plan(load.spec));
+          comparison.add(load, turns.get(0), turns.get(1));
+          if (load == ColdStart.LOAD) {
+            page.publish("cold", cold.table(coldEtcd, turns.get(0).median()).text());
+          }
+        }
       }
     }
-    ResultTable table = comparison.withEtcd();
-    table.note("The other system is " + version + ".");
-    page.publish("etcd", table);
-    if (baseline != null) {
-      System.out.println(comparison.withBaseline().text() + "\n");
-    }
+    comparison.table().note(other);
+    page.publish("etcd", comparison.table());
     List<String> behind = comparison.behind();
     System.out.println(behind.isEmpty() ? "No row is behind." : String.join("\n", behind));
+  }
+
+  private ColdStart coldStart(Side side, List<ComparedLoad> loads)
+      throws IOException, InterruptedException {
+    return loads.contains(ColdStart.LOAD)
+        ? ColdStart.measure(side, loop)
+        : new ColdStart(List.of());
   }
 }

@@ -1,20 +1,16 @@
 package io.quorate.system.bench;
 
-import io.quorate.cli.bench.grpc.GrpcProtocol;
 import io.quorate.cli.bench.http1.Http1Protocol;
-import io.quorate.cli.bench.load.LoadGenerator;
-import io.quorate.cli.bench.load.LoadResult;
 import io.quorate.cli.bench.load.Protocol;
 import io.quorate.cli.bench.wire.Server;
 import io.quorate.cli.bench.workload.ValuePool;
 import io.quorate.cli.bench.workload.Workload;
-import io.quorate.system.bench.etcd.EtcdGrpc;
+import io.quorate.system.bench.etcd.EtcdApi;
 import io.quorate.system.bench.etcd.EtcdHttp;
 import io.quorate.system.bench.etcd.EtcdPeer;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.Distribution;
-import io.quorate.system.workload.LoadPlans;
 import io.quorate.system.workload.LoadSpec;
 import java.io.IOException;
 import java.net.URI;
@@ -24,10 +20,6 @@ import java.util.Map;
 
 /** Three members of etcd; the load goes to their leader, which is the shortest way. */
 public final class EtcdSide implements Side {
-  private static final int FILL_CONNECTIONS = 64;
-
-  /** With more in flight, etcd's requests time out on a slow disk. */
-  private static final int FILL_BYTES = 4 << 20;
 
   private final Path directory;
   private final EtcdPeer peer;
@@ -56,7 +48,8 @@ public final class EtcdSide implements Side {
     return "etcd";
   }
 
-  public URI leader() {
+  @Override
+  public URI etcdUrl() {
     return leader;
   }
 
@@ -69,12 +62,7 @@ public final class EtcdSide implements Side {
   public Protocol protocol(LoadSpec load) {
     return switch (load.wire()) {
       case HTTP -> http(load.workload());
-      case GRPC -> {
-        Workload workload = load.workload();
-        ValuePool values = workload.values();
-        yield new GrpcProtocol(
-            Server.http2(leader), load.streams(), () -> new EtcdGrpc(workload, values));
-      }
+      case GRPC, ETCD, ETCD_TXN -> EtcdApi.protocol(leader, load);
     };
   }
 
@@ -85,11 +73,7 @@ public final class EtcdSide implements Side {
 
   @Override
   public void fill(Workload workload) throws IOException, InterruptedException {
-    int connections = Math.min(FILL_CONNECTIONS, FILL_BYTES / Math.max(1, workload.valueBytes()));
-    LoadResult stored = LoadGenerator.run(LoadPlans.filling(workload, connections), http(workload));
-    if (stored.operations() != workload.keys()) {
-      throw new IOException("etcd refused keys: " + stored.errors());
-    }
+    EtcdApi.fill(leader, workload);
   }
 
   @Override

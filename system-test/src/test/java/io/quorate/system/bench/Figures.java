@@ -11,9 +11,15 @@ import org.HdrHistogram.Histogram;
  * The figures of one measurement, or the medians of several, and their cells in tables.
  *
  * @param cpuMicros of all server processes, for each operation
+ * @param gatewayMicros the gateway's part of that time
  */
 public record Figures(
-    double perSecond, double p50Ms, double p99Ms, double cpuMicros, double failedPercent) {
+    double perSecond,
+    double p50Ms,
+    double p99Ms,
+    double cpuMicros,
+    double gatewayMicros,
+    double failedPercent) {
 
   static Figures of(Measured measured) {
     LoadResult load = measured.load();
@@ -22,6 +28,7 @@ public record Figures(
         load.percentileMs(50),
         load.percentileMs(99),
         measured.microsPerOperation(),
+        measured.cpuMicros().getOrDefault("gateway", 0L) / (double) load.operations(),
         100.0 * load.failed() / (load.operations() + load.failed()));
   }
 
@@ -32,6 +39,7 @@ public record Figures(
         median(rounds, Figures::p50Ms),
         median(rounds, Figures::p99Ms),
         median(rounds, Figures::cpuMicros),
+        median(rounds, Figures::gatewayMicros),
         median(rounds, Figures::failedPercent));
   }
 
@@ -45,8 +53,9 @@ public record Figures(
         + (failedPercent > 0 ? cell(" (%.1f %% failed)", failedPercent) : "");
   }
 
+  /** The CPU time of all servers, and in parentheses that of the gateway. */
   String cpu() {
-    return cell("%,.0f", cpuMicros);
+    return cell("%,.0f", cpuMicros) + (gatewayMicros > 0 ? cell(" (%,.0f)", gatewayMicros) : "");
   }
 
   /** The median and the 99th percentile, in milliseconds. */

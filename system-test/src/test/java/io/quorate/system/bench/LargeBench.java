@@ -5,6 +5,8 @@ import io.quorate.system.bench.large.EtcdRound;
 import io.quorate.system.bench.large.LargeResults;
 import io.quorate.system.bench.large.Phase;
 import io.quorate.system.bench.large.QuorateRound;
+import io.quorate.system.bench.profile.LayerProfile;
+import io.quorate.system.harness.ResultPage;
 import io.quorate.system.harness.ResultTable;
 import java.io.IOException;
 import java.util.Collections;
@@ -14,6 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -28,6 +31,9 @@ import picocli.CommandLine.Option;
       "QUORATE_NODE_OPTS, QUORATE_GATEWAY_OPTS and QUORATE_CLI_OPTS reach the processes."
     })
 final class LargeBench extends Benchmark {
+  @Mixin final ResultPage page = new ResultPage(PAGE);
+  @Mixin final LayerProfile profile = new LayerProfile();
+
   @Option(
       names = "--keys",
       split = ",",
@@ -75,7 +81,7 @@ final class LargeBench extends Benchmark {
       for (int keys : new TreeSet<>(sizes)) {
         System.out.println(ResultTable.cell("round %d of %d, %,d keys", round, rounds, keys));
         Dataset dataset = new Dataset(keys, isText);
-        QuorateRound.run(dataset, phases, results.recorder(keys));
+        QuorateRound.run(dataset, phases, results.recorder(keys), profile);
         if (!isWithoutEtcd && (etcdSizes == null || etcdSizes.contains(keys))) {
           EtcdRound.run(dataset, phases, results.recorder(keys));
         }
@@ -87,7 +93,7 @@ final class LargeBench extends Benchmark {
               + other);
       page.publish("large", comparison);
       if (sizes.size() > 1) {
-        page.publish("large-growth", results.growth().text());
+        System.out.println(results.growth().text());
       }
     }
   }

@@ -43,7 +43,7 @@ final class NoisyBench extends Benchmark {
   /** In which the quiet tenant has its connections before the others come. */
   private static final Duration HEAD_START = Duration.ofSeconds(1);
 
-  @Mixin final Timing timing = new Timing();
+  @Mixin final MeasuringLoop loop = new MeasuringLoop();
 
   private final Histogram alone = new Histogram(3);
   private final Histogram arrival = new Histogram(3);
@@ -69,29 +69,38 @@ final class NoisyBench extends Benchmark {
         TenantLoad.create(cluster, "noisy", "{\"requests_per_second\":" + QUOTA + "}");
     TenantLoad slow = TenantLoad.create(cluster, "slow", "{}");
     storeLarge(cluster, slow);
-    Duration slice = timing.measured();
-    Duration warmUp = timing.warmUp();
+    Duration slice = loop.plan().length();
     var unusedFilling =
         quiet.run(cluster.url(), LoadPlans.filling(TenantLoad.PUTS_AND_GETS, QUIET_CONNECTIONS));
-    var unusedWarmUp =
-        quiet.run(
-            cluster.url(),
-            LoadPlans.atRate(2_000, TenantLoad.PUTS_AND_GETS, QUIET_CONNECTIONS, warmUp));
+    boolean isWarm =
+        loop.warmUp(
+            "The quiet tenant",
+            Subject.of(
+                cluster,
+                length ->
+                    quiet.run(
+                        cluster.url(),
+                        LoadPlans.atRate(
+                            2_000, TenantLoad.PUTS_AND_GETS, QUIET_CONNECTIONS, length))));
     Tenants tenants = new Tenants(quiet, noisy, slow);
     // What only noise and slow clients run through wants to be compiled too.
-    for (int round = 0; round < timing.rounds(); round++) {
+    for (int round = 0; round < loop.plan().turns(); round++) {
       round(cluster, tenants, slice);
     }
     forget();
     long heapBefore = JvmMemory.of(cluster.gateway().pid()).heapBytes();
     long mostHeap = heapBefore;
-    for (int round = 0; round < 2 * timing.rounds(); round++) {
+    for (int round = 0; round < 2 * loop.plan().turns(); round++) {
       mostHeap = Math.max(mostHeap, round(cluster, tenants, slice).heapBytes());
     }
     if (!cluster.processes().stream().allMatch(ServerProcess::isAlive)) {
       throw new AssertionError("a server has exited");
     }
-    page.publish("noisy", table(mostHeap - heapBefore));
+    ResultTable table = table(mostHeap - heapBefore);
+    if (!isWarm) {
+      table.note(WarmUp.UNFINISHED);
+    }
+    print(table);
   }
 
   private record Tenants(TenantLoad quiet, TenantLoad noisy, TenantLoad slow) {}

@@ -12,13 +12,16 @@ import io.quorate.cli.bench.workload.ValuePool;
 import io.quorate.cli.bench.workload.Workload;
 import io.quorate.cli.dev.DevCommand;
 import io.quorate.client.QuorateClient;
+import io.quorate.system.bench.etcd.EtcdApi;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.workload.LoadSpec;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Three storage nodes and a gateway, as {@code quorate dev} starts them; signed in. */
 public final class QuorateSide implements Side {
@@ -26,37 +29,32 @@ public final class QuorateSide implements Side {
 
   private final DevCluster cluster;
   private final URI url;
+  private final Optional<URI> etcdUrl;
   private final QuorateClient client;
   private final RenewedToken credentials;
 
   public QuorateSide(DevCluster cluster) throws IOException {
     this.cluster = cluster;
     this.url = cluster.url();
+    this.etcdUrl = cluster.etcdUrl();
     this.client = QuorateClient.builder(url).timeout(BATCH_TIMEOUT).build();
     var unused = client.auth().login("default", "admin", cluster.password());
     this.credentials = new RenewedToken(client.auth()::accessToken, System.err::println);
   }
 
-  /** With a group for each core that its processes share, as {@code quorate dev} has by itself. */
-  public static QuorateSide start(String name) throws IOException, InterruptedException {
-    return start(name, Map.of());
-  }
-
-  /** The same with settings in the environment of its processes. */
-  public static QuorateSide start(String name, Map<String, String> environment)
+  /** Starts a cluster with the default number of groups of {@code quorate dev}. */
+  public static QuorateSide start(String name, Map<String, String> environment, boolean hasEtcdPort)
       throws IOException, InterruptedException {
-    return start(
-        name, DevCommand.defaultGroups(Runtime.getRuntime().availableProcessors()), environment);
+    int groups = DevCommand.defaultGroups(Runtime.getRuntime().availableProcessors());
+    DevCluster.Options options = new DevCluster.Options(groups, environment);
+    return new QuorateSide(
+        DevCluster.start(
+            name, options, data -> {}, hasEtcdPort ? List.of("--etcd", "0") : List.of()));
   }
 
   public static QuorateSide start(String name, int groups)
       throws IOException, InterruptedException {
-    return start(name, groups, Map.of());
-  }
-
-  private static QuorateSide start(String name, int groups, Map<String, String> environment)
-      throws IOException, InterruptedException {
-    return new QuorateSide(DevCluster.start(name, new DevCluster.Options(groups, environment)));
+    return new QuorateSide(DevCluster.start(name, new DevCluster.Options(groups, Map.of())));
   }
 
   public DevCluster cluster() {
@@ -78,6 +76,11 @@ public final class QuorateSide implements Side {
     return pids(cluster);
   }
 
+  @Override
+  public URI etcdUrl() {
+    return etcdUrl.orElseThrow(() -> new IllegalStateException("the cluster has no etcd port"));
+  }
+
   public static Map<String, Long> pids(DevCluster cluster) {
     Map<String, Long> pids = new LinkedHashMap<>();
     pids.put("gateway", cluster.gateway().pid());
@@ -96,6 +99,7 @@ public final class QuorateSide implements Side {
           new Http1Protocol(
               Server.http1(url),
               () -> new QuorateHttp(workload, values, url.getAuthority(), credentials));
+      case ETCD, ETCD_TXN -> EtcdApi.protocol(etcdUrl(), load);
       case GRPC ->
           new GrpcProtocol(
               Server.http2(url),

@@ -11,10 +11,10 @@ import io.quorate.system.workload.LoadSpec;
 import io.quorate.system.workload.TenantLoad;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Fills three nodes, adds a fourth, and drains one of the three to it beside writes. */
@@ -28,6 +28,8 @@ final class ReplacementBench extends Benchmark {
 
   /** Each of four nodes has the data in its stores and in its snapshots or its log. */
   private static final int COPIES = 8;
+
+  @Mixin final MeasuringLoop loop = new MeasuringLoop();
 
   @Option(
       names = "--megabytes",
@@ -53,9 +55,14 @@ final class ReplacementBench extends Benchmark {
       String newNode = Long.toString(cluster.node("n4").pid());
       Files.writeString(Path.of("/proc", newNode, "autogroup"), "19");
       BackgroundWrites writes = new BackgroundWrites(cluster, WRITES_PER_SECOND);
-      writes.warmUp();
-      Histogram before = writes.run(Duration.ofSeconds(30));
-      BackgroundWrites.Run run = writes.during("/admin/v1/nodes/n3:drain", "{\"with\":\"n4\"}");
+      writes.warmUp(loop);
+      Histogram before = writes.run(loop.plan().total());
+      BackgroundWrites.Run run =
+          loop.profile.run(
+              "Copy of one megabyte",
+              QuorateSide.pids(cluster),
+              () -> writes.during("/admin/v1/nodes/n3:drain", "{\"with\":\"n4\"}"),
+              ended -> megabytes);
 
       ResultTable table = writes.table();
       table.add("Writes alone", "", Figures.latency(before));
@@ -63,7 +70,7 @@ final class ReplacementBench extends Benchmark {
           "While the node is replaced",
           cell("%.0f s (%.0f MB/s)", run.seconds(), megabytes / run.seconds()),
           Figures.latency(run.nanos()));
-      page.publish("replacement", table);
+      print(table);
     }
   }
 }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 
 /**
  * Restarts a node beside writes. The node has a core of its own, as it would have a machine, so
@@ -29,20 +30,20 @@ final class RestartBench extends Benchmark {
   /** Alike, since each run begins with new connections. */
   private static final Duration RUN = Duration.ofSeconds(10);
 
-  private static final int STEADY_RUNS = 3;
-
   private static final String ITS_CORE = "1";
   private static final String CORE_OF_OTHERS = "0";
+
+  @Mixin final MeasuringLoop loop = new MeasuringLoop();
 
   @Override
   void measure() throws Exception {
     DevCluster.Options options = new DevCluster.Options(3, 4, Map.of(), false);
     try (DevCluster cluster = DevCluster.start("restart", options)) {
-      page.publish("restart", run(cluster));
+      print(run(cluster));
     }
   }
 
-  private static ResultTable run(DevCluster cluster) throws Exception {
+  private ResultTable run(DevCluster cluster) throws Exception {
     for (ServerProcess other : List.of(cluster.node("n1"), cluster.node("n3"), cluster.gateway())) {
       pin(other.pid(), CORE_OF_OTHERS);
     }
@@ -50,9 +51,9 @@ final class RestartBench extends Benchmark {
     pin(cluster.node("n2").pid(), ITS_CORE);
     followOnly(cluster);
     BackgroundWrites writes = new BackgroundWrites(cluster, WRITES_PER_SECOND);
-    writes.warmUp();
+    writes.warmUp(loop);
     Histogram steady = new Histogram(3);
-    for (int i = 0; i < STEADY_RUNS; i++) {
+    for (int i = 0; i < loop.plan().turns(); i++) {
       steady.add(writes.run(RUN));
     }
     long start = System.nanoTime();

@@ -29,7 +29,7 @@ final class ScalingBench extends Benchmark {
     KEYS
   }
 
-  @Mixin final Timing timing = new Timing();
+  @Mixin final MeasuringLoop loop = new MeasuringLoop();
 
   @Option(
       names = "--large",
@@ -68,7 +68,7 @@ final class ScalingBench extends Benchmark {
         case KEYS -> keys();
       }
     }
-    page.publish("scaling", table);
+    print(table);
   }
 
   private void groups() throws IOException, InterruptedException {
@@ -103,13 +103,17 @@ final class ScalingBench extends Benchmark {
 
   private void row(Side side, String title, int keys, int valueBytes)
       throws IOException, InterruptedException {
-    System.out.println(title);
     side.fill(LoadSpec.workload(Mix.PUTS, keys, valueBytes));
     List<String> cells = new ArrayList<>(List.of(title));
     for (Mix mix : List.of(Mix.PUTS, Mix.GETS)) {
       LoadSpec load = LoadSpec.http(mix, CONNECTIONS).of(LoadSpec.workload(mix, keys, valueBytes));
-      Figures figures = Figures.of(timing.measure(side, load));
-      cells.addAll(List.of(figures.rate(), figures.latency(), figures.cpu()));
+      Turns turns =
+          loop.measure(
+                  title + (mix.puts() > 0 ? ", puts" : ", gets"),
+                  List.of(Subject.of(side.name(), side, load)),
+                  loop.plan())
+              .get(0);
+      cells.addAll(List.of(turns.rate(), turns.median().latency(), turns.median().cpu()));
     }
     table.add(cells.toArray(String[]::new));
   }

@@ -4,6 +4,7 @@ import io.quorate.cli.bench.load.Protocol;
 import io.quorate.cli.bench.workload.Workload;
 import io.quorate.system.workload.LoadSpec;
 import java.io.IOException;
+import java.net.URI;
 import java.util.Map;
 
 /** A cluster to measure, of either make, on a fresh directory. For one thread. */
@@ -12,6 +13,9 @@ public interface Side extends AutoCloseable {
 
   /** Of all server processes, by name. */
   Map<String, Long> pids();
+
+  /** The address of its etcd API. */
+  URI etcdUrl();
 
   Protocol protocol(LoadSpec load);
 

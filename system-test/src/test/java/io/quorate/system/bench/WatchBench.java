@@ -2,6 +2,7 @@ package io.quorate.system.bench;
 
 import io.quorate.system.bench.watch.FanOut;
 import io.quorate.system.bench.watch.IdleWatches;
+import io.quorate.system.harness.ResultPage;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine;
@@ -12,14 +13,15 @@ import picocli.CommandLine.Parameters;
 @CommandLine.Command(
     name = "watch",
     description =
-        "Measure 1,000 busy watches beside etcd's (16 minutes), or 10,000 idle ones (5 minutes).")
+        "Measure 1,000 busy watches beside etcd's (10 minutes), or 10,000 idle ones (5 minutes).")
 final class WatchBench extends Benchmark {
   enum Part {
     FANOUT,
     IDLE
   }
 
-  @Mixin final Timing timing = new Timing();
+  @Mixin final ResultPage page = new ResultPage(PAGE);
+  @Mixin final MeasuringLoop loop = new MeasuringLoop();
 
   @Parameters(
       paramLabel = "PART",
@@ -29,10 +31,10 @@ final class WatchBench extends Benchmark {
   @Override
   void measure() throws IOException, InterruptedException {
     if (parts.contains(Part.FANOUT)) {
-      page.publish("watch-fanout", new FanOut(timing.isQuick).run());
+      page.publish("watch-fanout", new FanOut(loop).run());
     }
     if (parts.contains(Part.IDLE)) {
-      page.publish("watch-idle", IdleWatches.run(timing.warmUp()));
+      print(IdleWatches.run(loop));
     }
   }
 }

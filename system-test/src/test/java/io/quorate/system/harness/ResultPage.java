@@ -41,7 +41,7 @@ public final class ResultPage {
         .formatted(
             LocalDate.now(ZoneOffset.UTC),
             (script.name() + " " + arguments)
-                .replaceAll(" --(write|built|(seed|baseline)[ =]\\S+)", ""),
+                .replaceAll(" --(write|built|(seed|profile|deadline)[ =]\\S+)", ""),
             Runtime.getRuntime().availableProcessors(),
             model.find() ? " (" + model.group(1) + ")" : "",
             Runtime.version().feature());

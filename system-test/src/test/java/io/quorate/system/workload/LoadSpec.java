@@ -22,7 +22,15 @@ public record LoadSpec(
   /** How requests travel. */
   public enum Wire {
     HTTP,
-    GRPC
+    GRPC,
+    /** etcd's gRPC API on both systems. */
+    ETCD,
+    /** The same, with each put in a transaction that compares the key's revision. */
+    ETCD_TXN;
+
+    public boolean isEtcdApi() {
+      return this == ETCD || this == ETCD_TXN;
+    }
   }
 
   /** The usual workload: 100,000 keys, 256 bytes, uniform. */

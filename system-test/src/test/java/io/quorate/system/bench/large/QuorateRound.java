@@ -11,6 +11,7 @@ import io.quorate.system.bench.JvmMemory;
 import io.quorate.system.bench.ProcessUsage;
 import io.quorate.system.bench.QuorateSide;
 import io.quorate.system.bench.WriteBack;
+import io.quorate.system.bench.profile.LayerProfile;
 import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Cli;
 import io.quorate.system.harness.Command;
@@ -36,23 +37,27 @@ public final class QuorateRound {
   private final DevCluster cluster;
   private final Dataset dataset;
   private final Recorder recorder;
+  private final LayerProfile profile;
   private final QuorateChecks checks;
   private long largestHeapBytes;
 
-  private QuorateRound(DevCluster cluster, Dataset dataset, Recorder recorder) throws IOException {
+  private QuorateRound(DevCluster cluster, Dataset dataset, Recorder recorder, LayerProfile profile)
+      throws IOException {
     this.cluster = cluster;
     this.dataset = dataset;
     this.recorder = recorder;
+    this.profile = profile;
     this.checks = new QuorateChecks(cluster, dataset);
   }
 
   /** Runs a round, and removes all of its files except the processes' logs. */
-  public static void run(Dataset dataset, Set<Phase> phases, Recorder recorder)
+  public static void run(
+      Dataset dataset, Set<Phase> phases, Recorder recorder, LayerProfile profile)
       throws IOException, InterruptedException {
     int groups = DevCommand.defaultGroups(Runtime.getRuntime().availableProcessors());
     try (DevCluster cluster = DevCluster.start("large", new DevCluster.Options(groups, Map.of()))) {
       try {
-        new QuorateRound(cluster, dataset, recorder).run(phases);
+        new QuorateRound(cluster, dataset, recorder, profile).run(phases);
       } finally {
         cluster.discard();
       }
@@ -111,7 +116,7 @@ public final class QuorateRound {
     long childrenBefore = ProcessUsage.endedChildrenCpuMicros();
     long begun = System.nanoTime();
     List<String> command = cluster.distribution().command("kv", "import", file.toString());
-    Command.run(command, environment, DEADLINE).orFail();
+    profiled(Quantity.LOAD, () -> Command.run(command, environment, DEADLINE)).orFail();
     Map<String, Long> cpu = new LinkedHashMap<>(meter.usedMicros());
     cpu.put("CLI", ProcessUsage.endedChildrenCpuMicros() - childrenBefore);
     recorder.elapsed(Quantity.LOAD, begun, cpu);
@@ -166,7 +171,13 @@ public final class QuorateRound {
     for (ServerProcess process : cluster.processes()) {
       process.restart();
     }
-    checks.awaitServing(quantity != Quantity.EMPTY_START);
+    var unused =
+        profiled(
+            quantity,
+            () -> {
+              checks.awaitServing(quantity != Quantity.EMPTY_START);
+              return true;
+            });
     recorder.elapsed(quantity, begun, CpuMeter.sinceStart(QuorateSide.pids(cluster)));
     // A majority serves, but the next phase must not pay for the start of the third replica.
     cluster.awaitServing();
@@ -178,9 +189,14 @@ public final class QuorateRound {
     WriteBack.await();
     CpuMeter meter = new CpuMeter(QuorateSide.pids(cluster));
     long begun = System.nanoTime();
-    JsonNode job = new Jobs(cluster.admin()).run(path, body);
+    JsonNode job = profiled(quantity, () -> new Jobs(cluster.admin()).run(path, body));
     recorder.elapsed(quantity, begun, meter.usedMicros());
     return job;
+  }
+
+  private <T> T profiled(Quantity quantity, LayerProfile.Work<T> work)
+      throws IOException, InterruptedException {
+    return profile.run(quantity.title, QuorateSide.pids(cluster), work, result -> dataset.keys());
   }
 
   private void measureHeaps() throws IOException, InterruptedException {

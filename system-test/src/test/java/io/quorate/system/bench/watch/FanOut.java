@@ -3,18 +3,19 @@ package io.quorate.system.bench.watch;
 import static io.quorate.system.harness.ResultTable.cell;
 
 import io.quorate.cli.bench.load.LoadResult;
-import io.quorate.system.bench.CpuMeter;
 import io.quorate.system.bench.EtcdSide;
 import io.quorate.system.bench.Figures;
+import io.quorate.system.bench.MeasuringLoop;
 import io.quorate.system.bench.QuorateSide;
 import io.quorate.system.bench.Side;
+import io.quorate.system.bench.Subject;
+import io.quorate.system.bench.Turns;
 import io.quorate.system.harness.ResultTable;
 import java.io.IOException;
-import java.net.URI;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -28,9 +29,7 @@ public final class FanOut {
   private static final int KEYS = 10_000;
   private static final int VALUE_BYTES = 64;
 
-  private final int rounds;
-  private final Duration warmUp;
-  private final Duration measured;
+  private final MeasuringLoop measuring;
   private final ResultTable table =
       new ResultTable(
           "Watchers",
@@ -38,83 +37,64 @@ public final class FanOut {
           "Event p50 / p99, ms",
           "Events lost",
           "Events duplicated",
-          "Cores used by the servers");
+          "CPU per put, µs");
 
-  private record Round(Histogram latencies, LoadResult puts, long serverCpuMicros) {}
-
-  public FanOut(boolean isQuick) {
-    // Five processes compile what has become hot, on two cores, and that takes them this long:
-    // after 45 seconds it was still half of what the storage nodes did, and most of the p99.
-    this(
-        isQuick ? 1 : 3,
-        Duration.ofSeconds(isQuick ? 5 : 150),
-        Duration.ofSeconds(isQuick ? 5 : 20));
-  }
-
-  public FanOut(int rounds, Duration warmUp, Duration measured) {
-    this.rounds = rounds;
-    this.warmUp = warmUp;
-    this.measured = measured;
-  }
-
-  /** Adds the row of a system that serves etcd's API at this URL, and returns the table. */
-  public ResultTable measureEtcdApi(Side side, URI url) throws IOException, InterruptedException {
-    measure(WatchTarget.etcd(side, url));
-    return table;
+  public FanOut(MeasuringLoop measuring) {
+    this.measuring = measuring;
   }
 
   public ResultTable run() throws IOException, InterruptedException {
     table.note("The other system is " + EtcdSide.version() + ".");
-    try (QuorateSide side = QuorateSide.start("watch-fanout")) {
+    try (QuorateSide side = QuorateSide.start("watch-fanout", Map.of(), true)) {
       // First what costs the generator most: what it reads later is slower to read, since its
       // compiled code has to know both forms by then.
       measure(WatchTarget.events(side));
       measure(WatchTarget.eventsByHttp2(side));
       measure(WatchTarget.grpc(side));
+      measure(WatchTarget.etcd("Quorate, etcd's API", side));
     }
     try (EtcdSide side = new EtcdSide("watch-etcd")) {
-      measure(WatchTarget.etcd(side, side.leader()));
+      measure(WatchTarget.etcd("etcd", side));
     }
     return table;
   }
 
   private void measure(WatchTarget target) throws IOException, InterruptedException {
-    Duration all = warmUp.plus(measured.multipliedBy(rounds));
-    System.out.println(target.name() + ": writing for " + all.toSeconds() + " s");
-    Arrivals arrivals = new Arrivals(WATCHERS, Writes.most(PER_SECOND, all));
+    // The subject has the machine to itself, so its turns need not wait for each other.
+    var plan = new MeasuringLoop.Plan(measuring.plan().turns(), measuring.plan().length(), false);
+    int mostWrites = Writes.most(PER_SECOND, measuring.warmUpLimit(), plan.length(), plan.total());
+    Arrivals arrivals = new Arrivals(WATCHERS, mostWrites);
     Writes writes = new Writes(target, PREFIX, KEYS, VALUE_BYTES, PER_SECOND);
     try (OpenWatches watches =
         new OpenWatches(arrivals, loop -> target.swarm().of(loop, WATCHERS, PREFIX, arrivals))) {
-      var unused = writes.run(warmUp);
-      watches.awaitAll(writes.written());
-      List<Round> measuredRounds = new ArrayList<>();
-      for (int round = 0; round < rounds; round++) {
-        measuredRounds.add(round(target, writes, watches, arrivals));
-      }
+      List<Histogram> latencies = new ArrayList<>();
+      Subject.Load load =
+          length -> {
+            watches.ask(
+                () -> {
+                  arrivals.countFrom(writes.written());
+                  return true;
+                });
+            LoadResult puts = writes.run(length);
+            watches.awaitAll(writes.written());
+            latencies.add(watches.ask(() -> arrivals.latencies().copy()));
+            return puts;
+          };
+      Side side = target.side();
+      Subject subject =
+          new Subject(side.name(), side.pids(), load, side instanceof QuorateSide, false);
+      Turns turns = measuring.measure(target.name(), List.of(subject), plan).get(0);
       watches.requireAll();
-      measuredRounds.sort(Comparator.comparing(r -> r.latencies().getValueAtPercentile(99)));
-      Round median = measuredRounds.get(rounds / 2);
+      List<Histogram> measured =
+          latencies.subList(latencies.size() - plan.turns(), latencies.size());
+      measured.sort(Comparator.comparing(turn -> turn.getValueAtPercentile(99)));
       table.add(
           target.name(),
-          cell("%,.0f", median.puts().perSecond()),
-          Figures.latency(median.latencies()),
+          turns.rate(),
+          Figures.latency(measured.get(plan.turns() / 2)),
           cell("%,d", watches.ask(() -> arrivals.lost(writes.written()))),
           cell("%,d", watches.ask(arrivals::doubled)),
-          cell("%.2f", median.serverCpuMicros() / 1e6 / measured.toSeconds()));
+          cell("%,.0f", turns.median().cpuMicros()));
     }
-  }
-
-  private Round round(WatchTarget target, Writes writes, OpenWatches watches, Arrivals arrivals)
-      throws IOException, InterruptedException {
-    watches.ask(
-        () -> {
-          arrivals.countFrom(writes.written());
-          return true;
-        });
-    CpuMeter meter = new CpuMeter(target.side().pids());
-    LoadResult puts = writes.run(measured);
-    long cpuMicros = meter.usedMicros().values().stream().mapToLong(Long::longValue).sum();
-    watches.awaitAll(writes.written());
-    return new Round(watches.ask(() -> arrivals.latencies().copy()), puts, cpuMicros);
   }
 }

@@ -3,14 +3,14 @@ package io.quorate.system.bench.watch;
 import io.netty.channel.EventLoop;
 import io.quorate.cli.bench.workload.Mix;
 import io.quorate.system.bench.JvmMemory;
-import io.quorate.system.bench.Measured;
+import io.quorate.system.bench.MeasuringLoop;
 import io.quorate.system.bench.QuorateSide;
+import io.quorate.system.bench.Subject;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.ResultTable;
 import io.quorate.system.workload.LoadSpec;
 import java.io.IOException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.Map;
 import java.util.function.BiFunction;
 
@@ -23,21 +23,22 @@ public final class IdleWatches {
 
   private IdleWatches() {}
 
-  public static ResultTable run(Duration warmUp) throws IOException, InterruptedException {
+  public static ResultTable run(MeasuringLoop measuring) throws IOException, InterruptedException {
     ResultTable table =
         new ResultTable(
             "10,000 idle watches", "Additional heap, MB", "Additional resident memory, MB");
-    table.add(row("Server-sent events, 10,000 connections", IdleWatches::sse, warmUp));
-    table.add(row("gRPC, 50 connections × 200 streams", IdleWatches::grpc, warmUp));
+    table.add(row("Server-sent events, 10,000 connections", IdleWatches::sse, measuring));
+    table.add(row("gRPC, 50 connections × 200 streams", IdleWatches::grpc, measuring));
     return table;
   }
 
   private static String[] row(
-      String name, BiFunction<EventLoop, QuorateSide, WatcherPool> pool, Duration warmUp)
+      String name, BiFunction<EventLoop, QuorateSide, WatcherPool> pool, MeasuringLoop measuring)
       throws IOException, InterruptedException {
     try (QuorateSide side = new QuorateSide(DevCluster.start("watch-idle", CLUSTER))) {
       // A gateway that has served requests has its usual size.
-      Measured.warmUp(side, LoadSpec.http(Mix.PUTS, 64), warmUp);
+      var unused =
+          measuring.warmUp(name, Subject.of(side.name(), side, LoadSpec.http(Mix.PUTS, 64)));
       long gateway = side.cluster().gateway().pid();
       JvmMemory before = JvmMemory.of(gateway);
       try (OpenWatches watches = new OpenWatches(noEvents(), loop -> pool.apply(loop, side))) {

@@ -71,9 +71,10 @@ record WatchTarget(
         name, side, side.cluster().url(), "/quorate.v1.Kv/Put", side::authorization, swarm);
   }
 
-  static WatchTarget etcd(Side side, URI url) {
+  static WatchTarget etcd(String name, Side side) {
+    URI url = side.etcdUrl();
     return new WatchTarget(
-        side.name() + ", gRPC",
+        name,
         side,
         url,
         "/etcdserverpb.KV/Put",
