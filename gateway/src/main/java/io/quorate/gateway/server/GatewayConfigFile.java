@@ -31,8 +31,8 @@ public final class GatewayConfigFile {
   private static final Setting EVENT_LOOPS =
       Setting.threads(
           "limits.event_loops",
-          "Threads that serve. The default is less than the number of cores if the heap does not"
-              + " have twice `limits.buffered_bytes` for each");
+          "Threads that serve requests. The default is less than the number of cores if"
+              + " the heap does not have twice `limits.buffered_bytes` for each");
 
   /** The keys of a gateway, beside {@link Settings#OF_ALL}. */
   public static final List<Setting> SETTINGS =
@@ -51,15 +51,17 @@ public final class GatewayConfigFile {
             "Whether Java clients may send requests to storage nodes directly"),
         Setting.text(
             "nodes[]",
-            "Addresses of some storage nodes; it learns of the others. Or a name of SRV records in DNS,"
-                + " such as `_quorate._tcp.example.com`"),
+            "Addresses of some storage nodes, from which the gateway learns the others,"
+                + " or a name of SRV records, such as `_quorate._tcp.example.com`"),
         Setting.text(
             "upstream_tls.certificate",
-            "PEM file, shown to storage nodes. Read again when it changes"),
-        Setting.text("upstream_tls.private_key", "PEM file. Read again when it changes"),
+            "PEM file with the certificate shown to nodes. Read again when it changes"),
+        Setting.text(
+            "upstream_tls.private_key",
+            "PEM file with the key of `upstream_tls.certificate`. Read again when it changes"),
         Setting.text(
             "upstream_tls.ca",
-            "PEM file that their certificates are verified with. Read again when it changes"),
+            "PEM file that the nodes' certificates are verified with. Read again when it changes"),
         Setting.number("upstream.connect_timeout_ms", 300, 10, MINUTE_MS)
             .means("A node that accepts no connection for this long counts as down"),
         Setting.number("upstream.ping_interval_ms", 500, 50, MINUTE_MS)
@@ -67,37 +69,42 @@ public final class GatewayConfigFile {
                 "How often connections to nodes are probed; they are closed after two intervals"
                     + " without a response"),
         Setting.number("limits.request_timeout_ms", 5_000, 100, 5 * MINUTE_MS)
-            .means(
-                "Requests fail after this without a storage node's reply; longer than an"
-                    + " election"),
+            .means("Timeout for a storage node's reply; keep it longer than an election"),
         Setting.number("limits.prefix_delete_timeout_ms", 30_000, 100, 60 * MINUTE_MS)
-            .means("The same for deletions by prefix"),
+            .means("Timeout for a deletion by prefix"),
         Setting.number("limits.body_timeout_ms", 30_000, 100, 60 * MINUTE_MS)
-            .means("A request's body must have arrived by then"),
+            .means("Timeout for receiving a request's body"),
         Setting.number("limits.idle_timeout_ms", 75_000, 1_000, 60 * MINUTE_MS)
             .means("Connections without traffic are closed after this"),
         Setting.number("limits.max_connections", 10_000, 1, 10_000_000)
-            .means("Of clients, on both ports; a quarter is open to those that have not signed in"),
+            .means(
+                "Maximum client connections on both ports; clients that have not signed"
+                    + " in can use a quarter"),
         Setting.number("limits.buffered_bytes", 64L << 20, 10 << 20, 1L << 40)
             .means(
-                "Of request bodies, and as much of responses and of the headers of open requests, for each event loop"),
+                "Buffer of each event loop for request bodies. Responses and the headers"
+                    + " of open requests each get the same amount"),
         EVENT_LOOPS,
         Setting.number("limits.shutdown_wait_ms", 500, 0, 10 * MINUTE_MS)
             .means("On shutdown, how long requests are accepted after `/readyz` has begun to fail"),
         Setting.number("limits.group_operations", BATCHES.groupOperations(), 1, 10_000_000)
-            .means("Requests that wait for one Raft group, for each event loop; more are rejected"),
+            .means("Maximum pending requests for one Raft group in each event loop"),
         Setting.number("limits.group_bytes", BATCHES.groupBytes(), 2 << 20, 1L << 40)
-            .means("The same in bytes"),
+            .means("Maximum pending bytes for one Raft group in each event loop"),
         Setting.number("limits.tenant_operations", BATCHES.tenantOperations(), 1, 10_000_000)
-            .means("Requests of one tenant that wait, for each event loop; more are rejected"),
+            .means("Maximum pending requests of one tenant in each event loop"),
         Setting.number("limits.tenant_bytes", BATCHES.tenantBytes(), 2 << 20, 1L << 40)
-            .means("The same in bytes"),
+            .means("Maximum pending bytes of one tenant in each event loop"),
         Setting.number("limits.tenant_requests_per_second", 0, 0, MAX_RATE)
-            .means("Of each tenant without a limit of its own, over all gateways; 0: unlimited"),
-        Setting.number("limits.tenant_bytes_per_second", 0, 0, MAX_RATE).means("The same in bytes"),
+            .means("Default limit of a tenant's request rate over all gateways; 0: no limit"),
+        Setting.number("limits.tenant_bytes_per_second", 0, 0, MAX_RATE)
+            .means("Default limit of a tenant's bandwidth over all gateways; 0: no limit"),
         Setting.number("limits.tenant_connections", 0, 0, 10_000_000)
-            .means("The same of connections; always at most 3/4 of `limits.max_connections`"),
-        Setting.number("limits.tenant_watches", 0, 0, 10_000_000).means("The same of watches"),
+            .means(
+                "Default limit of a tenant's connections over all gateways; 0: no limit."
+                    + " A tenant never gets more than 3/4 of `limits.max_connections`"),
+        Setting.number("limits.tenant_watches", 0, 0, 10_000_000)
+            .means("Default limit of a tenant's watches over all gateways; 0: no limit"),
         Setting.number("log.slow_request_ms", 500, 0, 10 * MINUTE_MS)
             .means("Requests that take longer are logged, with where they waited; 0: none"),
         Setting.text(
@@ -114,7 +121,8 @@ public final class GatewayConfigFile {
         Setting.text(
             "tracing.instance_id",
             "The `service.instance.id` of this gateway's spans; default: its host name and port"),
-        Setting.number("tracing.percent", 1, 1, 100).means("Of requests that are traced"),
+        Setting.number("tracing.percent", 1, 1, 100)
+            .means("Percentage of requests that are traced"),
         Setting.number(
                 "auth.access_token_ms",
                 AUTH.lifetimes().accessMs(),
@@ -128,16 +136,17 @@ public final class GatewayConfigFile {
                 AUTH.lifetimes().sessionMs())
             .means("How long a sign-in by password can be renewed"),
         Setting.number("auth.login_workers", AUTH.loginWorkers(), 1, 64)
-            .means("Threads that verify passwords, which takes about 50 ms of CPU time each"),
+            .means("Threads that verify passwords"),
         Setting.number("auth.login_queue", AUTH.loginQueue(), 0, 10_000)
-            .means("Logins that may wait for them; more are rejected"),
+            .means("Logins that may wait for a login worker; more are rejected"),
         Setting.number("auth.wrong_passwords", AUTH.wrongPasswords(), 1, 1_000_000)
             .means("Wrong passwords for a user from one address before it must wait"),
         Setting.text(
             "auth.issuer_hosts[]",
             "Hosts that keys of other issuers of tokens may be fetched from"),
-        Setting.flag("auth.issuer_private_addresses", "Whether these may have private addresses"),
-        Setting.text("auth.issuer_ca", "PEM file that their certificates are verified with"));
+        Setting.flag("auth.issuer_private_addresses", "Whether issuers may have private addresses"),
+        Setting.text(
+            "auth.issuer_ca", "PEM file that the issuers' certificates are verified with"));
   }
 
   static GatewayConfig read(Path file, Map<String, String> environment) {

@@ -40,7 +40,7 @@ public final class Settings {
   /** The settings common to all processes of a cluster. */
   public static final List<Setting> OF_ALL =
       List.of(
-          Setting.text("cluster.name", "The same in all processes of a cluster"),
+          Setting.text("cluster.name", "Name of the cluster, the same in all its processes"),
           Setting.text(
               "cluster.secret_file",
               "File with a secret of 16 characters or more, by which processes trust each other"),
@@ -49,12 +49,16 @@ public final class Settings {
               "File with keys (`openssl rand -base64 32`) for secrets in the catalog, one a line: the"
                   + " first encrypts, all decrypt. The same in all processes. To change it, see"
                   + " docs/ACCESS.md. Read again when it changes"),
-          Setting.secret("cluster.master_key", "That key itself, instead of a file"),
+          Setting.secret("cluster.master_key", "The master key itself, instead of a file"),
           Setting.flag(
               "plaintext",
               "Whether other machines may be served without TLS, in a trusted network"),
-          Setting.text("tls.certificate", "PEM file. Read again when it changes"),
-          Setting.text("tls.private_key", "PEM file. Read again when it changes"));
+          Setting.text(
+              "tls.certificate",
+              "PEM file with the process's certificate. Read again when it changes"),
+          Setting.text(
+              "tls.private_key",
+              "PEM file with the key of `tls.certificate`. Read again when it changes"));
 
   private final Path directory;
   private final SortedMap<String, String> values = new TreeMap<>();

@@ -30,12 +30,11 @@ public final class NodeConfigFile {
   public static final List<Setting> SETTINGS =
       List.of(
           Setting.text("node.id", "The node's name in the cluster; it can't be changed"),
-          Setting.text("node.data_dir", "Directory of all its data"),
+          Setting.text("node.data_dir", "Directory of all the node's data"),
+          Setting.text("node.listen", "Address for gateways, other nodes and direct clients"),
           Setting.text(
-              "node.listen",
-              "Address of its one port, for gateways, other nodes and direct clients"),
-          Setting.text(
-              "node.advertise", "Address at which others reach it; default: as `peers` has it"),
+              "node.advertise",
+              "Address at which others reach the node; default: its entry in `peers`"),
           Setting.text(
               "node.metrics_listen",
               "Address of `/metrics`, `/livez` and `/readyz`, for operators"),
@@ -61,16 +60,14 @@ public final class NodeConfigFile {
           Setting.text(
               "bootstrap.admin_password_hash_file",
               "File with the first password, as `quorate hash-password` prints it"),
-          Setting.secret("bootstrap.admin_password_hash", "That hash itself, instead of a file"),
+          Setting.secret(
+              "bootstrap.admin_password_hash", "The password hash itself, instead of a file"),
           Setting.number("raft.election_timeout_ms", ELECTION_TIMEOUT_MS, 100, 60_000)
               .means("Time without a leader after which a replica starts an election"),
           Setting.number("raft.snapshot_log_bytes", 64L << 20, 1 << 20, 1L << 40)
               .means(
-                  "A replica makes a snapshot when its log has grown by this much, and by as much as its"
-                      + " last snapshot, up to 8 times this. A node also saves an increment whenever"
-                      + " its groups together have applied this much since their last ones, with"
-                      + " large values counted at about a sixteenth of their size; the new keys"
-                      + " of a restore count once it has ended"),
+                  "Log growth that triggers a snapshot. After a larger snapshot, the log"
+                      + " may grow by that snapshot's size, up to 8 times this value"),
           Setting.number("raft.snapshot_entries", 0, 0, 1L << 40)
               .means("New log entries that trigger a snapshot; 0: no limit"),
           Setting.number("raft.snapshot_interval_ms", 0, 0, 365L * 24 * 3_600 * 1_000)
@@ -103,13 +100,13 @@ public final class NodeConfigFile {
               "backup.s3.addressing",
               "auto",
               "Where requests name the bucket: `path` or `virtual_host`; `auto` is `path` with an endpoint"),
-          Setting.text("backup.s3.ca", "PEM file that its certificate is verified with"),
+          Setting.text("backup.s3.ca", "PEM file that the store's certificate is verified with"),
           Setting.text(
               "backup.key_file",
               "File with the key that encrypts backups; default: the cluster's master key"),
           Setting.secret(
               "backup.key_command",
-              "Shell command that prints that key, run at start; instead of `backup.key_file`"),
+              "Shell command that prints the backup key at start; instead of `backup.key_file`"),
           Setting.number("backup.bytes_per_second", 0, 0, 1L << 40)
               .means("Rate limit of a node's backups; 0: no limit"),
           Setting.number("backup.archive_interval_ms", 0, 0, LONGEST_ARCHIVE_INTERVAL_MS)

@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.proto.config.Setting;
 import io.quorate.proto.config.Settings;
+import io.quorate.proto.time.TimeSpan;
 import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.MarkedText;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,6 +19,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * files by: {@code -Ddocs.write=true} regenerates them.
  */
 final class ConfigurationPageTest {
+  private static final long MIB = 1L << 20;
+  private static final long GIB = 1L << 30;
+
   private static List<Setting> settings(String part) {
     return switch (part) {
       case "all" -> Settings.OF_ALL;
@@ -53,12 +57,39 @@ final class ConfigurationPageTest {
   }
 
   private static String initial(Setting setting) {
-    return setting.initial().isEmpty() ? "" : "`" + setting.initial() + "`";
+    String text = setting.initial();
+    if (text.matches("[0-9]+")) {
+      text = withUnit(setting, Long.parseLong(text));
+    }
+    return text.isEmpty() ? "" : "`" + text + "`";
   }
 
   private static String range(Setting setting) {
-    return setting.max() == setting.min()
-        ? ""
-        : String.format(Locale.ROOT, " (%d to %d)", setting.min(), setting.max());
+    if (setting.max() == setting.min()) {
+      return "";
+    }
+    String min = withUnit(setting, setting.min());
+    if (setting.max() < outOfReach(setting)) {
+      return " (" + min + " to " + withUnit(setting, setting.max()) + ")";
+    }
+    return setting.min() == 0 ? "" : " (at least " + min + ")";
+  }
+
+  /** A maximum of this size only guards against typing errors, so the page omits it. */
+  private static long outOfReach(Setting setting) {
+    if (setting.key().endsWith("_ms")) {
+      return Duration.ofDays(365).toMillis();
+    }
+    return setting.key().contains("bytes") ? 1_024 * GIB : 1_000_000;
+  }
+
+  private static String withUnit(Setting setting, long value) {
+    if (value != 0 && setting.key().endsWith("_ms")) {
+      return TimeSpan.text(value);
+    }
+    if (value != 0 && setting.key().contains("bytes") && value % MIB == 0) {
+      return value % GIB == 0 ? (value / GIB) + "GiB" : (value / MIB) + "MiB";
+    }
+    return Long.toString(value);
   }
 }
