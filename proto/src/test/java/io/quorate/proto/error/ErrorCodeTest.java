@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class ErrorCodeTest {
   private static final Pattern ROW =
-      Pattern.compile("\\| `([a-z_]+)` \\| (\\d{3}) \\| ([A-Z_]+) \\| (yes|no) \\|");
+      Pattern.compile("\\| `([a-z_]+)` \\| (\\d{3}) \\| ([A-Z_]+) \\| (yes|no)(?:, .+)? \\|");
 
   /** As the gRPC specification numbers them. */
   private static final Map<Integer, String> GRPC =
