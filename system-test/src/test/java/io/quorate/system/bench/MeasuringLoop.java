@@ -52,7 +52,7 @@ public final class MeasuringLoop {
   /**
    * The turns of each subject.
    *
-   * @param isSettled whether a turn waits until all servers have finished their background work
+   * @param isSettled whether a turn waits for the background work that another subject has left
    */
   public record Plan(int turns, Duration length, boolean isSettled) {
     public Plan {
@@ -104,16 +104,18 @@ public final class MeasuringLoop {
       throws IOException, InterruptedException {
     System.out.println(title);
     List<Turns> results = new ArrayList<>();
-    for (Subject subject : subjects) {
-      results.add(new Turns(new ArrayList<>(), warmUp(title, subject)));
+    for (int i = subjects.size() - 1; i >= 0; i--) {
+      results.add(0, new Turns(new ArrayList<>(), warmUp(title, subjects.get(i))));
     }
+    int previous = 0;
     for (int turn = 0; turn < plan.turns(); turn++) {
       for (int i = 0; i < subjects.size(); i++) {
         // Each turn begins with another subject.
         int next = (turn + i) % subjects.size();
-        if (plan.isSettled()) {
+        if (plan.isSettled() && next != previous) {
           settle(subjects);
         }
+        previous = next;
         results.get(next).all().add(once("turn " + (turn + 1), subjects.get(next), plan.length()));
       }
     }

@@ -82,4 +82,10 @@ public final class ProcessUsage {
       return false;
     }
   }
+
+  /** Whether a process has a handler for SIGQUIT. */
+  public static boolean catchesQuit(long pid) throws IOException {
+    // sigcatch, in which signal 3 has the third bit
+    return (Long.parseLong(stat(pid)[34]) & 4) != 0;
+  }
 }

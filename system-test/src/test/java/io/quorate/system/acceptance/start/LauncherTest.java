@@ -83,6 +83,20 @@ final class LauncherTest {
         .containsEntry("MaxHeapSize", Long.toString(512 << 20));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "node, '', 60, 500",
+    "gateway, '', 60, 1000",
+    "node, -XX:InlineSmallCode=2500, 60, 2500",
+    "node, -XX:Tier4InvocationThreshold=9000, 200, 500"
+  })
+  void serversCompileEarlyAndInlineLittleUnlessTheUserDecides(
+      String server, String options, String threshold, String inlinedBytes) throws Exception {
+    assertThat(flags(server, options, Map.of()))
+        .containsEntry("Tier3InvocationThreshold", threshold)
+        .containsEntry("InlineSmallCode", inlinedBytes);
+  }
+
   /** The JVM exits before it loads a class, so the jars can be empty. */
   private Map<String, String> flags(String process, String options, Map<String, String> variables)
       throws Exception {

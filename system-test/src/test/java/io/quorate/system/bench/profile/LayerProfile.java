@@ -3,6 +3,8 @@ package io.quorate.system.bench.profile;
 import static io.quorate.system.harness.ResultTable.cell;
 
 import io.quorate.system.bench.CpuMeter;
+import io.quorate.system.bench.ProcessUsage;
+import io.quorate.system.harness.Await;
 import io.quorate.system.harness.Command;
 import io.quorate.system.harness.Distribution;
 import io.quorate.system.harness.ResultTable;
@@ -50,6 +52,11 @@ public final class LayerProfile {
       return work.run();
     }
     for (long pid : pids.values()) {
+      // The signal that attaches to a JVM would end one that has only just started.
+      Await.until(
+          "process " + pid + " accepts a profiler",
+          () -> ProcessUsage.catchesQuit(pid),
+          catches -> catches);
       command(profiler, pid, "start,event=cpu");
     }
     CpuMeter meter = new CpuMeter(pids);
@@ -82,6 +89,7 @@ public final class LayerProfile {
     List<String> line =
         List.of(
             jcmd.toString(),
+            "-J-XX:TieredStopAtLevel=1",
             Long.toString(pid),
             "JVMTI.agent_load",
             profiler.toAbsolutePath().toString(),
