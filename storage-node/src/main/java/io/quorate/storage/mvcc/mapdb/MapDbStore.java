@@ -304,10 +304,12 @@ final class MapDbStore implements MvccStore {
   public PinnedView pin() {
     guard.requireUsable();
     synchronized (pins) {
-      long revision = position.revision();
+      // The position is read once, because most are published without this lock.
+      Position pinned = position;
+      long revision = pinned.revision();
       PinnedRows rows =
           new PinnedRows(history, revision, compact, from -> liveKeys(from, revision));
-      StorePin pin = new StorePin(position, rows, guard, pins, () -> isRetentionStale = true);
+      StorePin pin = new StorePin(pinned, rows, guard, pins, () -> isRetentionStale = true);
       pins.add(pin);
       return pin;
     }
