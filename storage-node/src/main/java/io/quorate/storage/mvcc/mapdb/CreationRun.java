@@ -47,6 +47,10 @@ final class CreationRun {
     keys.add(key);
   }
 
+  int size() {
+    return keys.size();
+  }
+
   /** Adds the collected keys to the history; the next key begins a new run. */
   void end() throws IOException {
     if (keys.size() >= MIN_KEYS) {

@@ -1,22 +1,18 @@
 package io.quorate.storage.mvcc.mapdb;
 
 import io.quorate.proto.bytes.MalformedException;
-import io.quorate.storage.mvcc.CompactRevisions;
-import io.quorate.storage.mvcc.Keyspaces;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStores;
 import io.quorate.storage.mvcc.MvccStores.Row;
 import io.quorate.storage.mvcc.Position;
 import io.quorate.storage.mvcc.StoreDamagedException;
 import io.quorate.storage.mvcc.StoreFailedException;
-import io.quorate.storage.mvcc.Version;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -191,9 +187,9 @@ public final class MapDbStores implements MvccStores {
       clear(directory);
       History history = History.create(directory, sealing);
       try {
-        Past past = new Past(history, position);
+        HistoryLoader past = new HistoryLoader(history, position);
         CurrentTree tree = TreeFiles.load(directory.resolve(FIRST_TREE), rows, past::add);
-        past.endKey();
+        past.finish();
         history.seal();
         return new MapDbStore(directory, position, tree, history, rebuilds, merges);
       } catch (Throwable e) {
@@ -202,56 +198,6 @@ public final class MapDbStores implements MvccStores {
       }
     } catch (UncheckedIOException | IOException e) {
       throw new StoreFailedException("can't load " + directory.getFileName(), e);
-    }
-  }
-
-  /**
-   * Rebuilds the history from rows in ascending key order, back to the compact revisions. Their
-   * records precede the keys of all tenants. The group's own keys before them may keep versions
-   * that are compacted; no read reaches those, and a merge drops them.
-   */
-  private static final class Past {
-    private final History history;
-    private CompactRevisions compact;
-    private byte[] key = new byte[0];
-    private long compactRevision;
-
-    /** The revision of the key's last version so far; 0 before its first. */
-    private long successor;
-
-    private boolean isDeleted;
-
-    Past(History history, Position position) {
-      this.history = history;
-      this.compact = CompactRevisions.NONE.withGroup(position.compactRevision());
-    }
-
-    void add(Row row) {
-      try {
-        if (successor == 0 || !Arrays.equals(key, row.key())) {
-          endKey();
-          key = row.key();
-          compact = compact.after(key, row.versions().get(0));
-          compactRevision = compact.of(Keyspaces.of(key));
-        }
-        for (Version version : row.versions()) {
-          isDeleted = version.isDeleted();
-          if (successor > compactRevision) {
-            history.add(key, isDeleted ? null : version, successor);
-          }
-          successor = version.modRevision();
-        }
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
-
-    /** The oldest version created its key, unless it is a tombstone. */
-    void endKey() throws IOException {
-      if (successor > compactRevision && !isDeleted) {
-        history.add(key, null, successor);
-      }
-      successor = 0;
     }
   }
 

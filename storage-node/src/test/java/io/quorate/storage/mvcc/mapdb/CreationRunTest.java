@@ -12,8 +12,10 @@ import io.quorate.storage.mvcc.Mutator;
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.mvcc.MvccStores;
+import io.quorate.storage.mvcc.MvccStores.Row;
 import io.quorate.storage.mvcc.Version;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
@@ -120,6 +122,9 @@ final class CreationRunTest {
     compareIncrements();
     compareWatch(range(TENANT, 1_103, 3_895), 0);
     compareWatch(range(TENANT, 2_201, 2_299), 0);
+    reload();
+    compareIncrements();
+    compareWatch(range(TENANT, 1_103, 3_895), 0);
   }
 
   @Test
@@ -144,5 +149,34 @@ final class CreationRunTest {
     compareWatch(range(TENANT, 50, 51), 0);
     compareWatch(range(TENANT, 199, 501), 0);
     compareIncrements();
+  }
+
+  private void reload() {
+    List<Row> rows = new ArrayList<>();
+    try (MvccStore.PinnedView view = real.pin()) {
+      view.forEach((key, versions) -> rows.add(new Row(key, List.copyOf(versions))));
+    }
+    real.close();
+    real = stores.load(directory, model.position(), rows.iterator());
+  }
+
+  @Test
+  void aLoadedStoreHasRunsToo() {
+    block(keys(TENANT, 0, 3_000, 1));
+    reload();
+    assertThat(real.historyUsage().get(Keyspaces.ofTenant(TENANT)).bytesAfter(0))
+        .isLessThan(12_000);
+    compareWatch(range(TENANT, 0, 3_000), 0);
+    compareIncrements();
+  }
+
+  @Test
+  void aLoadedRunEndsAtAKeyWhoseCreationIsCompacted() {
+    block(keys(TENANT, 50, 1, 1));
+    block(keys(TENANT, 0, 100, 1));
+    revision((store, write) -> write.put(key(TENANT, 200), new byte[1]).compactTo(1));
+    reload();
+    assertThat(changed(real, 1, 3)).isEqualTo(changed(model, 1, 3));
+    compareWatch(range(TENANT, 0, 300), 1);
   }
 }
