@@ -70,6 +70,14 @@ final class GroupBatcher<O, R> {
 
   private static final long LEAST_ATTEMPT_NANOS = 50_000_000;
 
+  /**
+   * For this many attempts, which take about as long as an election, the backoff stays at a low
+   * step. Its last pause adds to the gap that clients see after a leader has failed.
+   */
+  private static final int ELECTION_ATTEMPTS = 40;
+
+  private static final int ELECTION_BACKOFF_STEP = 4;
+
   private final BatchType<O, R> type;
   private final BatchType.Traits traits;
   private final Shared shared;
@@ -394,7 +402,9 @@ final class GroupBatcher<O, R> {
     }
     if (!backingOff) {
       backingOff = true;
-      timer.schedule(timer.backoffMs(attempt++), this::resume);
+      int step = attempt < ELECTION_ATTEMPTS ? Math.min(attempt, ELECTION_BACKOFF_STEP) : attempt;
+      attempt++;
+      timer.schedule(timer.backoffMs(step), this::resume);
     }
   }
 

@@ -133,6 +133,17 @@ final class DispatcherTest {
   }
 
   @Test
+  void theBackoffStaysShortDuringAnElection() {
+    put("a");
+    loop.run();
+    for (int attempts = 1; attempts <= 20; attempts++) {
+      assertThat(nodes.calls).hasSize(attempts);
+      nodes.last().failed(ErrorCode.NOT_LEADER, "");
+      loop.advance(32);
+    }
+  }
+
+  @Test
   void hintsToADeadNodeAreNotFollowed() {
     put("a");
     loop.run();

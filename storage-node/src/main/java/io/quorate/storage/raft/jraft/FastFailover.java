@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowResponse;
 import io.quorate.proto.time.RepeatedTask;
@@ -27,14 +28,15 @@ import org.slf4j.LoggerFactory;
  * about one and a half timeouts. But the kernel reports the end of a process at once, so there is
  * nothing to wait for. Raft lets any node start an election at any time; at worst it is
  * unnecessary. So followers act as if the leader had sent TimeoutNow, staggered to avoid a split
- * vote. If the vote splits anyway, on nodes that notice late, each retries with exponential backoff
- * until ordinary elections take over.
+ * vote. If the vote splits anyway, on nodes that notice late, the better of two candidates retries
+ * at once. Otherwise each retries with exponential backoff until ordinary elections take over.
  *
- * <p>Thread-safe. Work that takes the node's lock runs on the engine's timer.
+ * <p>Thread-safe. Work that takes the node's lock runs on the engine's timer, or on the worker of a
+ * vote request.
  */
 record FastFailover(
     String selfId,
-    NodeImpl node,
+    ReplicaNode node,
     ReplicaStateMachine machine,
     GroupLog log,
     Supplier<Configuration> members,
@@ -52,7 +54,9 @@ record FastFailover(
     }
     int turn = turn(nodeId);
     if (turn >= 0) {
-      new Candidacy(nodeId, turn).continueAfter(turn * STAGGER_MS);
+      Candidacy candidacy = new Candidacy(nodeId, turn);
+      node.onVoteRejected(candidacy::rejected);
+      candidacy.continueAfter(turn * STAGGER_MS);
     }
   }
 
@@ -78,7 +82,7 @@ record FastFailover(
   }
 
   /** This replica's election attempts, one at a time, until there is a leader again. */
-  private final class Candidacy implements Runnable {
+  private final class Candidacy {
     private final String gone;
     private final int turn;
 
@@ -91,23 +95,52 @@ record FastFailover(
     private int elections;
     private long waitedMs;
 
+    /** Numbers the timers, so that one that was replaced does nothing. */
+    private int timers;
+
+    private boolean isWaiting;
+
     Candidacy(String gone, int turn) {
       this.gone = gone;
       this.turn = turn;
     }
 
-    void continueAfter(long delayMs) {
+    synchronized void continueAfter(long delayMs) {
       waitedMs += delayMs;
-      if (waitedMs <= node.getOptions().getElectionTimeoutMs()) {
+      int timer = ++timers;
+      isWaiting = waitedMs <= node.getOptions().getElectionTimeoutMs();
+      if (isWaiting) {
         var unused =
             scheduler.schedule(
-                new RepeatedTask("an election", this), delayMs, TimeUnit.MILLISECONDS);
+                new RepeatedTask("an election", () -> expired(timer)),
+                delayMs,
+                TimeUnit.MILLISECONDS);
       }
     }
 
-    @Override
-    public void run() {
-      if (!node.getNodeState().isActive() || !isLastLeader(gone)) {
+    private boolean needsLeader() {
+      return node.getNodeState().isActive() && isLastLeader(gone);
+    }
+
+    /** Of two remaining voters, one can't win without the other, so its election is over. */
+    synchronized void rejected(RequestVoteRequest rival) {
+      long lead = log.lastIndex() - rival.getLastLogIndex();
+      boolean isBetter = lead > 0 || (lead == 0 && turn == 0);
+      if (isWaiting
+          && isBetter
+          && needsLeader()
+          && rival.getTerm() == log.vote().term()
+          && members.get().size() == 3) {
+        startElection(rival.getTerm());
+      }
+    }
+
+    private synchronized void expired(int timer) {
+      if (timer != timers) {
+        return;
+      }
+      isWaiting = false;
+      if (!needsLeader()) {
         return;
       }
       Vote vote = log.vote();
@@ -116,11 +149,15 @@ record FastFailover(
         continueAfter(2 * STAGGER_MS);
         return;
       }
+      startElection(vote.term());
+    }
+
+    private void startElection(long term) {
       LOG.info(
           "group {}: its leader {} is gone; this node stands for election",
           node.getGroupId(),
           gone);
-      stand(node, vote.term());
+      stand(node, term);
       votedTerm = log.vote().term();
       // Exponential backoff, with a different delay on each node.
       continueAfter(((2 + turn) * STAGGER_MS) << elections);

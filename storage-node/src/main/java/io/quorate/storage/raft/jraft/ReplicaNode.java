@@ -9,11 +9,14 @@ import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import com.google.protobuf.Message;
 import io.quorate.storage.memory.MemoryAccount;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,6 +35,7 @@ final class ReplicaNode extends NodeImpl {
   private volatile long heardTerm;
   private volatile long heardNanos = System.nanoTime();
   private volatile @Nullable InMemoryLog inMemory;
+  private volatile Consumer<RequestVoteRequest> rejectedVotes = request -> {};
 
   ReplicaNode(String groupId, PeerId self, BooleanSupplier stopped) {
     super(groupId, self);
@@ -98,6 +102,20 @@ final class ReplicaNode extends NodeImpl {
       LOG.warn("group {} was not recovered yet: {}", getGroupId(), status.getErrorMsg());
     }
     return status.isOk();
+  }
+
+  /** Sets the listener for candidates that this node has rejected. It is called without a lock. */
+  void onVoteRejected(Consumer<RequestVoteRequest> listener) {
+    rejectedVotes = listener;
+  }
+
+  @Override
+  public Message handleRequestVoteRequest(RequestVoteRequest request) {
+    Message reply = super.handleRequestVoteRequest(request);
+    if (reply instanceof RequestVoteResponse vote && !vote.getGranted()) {
+      rejectedVotes.accept(request);
+    }
+    return reply;
   }
 
   @Override

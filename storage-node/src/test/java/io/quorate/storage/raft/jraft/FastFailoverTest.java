@@ -1,7 +1,10 @@
 package io.quorate.storage.raft.jraft;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.alipay.sofa.jraft.NodeManager;
 import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import io.quorate.storage.Await;
 import io.quorate.storage.raft.jraft.TestCluster.TestNode;
 import java.nio.file.Path;
@@ -63,6 +66,32 @@ final class FastFailoverTest {
     gone.vanish();
     cluster.start(late);
     awaitOtherLeaders();
+  }
+
+  @Test
+  void aCandidateThatRejectsItsOnlyRivalStandsAgainAtOnce() {
+    TestNode survivor = cluster.nodes().get(1);
+    String rival = cluster.nodes().get(2).id;
+    cluster.stop(rival);
+    cluster.write("g0", "without the rival");
+    NodeImpl node = (NodeImpl) NodeManager.getInstance().get("g0", PeerIds.of(survivor.id));
+    long lastTerm = survivor.replicas.get("g0").status().term();
+    gone.vanish();
+    Await.until(() -> survivor.replicas.get("g0").status().term() > lastTerm, 40);
+    long term = survivor.replicas.get("g0").status().term();
+
+    node.handleRequestVoteRequest(
+        RequestVoteRequest.newBuilder()
+            .setGroupId("g0")
+            .setServerId(PeerIds.of(rival).toString())
+            .setPeerId(PeerIds.of(survivor.id).toString())
+            .setTerm(term)
+            .setLastLogTerm(lastTerm)
+            .setLastLogIndex(1)
+            .setPreVote(false)
+            .build());
+
+    assertThat(survivor.replicas.get("g0").status().term()).isGreaterThan(term);
   }
 
   private void awaitOtherLeaders() {
