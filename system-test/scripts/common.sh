@@ -87,6 +87,12 @@ prepare_main() {
   [ -z "$wants_help" ] || { run_main "$1" "${arguments[@]:---help}"; exit; }
 }
 
+# Gives the build the class archives that a package and ./quorate have. Without them, a start takes longer than it does for users.
+record_classes() {
+  local dist=deploy/$build/dist
+  [[ -d $dist/classes && -z $(find "$dist/lib" -newer "$dist/classes") ]] || deploy/record-classes "$dist"
+}
+
 # Runs a main class of system-test. Usage: run_main [JVM_OPTION]... CLASS [ARGUMENT]...
 run_main() {
   java -XX:+UseSerialGC -Xmx768m -Djava.awt.headless=true -Djava.io.tmpdir="${TMPDIR:-/tmp}" \
