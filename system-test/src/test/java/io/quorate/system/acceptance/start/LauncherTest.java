@@ -97,6 +97,19 @@ final class LauncherTest {
         .containsEntry("InlineSmallCode", inlinedBytes);
   }
 
+  @Test
+  void compilerFlagsInTheVariablesOfTheJvmOverrideTheDefaults() throws Exception {
+    Map<String, String> variables =
+        Map.of(
+            "JAVA_TOOL_OPTIONS",
+            "-XX:InlineSmallCode=2000",
+            "_JAVA_OPTIONS",
+            "-XX:Tier4InvocationThreshold=9000");
+    assertThat(flags("node", "", variables))
+        .containsEntry("InlineSmallCode", "2000")
+        .containsEntry("Tier3InvocationThreshold", "200");
+  }
+
   /** The JVM exits before it loads a class, so the jars can be empty. */
   private Map<String, String> flags(String process, String options, Map<String, String> variables)
       throws Exception {
