@@ -90,7 +90,7 @@ prepare_main() {
 # Gives the build the class archives that a package and ./quorate have. Without them, a start takes longer than it does for users.
 record_classes() {
   local dist=deploy/$build/dist
-  [[ -d $dist/classes && -z $(find "$dist/lib" -newer "$dist/classes") ]] || deploy/record-classes "$dist"
+  [[ -n $(compgen -G "$dist/classes/quorate-storage-node*") && -z $(find "$dist/lib" -newer "$dist/classes") ]] || deploy/record-classes "$dist"
 }
 
 # Runs a main class of system-test. Usage: run_main [JVM_OPTION]... CLASS [ARGUMENT]...

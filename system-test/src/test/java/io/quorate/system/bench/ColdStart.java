@@ -44,7 +44,7 @@ record ColdStart(List<Figures> windows) {
   }
 
   /** Quorate's windows beside those of etcd, and beside its own warm rate. */
-  ResultTable table(ColdStart etcd, Figures warm) {
+  ResultTable table(ColdStart etcd, Turns warm) {
     ResultTable table =
         new ResultTable(
             "Seconds after the start",
@@ -64,7 +64,8 @@ record ColdStart(List<Figures> windows) {
           cell("%.1f ×", ours.perSecond() / theirs.perSecond()),
           ours.latency(),
           theirs.latency(),
-          cell("%.0f%%", 100 * ours.perSecond() / warm.perSecond()));
+          cell("%.0f%%", 100 * ours.perSecond() / warm.median().perSecond())
+              + (warm.isWarm() ? "" : " (not warm)"));
     }
     return table;
   }

@@ -111,7 +111,7 @@ final class CommitBench extends BenchmarkCommand {
   private Round compare(ComparedLoad load, Side now, Side then)
       throws IOException, InterruptedException {
     // A put of a large value can take a second by itself, so its turns stay whole.
-    MeasuringLoop.Plan whole = loop.plan();
+    MeasuringLoop.Plan whole = loop.plan(load.spec);
     int seconds = Math.max(LEAST_SECONDS, (int) whole.total().toSeconds());
     MeasuringLoop.Plan plan =
         load.spec.hasLargeValues()

@@ -51,8 +51,9 @@ final class EtcdBench extends Benchmark {
                   .toList();
           List<Turns> turns = loop.measure(load.title, subjects, loop.plan(load.spec));
           comparison.add(load, turns.get(0), turns.get(1));
-          if (load == ColdStart.LOAD) {
-            page.publish("cold", cold.table(coldEtcd, turns.get(0).median()).text());
+          // A profiler slows the first minute down.
+          if (load == ColdStart.LOAD && !loop.profile.isEnabled()) {
+            page.publish("cold", cold.table(coldEtcd, turns.get(0)).text());
           }
         }
       }

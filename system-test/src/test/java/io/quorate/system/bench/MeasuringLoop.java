@@ -77,7 +77,7 @@ public final class MeasuringLoop {
   }
 
   public Duration warmUpLimit() {
-    return Duration.ofSeconds(isQuick ? 6 : warmUpSeconds);
+    return Duration.ofSeconds(isQuick ? 6 : Math.max(WarmUp.SLICE.toSeconds(), warmUpSeconds));
   }
 
   /**
@@ -104,6 +104,7 @@ public final class MeasuringLoop {
       throws IOException, InterruptedException {
     System.out.println(title);
     List<Turns> results = new ArrayList<>();
+    // The first subject warms up last, so that its first turn follows only its own load.
     for (int i = subjects.size() - 1; i >= 0; i--) {
       results.add(0, new Turns(new ArrayList<>(), warmUp(title, subjects.get(i))));
     }

@@ -27,9 +27,6 @@ import picocli.CommandLine.Mixin;
 final class RestartBench extends Benchmark {
   private static final int WRITES_PER_SECOND = 500;
 
-  /** Alike, since each run begins with new connections. */
-  private static final Duration RUN = Duration.ofSeconds(10);
-
   private static final String ITS_CORE = "1";
   private static final String CORE_OF_OTHERS = "0";
 
@@ -52,9 +49,11 @@ final class RestartBench extends Benchmark {
     followOnly(cluster);
     BackgroundWrites writes = new BackgroundWrites(cluster, WRITES_PER_SECOND);
     writes.warmUp(loop);
+    // The compared runs have one length, since each begins with new connections.
+    Duration length = loop.plan().length();
     Histogram steady = new Histogram(3);
     for (int i = 0; i < loop.plan().turns(); i++) {
-      steady.add(writes.run(RUN));
+      steady.add(writes.run(length));
     }
     long start = System.nanoTime();
     cluster.node("n2").terminate();
@@ -65,13 +64,14 @@ final class RestartBench extends Benchmark {
       starting.add(writes.run(Duration.ofSeconds(2)));
     } while (!isUp(cluster));
     double seconds = (System.nanoTime() - start) / 1e9;
-    Histogram first = writes.run(RUN);
+    Histogram first = writes.run(length);
 
     ResultTable table = writes.table();
     table.add("Writes alone", "", Figures.latency(steady));
     table.add(
         "While the node stops and starts", cell("%.0f s", seconds), Figures.latency(starting));
-    table.add("First 10 seconds after its start", "", Figures.latency(first));
+    table.add(
+        "First " + length.toSeconds() + " seconds after its start", "", Figures.latency(first));
     return table;
   }
 

@@ -15,7 +15,7 @@ final class WarmUp {
   /** The note of a table that was measured before the cost was flat. */
   static final String UNFINISHED = "The servers were not warm.";
 
-  private static final Duration SLICE = Duration.ofSeconds(3);
+  static final Duration SLICE = Duration.ofSeconds(3);
 
   /** The cost is flat when this many slices in a row were not cheaper than the cheapest before. */
   private static final int FLAT_SLICES = 3;
@@ -52,7 +52,7 @@ final class WarmUp {
       }
     }
     System.out.printf(
-        "  %s is not warm: its CPU time per operation was not flat after %d s; raise --warm-up%n",
+        "  %s is not warm: its CPU time per operation was not flat after %d s%n",
         subject.name(), limit.toSeconds());
     return false;
   }

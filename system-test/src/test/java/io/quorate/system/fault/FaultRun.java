@@ -97,7 +97,6 @@ public final class FaultRun {
     try (NetworkedCluster cluster = NetworkedCluster.start(options.name(), options.cluster())) {
       timeline.add("the cluster serves");
       runOn(cluster);
-      checkForFailedReplicas(cluster);
     }
     RunResult outcome = tally.outcome();
     for (String problem : outcome.problems()) {
@@ -109,9 +108,6 @@ public final class FaultRun {
 
   /** A replica repairs itself, so only its log shows that it has failed without a disk fault. */
   private void checkForFailedReplicas(NetworkedCluster cluster) throws IOException {
-    if (options.kinds().stream().anyMatch(kind -> kind.medium() == FaultKind.Medium.DISK)) {
-      return;
-    }
     for (ServerProcess process : cluster.processes()) {
       try (Stream<String> lines = Files.lines(process.log(), StandardCharsets.ISO_8859_1)) {
         lines
@@ -136,19 +132,31 @@ public final class FaultRun {
       tags = kv.tagsOfGroups(cluster.groups(), TAGS_PER_GROUP);
     }
     LaterReads later = new LaterReads(endpoints.get(0));
+    // A replica can find damage long after the fault.
+    boolean hadDiskFault = false;
     long end = System.nanoTime() + options.length().toNanos();
     for (int number = 1;
         System.nanoTime() - end < 0 && tally.faults() < options.maxFaults() && tally.goesOn();
         number++) {
       LoadKeys keys = new LoadKeys("f" + options.seed() + "/" + number, tags);
       StretchRun stretch = new StretchRun(cluster, endpoints, keys, timeline, tally, directory);
-      stretch.run(number, schedule.next(), context, options.seed() + number);
+      Slot slot = schedule.next();
+      if (!hadDiskFault
+          && slot.faults().stream()
+              .anyMatch(fault -> fault.kind().medium() == FaultKind.Medium.DISK)) {
+        checkForFailedReplicas(cluster);
+        hadDiskFault = true;
+      }
+      stretch.run(number, slot, context, options.seed() + number);
       if (tally.goesOn()) {
         later.add(keys).forEach(tally::lost);
       }
     }
     if (tally.goesOn()) {
       later.readAll().forEach(tally::lost);
+    }
+    if (!hadDiskFault) {
+      checkForFailedReplicas(cluster);
     }
   }
 }
