@@ -92,7 +92,8 @@ public final class BackupCommand extends CommandGroup {
         .text("OF", backup -> backup.group() == null ? backup.tenant() : backup.group())
         .number("KEYS", BackupInfo::keys)
         .text("SIZE", backup -> Units.bytes(backup.sizeBytes()))
-        .text("CREATED", BackupInfo::createdAt);
+        .text("CREATED", BackupInfo::createdAt)
+        .text("SCHEDULED", backup -> backup.scheduled() ? "yes" : "no");
   }
 
   @Command(

@@ -34,7 +34,8 @@ public final class JobCommand extends CommandGroup {
         .text("BY", JobInfo::subject)
         .text("STARTED", JobInfo::startedAt)
         .text("ENDED", JobInfo::endedAt)
-        .text("PROGRESS", job -> job.error() == null ? JobProgressText.of(job) : job.error());
+        .text("PROGRESS", job -> job.error() == null ? JobProgressText.of(job) : job.error())
+        .text("DESCRIPTION", JobInfo::description);
   }
 
   @Command(

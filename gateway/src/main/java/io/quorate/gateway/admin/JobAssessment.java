@@ -94,7 +94,9 @@ record JobAssessment(ClusterObservation observation, List<GroupInfo> groups) {
         work.getRestore() && work.hasCut() ? Timestamps.of(work.getCut().getAtMs()) : null,
         warning(job),
         JobPriorities.name(job.getPriority()),
-        null);
+        null,
+        JobText.of(job),
+        work.getTrial());
   }
 
   /** Whether the job failed. A successful backup may still carry an error from its test restore. */

@@ -26,6 +26,7 @@ import io.quorate.proto.error.QuorateException;
 import io.vertx.core.Future;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +42,11 @@ record RestoreActions(
     Supplier<Future<ClusterView>> views) {
 
   void mount(ActionRoutes routes) {
-    routes.serve(ListRestores.class, call -> restores(call.caller()).compose(this::withTransfers));
+    routes.serve(
+        ListRestores.class,
+        call ->
+            restores(job -> isRestore(job, call.caller()) || isTestOf(job, call.caller()))
+                .compose(this::withTransfers));
     routes.serve(CancelRestore.class, this::cancelRestore);
     routes.serve(RestoreBackup.class, this::restore);
     routes.serve(RestoreInPlace.class, this::restoreInPlace);
@@ -172,12 +177,12 @@ record RestoreActions(
   }
 
   /** Lists running and finished restores; owners see only those of their own tenant. */
-  private Future<List<JobInfo>> restores(Principal caller) {
+  private Future<List<JobInfo>> restores(Predicate<JobRecord> isListed) {
     // Running jobs first, since one may end between the two reads.
-    return restores(caller, CatalogKeys.RUNNING_JOBS)
+    return restores(isListed, CatalogKeys.RUNNING_JOBS)
         .compose(
             running ->
-                restores(caller, CatalogKeys.ENDED_JOBS)
+                restores(isListed, CatalogKeys.ENDED_JOBS)
                     .map(ended -> JobAssessment.newestFirst(running, ended)));
   }
 
@@ -187,15 +192,10 @@ record RestoreActions(
         : views.get().map(view -> jobs.stream().map(view::withTransfer).toList());
   }
 
-  private Future<List<JobInfo>> restores(Principal caller, String prefix) {
+  private Future<List<JobInfo>> restores(Predicate<JobRecord> isListed, String prefix) {
     return client
         .all(prefix, JobRecord.parser())
-        .map(
-            jobs ->
-                jobs.stream()
-                    .filter(job -> isRestore(job, caller))
-                    .map(JobAssessment::info)
-                    .toList());
+        .map(jobs -> jobs.stream().filter(isListed).map(JobAssessment::info).toList());
   }
 
   private static boolean isRestore(JobRecord job, Principal caller) {
@@ -203,8 +203,17 @@ record RestoreActions(
         && TenantActions.maySee(caller, BackupWorks.last(job).getTenant());
   }
 
+  /**
+   * Whether a job tests a backup of the caller's tenant, and not of an earlier one with its name.
+   */
+  private boolean isTestOf(JobRecord job, Principal caller) {
+    return job.getBackup().getTrial()
+        && job.getBackup().getSource().equals(caller.tenant())
+        && job.getStartedAtMs() >= backups.catalogs().tenantOf(caller, null).getCreatedAtMs();
+  }
+
   private Future<JobInfo> cancelRestore(Call<CancelRestore> call) {
-    return restores(call.caller())
+    return restores(job -> isRestore(job, call.caller()))
         .compose(
             restores -> {
               String jobId = call.request().job();

@@ -33,7 +33,9 @@ public record JobInfo(
             values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
         String priority,
     @Schema("The bytes that a running job copies, once they are known")
-        @Nullable JobTransfer transfer) {
+        @Nullable JobTransfer transfer,
+    @Schema("What it does, in words that may change") String description,
+    @Schema("Whether it is a test restore, whose tenant is deleted afterwards") boolean trial) {
   public static final String LOW = "low";
   public static final String NORMAL = "normal";
   public static final String HIGH = "high";
@@ -48,9 +50,49 @@ public record JobInfo(
   public static final Comparator<JobInfo> NEWEST_FIRST =
       Comparator.comparingLong((JobInfo job) -> Long.parseUnsignedLong(job.jobId())).reversed();
 
-  /** An older gateway sends no priority. */
+  /** An older gateway sends no priority and no description. */
   public JobInfo {
     priority = Objects.requireNonNullElse(priority, NORMAL);
+    description = Objects.requireNonNullElse(description, kind + " " + target);
+  }
+
+  /** Creates a job that is described by its kind and target. */
+  public JobInfo(
+      String jobId,
+      String kind,
+      String target,
+      String state,
+      String subject,
+      String startedAt,
+      @Nullable String endedAt,
+      @Nullable String progress,
+      @Nullable String restart,
+      @Nullable String error,
+      @Nullable String tenant,
+      @Nullable String savedAs,
+      @Nullable String reachedAt,
+      @Nullable String warning,
+      String priority,
+      @Nullable JobTransfer transfer) {
+    this(
+        jobId,
+        kind,
+        target,
+        state,
+        subject,
+        startedAt,
+        endedAt,
+        progress,
+        restart,
+        error,
+        tenant,
+        savedAs,
+        reachedAt,
+        warning,
+        priority,
+        transfer,
+        kind + " " + target,
+        false);
   }
 
   /** Creates a job with normal priority, whose bytes are not known. */
@@ -114,8 +156,24 @@ public record JobInfo(
   /** Returns this job with the given bytes. */
   public JobInfo withTransfer(@Nullable JobTransfer bytes) {
     return new JobInfo(
-        jobId, kind, target, state, subject, startedAt, endedAt, progress, restart, error, tenant,
-        savedAs, reachedAt, warning, priority, bytes);
+        jobId,
+        kind,
+        target,
+        state,
+        subject,
+        startedAt,
+        endedAt,
+        progress,
+        restart,
+        error,
+        tenant,
+        savedAs,
+        reachedAt,
+        warning,
+        priority,
+        bytes,
+        description,
+        trial);
   }
 
   public boolean isSame(JobInfo other) {

@@ -63,6 +63,9 @@ final class MemberChanges {
     JobRecord.Builder job =
         Jobs.create(request.getPriority(), catalog)
             .setCopyBytes(request.getCopyBytes())
+            .setDescription(
+                MemberChangeText.of(
+                    request.getStepsList(), groupId -> group(groupId, catalog).getReplicasList()))
             .addAllSteps(request.getStepsList());
     beginSteps(job, catalog);
     return Jobs.save(job, catalog);

@@ -15,6 +15,7 @@ import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.auth.CustomRoles;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Keys;
 import java.util.Arrays;
 import java.util.Locale;
@@ -126,9 +127,14 @@ final class RoleChanges {
   private static String text(GrantRecord grant) {
     String verbs =
         grant.getRead() && grant.getWrite() ? "read, write" : grant.getRead() ? "read" : "write";
+    byte[] start = grant.getStart().toByteArray();
+    if (Arrays.equals(grant.getEnd().toByteArray(), KeyPrefix.end(start))) {
+      return start.length == 0
+          ? verbs + " all keys"
+          : "%s prefix \"%s\"".formatted(verbs, shown(start));
+    }
     return "%s from \"%s\" to \"%s\""
-        .formatted(
-            verbs, shown(grant.getStart().toByteArray()), shown(grant.getEnd().toByteArray()));
+        .formatted(verbs, shown(start), shown(grant.getEnd().toByteArray()));
   }
 
   /** Percent-encodes the bytes that are not printable ASCII. */

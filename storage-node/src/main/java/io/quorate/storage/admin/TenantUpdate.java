@@ -8,6 +8,8 @@ import io.quorate.internal.v1.UpdateTenantRequest;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.proto.time.TimeSpan;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /** Updates the tenant settings that staff may change. Pure. */
 final class TenantUpdate {
@@ -25,6 +27,15 @@ final class TenantUpdate {
       catalog.detail("etcd", Boolean.toString(request.getEtcd()));
     }
     TenantRecord next = applied(present, request, clusterWindowMs);
+    Map<String, Long> before = limits(present);
+    limits(next)
+        .forEach(
+            (name, limit) -> {
+              long old = before.getOrDefault(name, 0L);
+              if (old != limit) {
+                catalog.detail(name, "from " + text(old) + " to " + text(limit));
+              }
+            });
     return catalog.update(
         present,
         request.hasClientCas()
@@ -73,6 +84,25 @@ final class TenantUpdate {
               + " holds no data, so it can't have limits or a history window");
     }
     return changed;
+  }
+
+  /** A tenant's limits, by their names in the audit log; 0 where it has none of its own. */
+  private static Map<String, Long> limits(TenantRecord tenant) {
+    Map<String, Long> limits = new LinkedHashMap<>();
+    limits.put("max_bytes", tenant.getStorageQuota().getMaxBytes());
+    limits.put("max_keys", tenant.getStorageQuota().getMaxKeys());
+    limits.put("warn_percent", (long) tenant.getStorageQuota().getWarnPercent());
+    limits.put("requests_per_second", tenant.getRates().getRequestsPerSecond());
+    limits.put("bytes_per_second", tenant.getRates().getBytesPerSecond());
+    limits.put("connections", (long) tenant.getRates().getConnections());
+    limits.put("watches", (long) tenant.getRates().getWatches());
+    limits.put("leases", (long) tenant.getRates().getLeases());
+    limits.put("history_window_ms", tenant.getHistoryWindowMs());
+    return limits;
+  }
+
+  private static String text(long limit) {
+    return limit == 0 ? "none" : Long.toString(limit);
   }
 
   private static long window(long windowMs, long clusterWindowMs) {

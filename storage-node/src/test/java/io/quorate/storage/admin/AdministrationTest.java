@@ -56,6 +56,10 @@ class AdministrationTest {
                 .setTarget("tenant/a")
                 .setTenant("a")
                 .setResult("ok")
+                .addDetails(
+                    AuditRecord.Detail.newBuilder()
+                        .setName("history_window_ms")
+                        .setValue("from none to 60000"))
                 .build());
   }
 

@@ -54,8 +54,7 @@ class RoleChangesTest {
     assertThat(catalog.audit())
         .extracting(AuditRecord::getAction)
         .containsExactly("role.create", "role.update");
-    assertThat(catalog.audit().get(0).getDetails(0).getValue())
-        .isEqualTo("read from \"a%20b\" to \"a%20c\"");
+    assertThat(catalog.audit().get(0).getDetails(0).getValue()).isEqualTo("read prefix \"a%20b\"");
   }
 
   /** Nodes and gateways of other versions read these bytes. */
