@@ -1,6 +1,8 @@
 package io.quorate.client;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.client.admin.KeyGrant;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.time.Instant;
@@ -19,9 +21,26 @@ public final class Auth {
     this.transport = transport;
   }
 
-  /** The caller's identity, as the server authenticated it. */
+  /**
+   * The caller's identity, as the server authenticated it.
+   *
+   * @param grants the keys that all of the caller's roles allow; empty without a custom role
+   */
   public record Identity(
-      String subject, String tenant, List<String> roles, @Nullable String expiresAt) {}
+      String subject,
+      String tenant,
+      List<String> roles,
+      @Nullable String expiresAt,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<KeyGrant> grants) {
+    public Identity {
+      grants = grants == null ? List.of() : List.copyOf(grants);
+    }
+
+    /** Creates an identity without custom roles. */
+    public Identity(String subject, String tenant, List<String> roles, @Nullable String expiresAt) {
+      this(subject, tenant, roles, expiresAt, List.of());
+    }
+  }
 
   /** The prefix that distinguishes API keys from refresh tokens. */
   private static final String API_KEY = "qk_";

@@ -35,11 +35,11 @@ final class KvResponses {
         json.has("as_of") ? time(json.path("as_of").asText()) : null);
   }
 
-  private static Instant time(String text) {
+  static Instant time(String text) {
     try {
       return Instant.parse(text);
     } catch (DateTimeParseException e) {
-      throw unreadable("as_of is not a time: " + e.getMessage());
+      throw unreadable("invalid time: " + e.getMessage());
     }
   }
 

@@ -42,6 +42,11 @@ public final class QuorateClient implements AutoCloseable {
     return new Kv(transport);
   }
 
+  /** Folders, searches, counts, and the history of keys. */
+  public Browse browse() {
+    return new Browse(transport);
+  }
+
   public Leases leases() {
     return new Leases(new AsyncLeases(transport));
   }

@@ -2,6 +2,8 @@ package io.quorate.cli.context;
 
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.context.ConnectionOptions.Audience;
+import io.quorate.cli.output.RecordFormatter;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
 /** {@code quorate whoami}: the signed-in user, as the server sees it. */
@@ -16,7 +18,10 @@ public final class WhoamiCommand extends ResultCommand {
         client(Audience.ANY).auth().whoami(),
         who ->
             "%s of tenant %s (%s)"
-                .formatted(who.subject(), who.tenant(), String.join(", ", who.roles())));
+                    .formatted(who.subject(), who.tenant(), String.join(", ", who.roles()))
+                + who.grants().stream()
+                    .map(grant -> "\n  " + RecordFormatter.grant(grant.info()))
+                    .collect(Collectors.joining()));
     return ExitCode.OK;
   }
 }

@@ -6,7 +6,6 @@ import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.RecordFormatter;
 import io.quorate.cli.output.Table;
-import io.quorate.client.admin.GrantInfo;
 import io.quorate.client.admin.KeyGrant;
 import io.quorate.client.admin.RoleInfo;
 import io.quorate.client.admin.RoleRequests.RoleDefinition;
@@ -89,20 +88,9 @@ public final class RoleCommand extends CommandGroup {
   }
 
   private static String grants(RoleInfo role, String separator) {
-    return role.grants().stream().map(RoleCommand::text).collect(Collectors.joining(separator));
-  }
-
-  private static String text(GrantInfo grant) {
-    String verbs = grant.read() && grant.write() ? "read, write" : grant.read() ? "read" : "write";
-    if (grant.isPrefix()) {
-      return verbs
-          + (grant.start().length == 0
-              ? " all keys"
-              : " " + RecordFormatter.text(grant.start()) + "*");
-    }
-    String end =
-        grant.end().length == 0 ? "the end" : "before " + RecordFormatter.text(grant.end());
-    return verbs + " from " + RecordFormatter.text(grant.start()) + " to " + end;
+    return role.grants().stream()
+        .map(RecordFormatter::grant)
+        .collect(Collectors.joining(separator));
   }
 
   /** Returns the role in the API's JSON format. */

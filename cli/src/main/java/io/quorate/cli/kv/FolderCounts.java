@@ -3,11 +3,13 @@ package io.quorate.cli.kv;
 import io.quorate.cli.output.RecordFormatter;
 import io.quorate.client.KeyValue;
 import io.quorate.proto.op.Entry;
+import io.quorate.proto.scan.Folders;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 
 /**
@@ -29,13 +31,14 @@ record FolderCounts(long keys, List<FolderCount> largest, long temporary) {
     TreeSet<FolderCount> largest =
         new TreeSet<>(Comparator.comparingLong(FolderCount::keys).reversed().thenComparing(byName));
     FolderCount last = new FolderCount(new byte[0], 0);
+    Folders folders = new Folders(prefixLength, new byte[] {'/'});
     long keys = 0;
     long temporary = 0;
     while (rows.hasNext()) {
       KeyValue row = rows.next();
       keys++;
       temporary += row.end().equals(Entry.End.NEVER) ? 0 : 1;
-      byte[] folder = folderOf(row.key(), prefixLength);
+      byte[] folder = Objects.requireNonNullElse(folders.of(row.key()), row.key());
       boolean isSame = Arrays.equals(folder, last.folder());
       if (isSame) {
         largest.remove(last);
@@ -47,15 +50,6 @@ record FolderCounts(long keys, List<FolderCount> largest, long temporary) {
       }
     }
     return new FolderCounts(keys, largest.stream().sorted(byName).toList(), temporary);
-  }
-
-  private static byte[] folderOf(byte[] key, int prefixLength) {
-    for (int i = prefixLength; i < key.length; i++) {
-      if (key[i] == '/') {
-        return Arrays.copyOf(key, i + 1);
-      }
-    }
-    return key;
   }
 
   /** One line for each folder, and for what they leave out. */

@@ -26,6 +26,8 @@ public final class KvCommand extends CommandGroup {
           GetCommand.class,
           DeleteCommand.class,
           ScanCommand.class,
+          ListKeysCommand.class,
+          HistoryCommand.class,
           RevertCommand.class,
           RevertsCommand.class,
           CompactHistoryCommand.class,

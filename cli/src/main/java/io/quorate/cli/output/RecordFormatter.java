@@ -12,13 +12,20 @@ import io.quorate.client.TransactionResult.Got;
 import io.quorate.client.TransactionResult.Step;
 import io.quorate.client.TransactionResult.Wrote;
 import io.quorate.client.WriteResult;
+import io.quorate.client.admin.GrantInfo;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Formats records, keys and values as text and as JSON. */
 public final class RecordFormatter {
   private static final int TABLE_VALUE_LENGTH = 60;
+
+  /** A space between other characters is visible. */
+  private static final Pattern INVISIBLE = Pattern.compile("\\A | \\z|[\\p{Cf}\\p{Z}&&[^ ]]");
 
   private RecordFormatter() {}
 
@@ -65,8 +72,20 @@ public final class RecordFormatter {
         .put("version", write.version());
   }
 
-  /** Formats bytes on one line, with control characters escaped; as base64 if not UTF-8. */
-  public static String text(byte[] bytes) {
+  /** Formats a key on one line, with invisible characters escaped; as base64 if not UTF-8. */
+  public static String text(byte[] key) {
+    return INVISIBLE
+        .matcher(line(key))
+        .replaceAll(found -> Matcher.quoteReplacement(escaped(found.group())));
+  }
+
+  private static String escaped(String text) {
+    return text.chars()
+        .mapToObj(c -> "\\u" + HexFormat.of().toHexDigits((char) c))
+        .collect(Collectors.joining());
+  }
+
+  private static String line(byte[] bytes) {
     if (!JsonBytes.isUtf8(bytes)) {
       return "base64:" + Base64.getEncoder().encodeToString(bytes);
     }
@@ -76,7 +95,7 @@ public final class RecordFormatter {
   }
 
   public static String shortText(byte[] bytes) {
-    String text = text(bytes);
+    String text = line(bytes);
     int length = text.codePointCount(0, text.length());
     return length <= TABLE_VALUE_LENGTH
         ? text
@@ -96,5 +115,15 @@ public final class RecordFormatter {
         }
       }
     }
+  }
+
+  /** Formats what a role allows, such as {@code read users/*}. */
+  public static String grant(GrantInfo grant) {
+    String verbs = grant.read() && grant.write() ? "read, write" : grant.read() ? "read" : "write";
+    if (grant.isPrefix()) {
+      return verbs + (grant.start().length == 0 ? " all keys" : " " + text(grant.start()) + "*");
+    }
+    String end = grant.end().length == 0 ? "the end" : "before " + text(grant.end());
+    return verbs + " from " + text(grant.start()) + " to " + end;
   }
 }

@@ -89,9 +89,19 @@ record TenantActions(
                   .map(tenant -> info(tenant, groups))
                   .toList());
         });
-    routes.serve(GetTenant.class, call -> tenant(call.request().tenant()).map(this::info));
-    routes.serve(GetTenantUsage.class, call -> usage(call.request().tenant()));
-    routes.serve(GetTenantTraffic.class, call -> traffic(call.request().tenant()));
+    routes.serve(GetTenant.class, call -> tenant(call, call.request().tenant()).map(this::info));
+    RecentReports<TenantUsage> usages = new RecentReports<>();
+    routes.serve(
+        GetTenantUsage.class,
+        call ->
+            tenant(call, call.request().tenant())
+                .compose(tenant -> usages.get(call.caller(), () -> usage(tenant))));
+    RecentReports<TenantTraffic> rates = new RecentReports<>();
+    routes.serve(
+        GetTenantTraffic.class,
+        call ->
+            tenant(call, call.request().tenant())
+                .compose(tenant -> rates.get(call.caller(), () -> traffic(tenant))));
     routes.serve(ListTenantActivity.class, call -> activity());
     routes.serve(CreateTenant.class, this::create);
     routes.serve(UpdateTenant.class, this::update);
@@ -108,31 +118,29 @@ record TenantActions(
         || caller.tenantId() == tenant.getRestoredBy();
   }
 
-  /** Reads the tenant from the catalog leader: the cached view may lack a recent change. */
-  private Future<TenantRecord> tenant(String name) {
+  /**
+   * Reads the tenant from the catalog leader: the cached view may lack a recent change. Users of a
+   * tenant find only their own, in the cached view.
+   */
+  private Future<TenantRecord> tenant(Call<?> call, String name) {
+    if (!call.caller().isStaff()) {
+      return Future.succeededFuture(catalogs.tenantOf(call.caller(), name));
+    }
     return client
         .tenant(name)
         .map(
             found -> found.orElseThrow(() -> ErrorCode.NOT_FOUND.error("there is no such tenant")));
   }
 
-  private Future<TenantUsage> usage(String name) {
-    return tenant(name)
-        .compose(
-            tenant -> {
-              var measured = history.measure(catalogs.current(), tenant.getTenantId());
-              return client
-                  .usage(tenant.getTenantId())
-                  .compose(
-                      totals -> measured.map(kept -> usage(tenant, totals, kept.orElse(null))));
-            });
+  private Future<TenantUsage> usage(TenantRecord tenant) {
+    var measured = history.measure(catalogs.current(), tenant.getTenantId());
+    return client
+        .usage(tenant.getTenantId())
+        .compose(totals -> measured.map(kept -> usage(tenant, totals, kept.orElse(null))));
   }
 
-  private Future<TenantTraffic> traffic(String name) {
-    return tenant(name)
-        .compose(
-            tenant ->
-                client.traffic(tenant.getTenantId()).map(traffic -> traffic(tenant, traffic)));
+  private Future<TenantTraffic> traffic(TenantRecord tenant) {
+    return client.traffic(tenant.getTenantId()).map(traffic -> traffic(tenant, traffic));
   }
 
   private Future<List<TenantActivity>> activity() {

@@ -14,6 +14,7 @@ import io.quorate.gateway.http.JsonResponse;
 import io.quorate.gateway.http.RequestReader;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.issuer.TokenExchange;
+import io.quorate.gateway.json.JsonWriter;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.LoginOutcome;
 import io.quorate.gateway.routing.CatalogSource;
@@ -22,6 +23,7 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.auth.TokenVerifier;
+import io.quorate.proto.key.KeyPrefix;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
@@ -31,6 +33,7 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -216,7 +219,29 @@ public final class AuthRoutes implements RouteModule {
   private void whoami(RoutingContext context) {
     Principal caller = access.caller(context.request());
     String dataId = new DataLineage(catalogs.current(), caller.tenantId()).id();
-    send(context, Future.succeededFuture(describe(caller).put("data_id", dataId)));
+    JsonObject identity = describe(caller).put("data_id", dataId);
+    if (!caller.customRoles().isEmpty()) {
+      JsonArray grants = new JsonArray();
+      caller
+          .data()
+          .read()
+          .ranges()
+          .forEach(range -> grants.add(grant("read", range.start(), range.end())));
+      caller
+          .data()
+          .write()
+          .ranges()
+          .forEach(range -> grants.add(grant("write", range.start(), range.end())));
+      identity.put("grants", grants);
+    }
+    send(context, Future.succeededFuture(identity));
+  }
+
+  private static JsonObject grant(String verb, byte[] start, byte[] end) {
+    JsonObject grant = JsonObject.of("verbs", JsonArray.of(verb));
+    return Arrays.equals(end, KeyPrefix.end(start))
+        ? grant.put("prefix", JsonWriter.value(start))
+        : grant.put("start", JsonWriter.value(start)).put("end", JsonWriter.value(end));
   }
 
   static JsonObject describe(Principal caller) {

@@ -92,7 +92,8 @@ enum ReadBatches implements BatchType<ReadOperation, ReadResult> {
         || operation instanceof ReadOperation.TenantState) {
       return OVERHEAD_BYTES;
     }
-    if (operation instanceof ReadOperation.OfLeases) {
+    if (operation instanceof ReadOperation.OfLeases
+        || operation instanceof ReadOperation.Versions) {
       return OVERHEAD_BYTES + Limits.MAX_KEY_BYTES;
     }
     ReadOperation.Scan scan = (ReadOperation.Scan) operation;

@@ -25,7 +25,8 @@ public record RawQuery(Map<String, byte[]> values, Set<String> ambiguous) {
   public static final String WARNING_HEADER = "Quorate-Warning";
   public static final String PLUS_REMEDY = "write %2B for a plus sign, or %20 for a space";
 
-  private static final List<String> KEY_PARAMETERS = List.of("prefix", "start", "end", "key");
+  private static final List<String> KEY_PARAMETERS =
+      List.of("prefix", "start", "end", "key", "contains");
   private static final RawQuery EMPTY = new RawQuery(Map.of(), Set.of());
 
   /**

@@ -27,6 +27,7 @@ public record ApiDocument(JsonObject json, Buffer body, String etag) {
       List.of(
           "kv",
           "scan",
+          "history",
           "batch",
           "bulk",
           "txn",

@@ -1,6 +1,7 @@
 package io.quorate.gateway.scan;
 
 import io.quorate.gateway.batch.Dispatcher;
+import io.quorate.proto.scan.Folders;
 import io.quorate.proto.scan.ScanRange;
 import io.vertx.core.Future;
 import java.util.OptionalLong;
@@ -17,25 +18,21 @@ public interface KeyCounter {
       ScanRange range = ScanRange.ofPrefix(prefix, true, false);
       long deadlineNanos = dispatcher.timer().nanoTime() + 3_000_000_000L;
       Scanner.Budget chunk = new Scanner.Budget(10_000, 1 << 20, deadlineNanos, 3_000_000_000L);
-      return dispatcher.retryStale(
-          deadlineNanos,
-          () -> countRest(dispatcher, Scanner.begin(dispatcher, tenantId, range, false), chunk, 0));
+      Listing counting = new Listing(Folders.NONE, new byte[0], true);
+      return dispatcher
+          .retryStale(
+              deadlineNanos,
+              () -> {
+                Scanner scanner = Scanner.begin(dispatcher, tenantId, range, false);
+                return new KeySearch(
+                        scanner, counting, chunk, dispatcher.timer()::nanoTime, () -> {})
+                    .read();
+              })
+          .map(
+              page ->
+                  page.nextToken() == null
+                      ? OptionalLong.of(page.matched())
+                      : OptionalLong.empty());
     };
-  }
-
-  private static Future<OptionalLong> countRest(
-      Dispatcher dispatcher, Scanner scanner, Scanner.Budget chunk, long counted) {
-    return scanner
-        .next(chunk)
-        .compose(
-            read -> {
-              long total = counted + read.rows().size();
-              if (!read.more()) {
-                return Future.succeededFuture(OptionalLong.of(total));
-              }
-              return dispatcher.timer().nanoTime() - chunk.deadlineNanos() >= 0
-                  ? Future.succeededFuture(OptionalLong.empty())
-                  : countRest(dispatcher, scanner, chunk, total);
-            });
   }
 }

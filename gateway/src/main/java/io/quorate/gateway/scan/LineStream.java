@@ -56,7 +56,7 @@ final class LineStream {
         256 + 128 * chunk.rows().size(),
         (out, json) -> {
           for (Entry row : chunk.rows()) {
-            ScanRoute.item(out, json, row, scanner.keysOnly());
+            ScanPage.item(out, json, row, scanner.keysOnly());
             out.newline();
           }
           if (last && chunk.more() && !chunk.rows().isEmpty()) {

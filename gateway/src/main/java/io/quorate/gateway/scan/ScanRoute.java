@@ -2,30 +2,23 @@ package io.quorate.gateway.scan;
 
 import static io.quorate.proto.error.QuorateException.invalid;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.quorate.gateway.data.DataPlane;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.LineResponse;
 import io.quorate.gateway.http.MediaTypes;
 import io.quorate.gateway.http.RawQuery;
-import io.quorate.gateway.json.JsonWriter;
 import io.quorate.proto.auth.Authorizer;
 import io.quorate.proto.auth.Permission;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.op.Entry;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.scan.ScanRange;
 import io.vertx.core.Future;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
-import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +36,10 @@ public final class ScanRoute {
           "reverse",
           "page_token",
           "before",
-          "consistency");
+          "consistency",
+          "delimiter",
+          "contains",
+          "count");
 
   private static final String AS_OF = "Quorate-As-Of";
   private static final byte[] NO_BOUND = {};
@@ -56,6 +52,12 @@ public final class ScanRoute {
   private static final long MIN_PAGE_BYTES = 64L << 10;
 
   private static final long PAGE_NANOS = 2_000_000_000L;
+
+  /** Listings are for people, who would rather see the first rows early. */
+  private static final long LISTING_NANOS = 500_000_000L;
+
+  /** Each large folder takes a round of small fetches. So many count as one more request. */
+  private static final int ROUNDS_PER_REQUEST = 10;
 
   private static final int RETRY_DELAY_MS = 5;
   private static final int MAX_QUEUED = 1_000;
@@ -72,6 +74,7 @@ public final class ScanRoute {
       Exchange exchange,
       int tenantId,
       ScanRange range,
+      Listing listing,
       int limit,
       @Nullable PageToken token,
       @Nullable ReadPoint point,
@@ -85,21 +88,27 @@ public final class ScanRoute {
   public void handle(Exchange exchange) {
     Principal caller = plane.require(exchange, Permission.DATA_READ);
     RawQuery query = exchange.query(PARAMETERS);
-    ScanRange range = range(query, query.flag("keys_only"), query.flag("reverse"));
+    Listing listing = Listing.of(query);
+    ScanRange range =
+        range(query, query.flag("keys_only") || listing.isSearch(), query.flag("reverse"));
     Authorizer.requireRead(caller, range.start(), range.end());
     String token = query.text("page_token");
     ReadPoint point = readPoint(query);
-    long fingerprint = Scanner.fingerprint(range, point);
+    long fingerprint = Scanner.fingerprint(range, point) ^ listing.fingerprint();
     Page page =
         new Page(
             exchange,
             caller.tenantId(),
             range,
+            listing,
             (int) query.number("limit", 1, Limits.MAX_SCAN_ROWS, DEFAULT_LIMIT),
             token == null ? null : PageToken.decode(token, caller.tenantId(), fingerprint),
             point,
             plane.deadline());
     if (MediaTypes.accepts(exchange.request(), MediaTypes.NDJSON)) {
+      if (!listing.isPlain()) {
+        throw invalid("delimiter, contains and count have no NDJSON form; accept application/json");
+      }
       Scanner scanner = scanner(page);
       Runnable stillMay =
           () -> plane.requireStillReads(caller, exchange, range.start(), range.end());
@@ -140,7 +149,13 @@ public final class ScanRoute {
 
   private Scanner scanner(Page page) {
     return new Scanner(
-        plane.dispatcher(), page.tenantId(), page.range(), false, page.token(), page.point());
+        plane.dispatcher(),
+        page.tenantId(),
+        page.range(),
+        false,
+        page.token(),
+        page.point(),
+        page.listing());
   }
 
   private void respond(Page page) {
@@ -162,11 +177,20 @@ public final class ScanRoute {
   private Future<Void> read(Page page, long reserved) {
     long now = plane.nanoTime();
     Scanner scanner = scanner(page);
-    return scanner
-        .next(
-            new Scanner.Budget(
-                page.limit(), reserved, now + PAGE_NANOS, page.deadlineNanos() - now))
-        .compose(chunk -> send(page, scanner, chunk));
+    Listing listing = page.listing();
+    long endNanos = now + (listing.isPlain() ? PAGE_NANOS : LISTING_NANOS);
+    Scanner.Budget budget =
+        new Scanner.Budget(page.limit(), reserved, endNanos, page.deadlineNanos() - now);
+    Runnable charge = () -> plane.rateLimit().more(page.tenantId(), 1);
+    Future<ScanPage> rows =
+        listing.isSearch()
+            ? new KeySearch(scanner, listing, budget, plane::nanoTime, charge).read()
+            : scanner.next(budget).map(chunk -> ScanPage.of(scanner, chunk));
+    if (listing.hasFolders()) {
+      rows.onComplete(
+          read -> plane.rateLimit().more(page.tenantId(), scanner.rounds() / ROUNDS_PER_REQUEST));
+    }
+    return rows.compose(read -> send(page, scanner, read));
   }
 
   /** Queues a page until buffer space frees up, usually in milliseconds. All share one timer. */
@@ -194,59 +218,21 @@ public final class ScanRoute {
   }
 
   /** Sends a page; completes when it is written or the client has disconnected. */
-  private static Future<Void> send(Page page, Scanner scanner, Scanner.Chunk chunk) {
+  private static Future<Void> send(Page page, Scanner scanner, ScanPage read) {
     Exchange exchange = page.exchange();
     if (!exchange.open()) {
       return Future.succeededFuture();
     }
-    String next = chunk.more() && !chunk.rows().isEmpty() ? scanner.pageToken() : null;
     exchange.response().putHeader(HttpHeaders.CACHE_CONTROL, "no-cache");
     stateTime(exchange, scanner);
     String warning = exchange.response().headers().get(RawQuery.WARNING_HEADER);
-    return exchange.json(json(chunk.rows(), next, scanner, warning)).otherwiseEmpty();
+    return exchange.json(read.json(scanner, page.listing(), warning)).otherwiseEmpty();
   }
 
   private static void stateTime(Exchange exchange, Scanner scanner) {
     if (exchange.open() && !exchange.response().headWritten()) {
       scanner.asOf().ifPresent(asOf -> exchange.response().putHeader(AS_OF, asOf.toString()));
     }
-  }
-
-  private static Buffer json(
-      List<Entry> rows, @Nullable String next, Scanner scanner, @Nullable String warning) {
-    Instant asOf = scanner.asOf().orElse(null);
-    return JsonWriter.write(
-        256 + 128 * rows.size(),
-        (out, json) -> {
-          json.writeStartObject();
-          json.writeArrayFieldStart("items");
-          for (Entry row : rows) {
-            item(out, json, row, scanner.keysOnly());
-          }
-          json.writeEndArray();
-          if (next != null) {
-            json.writeStringField("next_page_token", next);
-          }
-          if (asOf != null) {
-            json.writeStringField("as_of", asOf.toString());
-          }
-          if (warning != null) {
-            json.writeStringField("warning", warning);
-          }
-          json.writeObjectFieldStart("revisions");
-          for (Map.Entry<String, Long> revision : scanner.revisions().entrySet()) {
-            json.writeNumberField(revision.getKey(), revision.getValue());
-          }
-          json.writeEndObject();
-          json.writeEndObject();
-        });
-  }
-
-  static void item(JsonWriter out, JsonGenerator json, Entry row, boolean keysOnly)
-      throws IOException {
-    json.writeStartObject();
-    out.record(row, !keysOnly);
-    json.writeEndObject();
   }
 
   private static @Nullable ReadPoint readPoint(RawQuery query) {

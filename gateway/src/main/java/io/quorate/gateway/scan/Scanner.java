@@ -49,6 +49,7 @@ public final class Scanner {
   private final MergedScan merge;
   private byte @Nullable [] lastKey;
   private int emptyFetches;
+  private int rounds;
   // Null once the revisions are chosen.
   private @Nullable ReadPoint unchosen;
   private @Nullable Instant asOf;
@@ -82,6 +83,18 @@ public final class Scanner {
       boolean stale,
       @Nullable PageToken token,
       @Nullable ReadPoint point) {
+    this(dispatcher, tenantId, requested, stale, token, point, Listing.PLAIN);
+  }
+
+  /** Starts or resumes a scan that returns only the first row of each of a listing's folders. */
+  Scanner(
+      Dispatcher dispatcher,
+      int tenantId,
+      ScanRange requested,
+      boolean stale,
+      @Nullable PageToken token,
+      @Nullable ReadPoint point,
+      Listing listing) {
     // An empty range is read only for its revisions; its bounds may be inverted.
     ScanRange range =
         requested.empty()
@@ -97,18 +110,19 @@ public final class Scanner {
     this.tenantId = tenantId;
     this.routeEpoch = tenant.epoch();
     this.keysOnly = requested.keysOnly();
-    this.fingerprint = fingerprint(requested, point);
+    this.fingerprint = fingerprint(requested, point) ^ listing.fingerprint();
     this.unchosen = token == null ? point : null;
     this.stale = stale;
     ScanRange rest = token == null ? range : range.after(token.lastKey());
     // Route by the whole range: the rest may be narrower, but the token lists all its groups.
     List<GroupShards> groups = tenant.groups(range.start(), range.end());
-    this.merge = new MergedScan(tenantId, table.epoch(), groups, rest);
+    this.merge = new MergedScan(tenantId, table.epoch(), groups, rest, listing.folders());
     if (token != null) {
       merge.pin(groupId -> pinned(token, groupId));
       if (token.routeEpoch() != routeEpoch || token.revisions().size() != groups.size()) {
         throw moved();
       }
+      merge.skipFolderOf(token.lastKey());
     }
   }
 
@@ -176,6 +190,11 @@ public final class Scanner {
     return Optional.ofNullable(asOf);
   }
 
+  /** How often the scan has waited for its groups. */
+  int rounds() {
+    return rounds;
+  }
+
   boolean keysOnly() {
     return keysOnly;
   }
@@ -191,6 +210,11 @@ public final class Scanner {
     if (last == null) {
       throw new IllegalStateException("no row was given out");
     }
+    return pageToken(last);
+  }
+
+  /** Returns the token that resumes after a returned row. */
+  String pageToken(byte[] last) {
     return new PageToken(tenantId, routeEpoch, fingerprint, last, revisions()).encode();
   }
 
@@ -241,6 +265,7 @@ public final class Scanner {
       long shareBytes = (budget.bytes() - bytes) / active;
       int fetchBytes = (int) Math.min(MAX_FETCH_BYTES, Math.max(MIN_FETCH_BYTES, shareBytes));
       long deadline = dispatcher.timer().nanoTime() + budget.fetchTimeoutNanos();
+      rounds++;
       inFlight = drained.size();
       for (GroupCursor cursor : drained) {
         ReadOperation.Scan scan = cursor.fetch(Math.min(share, Limits.MAX_SCAN_ROWS), fetchBytes);

@@ -29,6 +29,7 @@ import io.quorate.gateway.kv.BatchRoute;
 import io.quorate.gateway.kv.CompactRoute;
 import io.quorate.gateway.kv.GrpcKv;
 import io.quorate.gateway.kv.GrpcScan;
+import io.quorate.gateway.kv.HistoryRoute;
 import io.quorate.gateway.kv.KeyUpdates;
 import io.quorate.gateway.kv.KvRoutes;
 import io.quorate.gateway.kv.PrefixDeletion;
@@ -129,6 +130,7 @@ final class DataServices {
             .on(
                 DELETE,
                 new PrefixDeletion(plane, deletions, limits.prefixDeleteTimeoutMs())::handle),
+        DataRoute.of("/v1/history", SCAN).on(GET, new HistoryRoute(plane)::handle),
         DataRoute.of("/v1/batch", BATCH).on(POST, new BatchRoute(plane)::handle),
         DataRoute.of("/v1/bulk", BATCH).on(GET, bulk::advise).on(POST, bulk::write),
         DataRoute.of("/v1/txn", TXN).on(POST, transactions::handle),

@@ -182,7 +182,7 @@ final class AdminRoutesTest {
             "/admin/v1/groups/g1",
             "/admin/v1/groups/g1/members",
             SNAPSHOTS,
-            TENANT,
+            "/admin/v1/tenant-activity",
             "/admin/v1/events")) {
       for (String role : List.of("owner", "writer", "reader")) {
         assertThat(send(request(path, role)).statusCode()).as(path).isEqualTo(403);

@@ -39,6 +39,7 @@ final class DocumentedRoutesTest {
       List.of(
           "/v1/kv/{key}",
           "/v1/kv",
+          "/v1/history",
           "/v1/compact",
           "/v1/batch",
           "/v1/bulk",

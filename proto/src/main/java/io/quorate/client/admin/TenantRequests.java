@@ -14,9 +14,11 @@ public interface TenantRequests {
       description = "Owners see their own tenant, and the tenants restored from its backups.")
   record ListTenants() implements AdminRequest<List<TenantInfo>> {}
 
+  @RequiredPermission(Permission.TENANT_VIEW)
   @AdminRoute(value = "GET /admin/v1/tenants/{tenant}", summary = "Show a tenant")
   record GetTenant(@Schema(example = "acme") String tenant) implements AdminRequest<TenantInfo> {}
 
+  @RequiredPermission(Permission.TENANT_VIEW)
   @AdminRoute(
       value = "GET /admin/v1/tenants/{tenant}/usage",
       summary = "Show a tenant's storage usage",
@@ -24,6 +26,7 @@ public interface TenantRequests {
   record GetTenantUsage(@Schema(example = "acme") String tenant)
       implements AdminRequest<TenantUsage> {}
 
+  @RequiredPermission(Permission.TENANT_VIEW)
   @AdminRoute(
       value = "GET /admin/v1/tenants/{tenant}/traffic",
       summary = "Show a tenant's traffic at all gateways",

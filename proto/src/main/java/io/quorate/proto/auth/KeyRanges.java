@@ -50,6 +50,11 @@ public final class KeyRanges {
     }
   }
 
+  /** The disjoint ranges, in order. */
+  public List<KeyRange> ranges() {
+    return ranges;
+  }
+
   public boolean isAll() {
     return isAll;
   }

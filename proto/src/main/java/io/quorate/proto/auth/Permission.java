@@ -26,6 +26,9 @@ public enum Permission {
   BACKUP_CREATE(Role.ADMIN, Role.OPERATOR, Role.BACKUP, Role.OWNER),
   BACKUP_MANAGE(Role.ADMIN, Role.OPERATOR, Role.OWNER),
   BACKUP_RESTORE(Role.ADMIN, Role.OWNER),
+  /** The usage, traffic and limits of the caller's tenant; for staff, of all. */
+  TENANT_VIEW(
+      Role.ADMIN, Role.OPERATOR, Role.VIEWER, Role.BACKUP, Role.OWNER, Role.WRITER, Role.READER),
   TENANT_MANAGE(Role.ADMIN),
   AUDIT_READ(Role.ADMIN, Role.OPERATOR, Role.VIEWER, Role.OWNER),
   AUDIT_MANAGE(Role.ADMIN),

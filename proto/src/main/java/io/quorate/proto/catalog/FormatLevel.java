@@ -21,7 +21,10 @@ public enum FormatLevel {
    * of tenants.
    */
   ETCD_ACCESS(6),
-  /** Revert jobs, replicated holds on the history, and blocks that keep later deletions. */
+  /**
+   * Revert jobs, replicated holds on the history, blocks that keep later deletions, and reads of a
+   * key's versions.
+   */
   UNDO(7);
 
   /** The highest level that this version understands. */

@@ -33,6 +33,7 @@ import java.util.List;
  *           | 9 tenant:varint shard:varint epoch:varint withOldest:u8
  *           | 10 tenant:varint epoch:varint start:bytes end:bytes
  *           | 11 operation (1, 2, 4 or 7; as 8, and it continues a request)
+ *           | 12 tenant:varint shard:varint epoch:varint revision:varint limit:varint key:bytes
  * response  = as in {@link WriteFrames}, with results
  * result    = 0 entry | 1 revision:varint | 2 revision:varint more:u8 count:varint entry{count}
  *           | 3 error:u8 detail:string | 4 upTo:varint count:varint change{count}
@@ -42,6 +43,7 @@ import java.util.List;
  *           | 9 revision:varint count:varint next:bytes | 10 tenantRevision:varint result (not 10)
  *           | 11 tracked:u8 revision:varint compactRevision:varint emptyAt:varint bytes:varint
  *             oldest:varint count:varint key:bytes{count}
+ *           | 12 more:u8 count:varint (timeMs:varint entry){count}
  * entry     = key:bytes record
  * record    = value:bytes mod:varint create:varint version:varint end
  * end       = 0 (never) | n:varint [lease:varint when n is odd]
@@ -63,6 +65,7 @@ public final class ReadFrames {
   private static final int STATE = 9;
   private static final int END_POLLS = 10;
   private static final int CONTINUED = 11;
+  private static final int VERSIONS = 12;
   private static final int FOUND = 0;
   private static final int ABSENT = 1;
   private static final int PAGE = 2;
@@ -75,6 +78,7 @@ public final class ReadFrames {
   private static final int COUNTED = 9;
   private static final int AT_REVISION = 10;
   private static final int STATE_FOUND = 11;
+  private static final int VERSION_PAGE = 12;
 
   /** The bytes of an entry's lengths and revisions. */
   private static final int USUAL_ENTRY_OVERHEAD = 24;
@@ -146,6 +150,8 @@ public final class ReadFrames {
       TenantFrames.write(state, out.u8(STATE));
     } else if (operation instanceof ReadOperation.EndPolls polls) {
       TenantFrames.write(polls, out.u8(END_POLLS));
+    } else if (operation instanceof ReadOperation.Versions versions) {
+      TenantFrames.write(versions, out.u8(VERSIONS));
     }
   }
 
@@ -199,6 +205,7 @@ public final class ReadFrames {
               in.boundedVarint("tenant", Integer.MAX_VALUE), in.varint(), in.varint());
       case COUNT -> TenantFrames.count(in);
       case STATE -> TenantFrames.state(in);
+      case VERSIONS -> TenantFrames.versions(in);
       case END_POLLS -> TenantFrames.endPolls(in);
       default -> throw new MalformedException("unknown read kind " + kind);
     };
@@ -287,6 +294,8 @@ public final class ReadFrames {
       writeResult(wrapped.result(), out.u8(AT_REVISION).varint(wrapped.tenantRevision()));
     } else if (result instanceof ReadResult.TenantState state) {
       TenantFrames.write(state, out.u8(STATE_FOUND));
+    } else if (result instanceof ReadResult.VersionPage page) {
+      TenantFrames.write(page, out.u8(VERSION_PAGE));
     }
   }
 
@@ -313,6 +322,7 @@ public final class ReadFrames {
       case LEASE_PAGE -> LeaseFrames.page(in);
       case PAST_REVISION -> new ReadResult.PastRevision(in.varint(), in.varint(), in.varint());
       case COUNTED -> TenantFrames.counted(in);
+      case VERSION_PAGE -> TenantFrames.versionPage(in);
       case STATE_FOUND -> TenantFrames.stateFound(in);
       default -> throw new MalformedException("unknown result kind " + kind);
     };

@@ -7,7 +7,10 @@ import io.quorate.proto.op.Limits;
 import io.quorate.proto.op.ReadOperation;
 import io.quorate.proto.op.ReadResult;
 
-/** Encoding of counts and of the reads of a tenant's revisions, within {@link ReadFrames}. */
+/**
+ * Encoding of counts, of versions, and of the reads of a tenant's revisions, within {@link
+ * ReadFrames}.
+ */
 final class TenantFrames {
   private TenantFrames() {}
 
@@ -63,6 +66,37 @@ final class TenantFrames {
         in.varint(),
         in.varint(),
         in.list("keys", Limits.MAX_SCAN_ROWS, TenantFrames::bound));
+  }
+
+  static void write(ReadOperation.Versions read, ByteWriter out) {
+    out.varint(read.tenantId()).varint(read.shard()).varint(read.epoch());
+    out.varint(read.revision()).varint(read.limit()).bytes(read.key());
+  }
+
+  static ReadOperation versions(ByteReader in) {
+    return new ReadOperation.Versions(
+        tenant(in),
+        shard(in),
+        in.varint(),
+        in.varint(),
+        in.boundedVarint("limit", ReadOperation.Versions.MAX_LIMIT),
+        in.bytes("key", Limits.MAX_KEY_BYTES));
+  }
+
+  static void write(ReadResult.VersionPage page, ByteWriter out) {
+    out.u8(page.more() ? 1 : 0);
+    out.list(
+        page.versions(),
+        (version, to) -> ReadFrames.writeEntry(version.entry(), to.varint(version.timeMs())));
+  }
+
+  static ReadResult versionPage(ByteReader in) {
+    return new ReadResult.VersionPage(
+        in.flag(),
+        in.list(
+            "versions",
+            ReadOperation.Versions.MAX_LIMIT,
+            from -> new ReadResult.TimedVersion(from.varint(), ReadFrames.readEntry(from))));
   }
 
   private static int tenant(ByteReader in) {

@@ -88,6 +88,12 @@ public sealed interface ReadOperation {
     }
   }
 
+  /** Reads the versions and deletions of a key up to a revision, newest first. */
+  record Versions(int tenantId, int shard, long epoch, long revision, int limit, byte[] key)
+      implements ReadOperation {
+    public static final int MAX_LIMIT = 100;
+  }
+
   /**
    * Counts the keys of a range in one shard, for as long as the server's time budget lasts.
    *

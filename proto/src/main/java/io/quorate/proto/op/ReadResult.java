@@ -79,6 +79,30 @@ public sealed interface ReadResult {
    */
   record Counted(long revision, long count, byte[] next) implements ReadResult {}
 
+  /**
+   * Versions of a key, newest first.
+   *
+   * @param more whether the history has older ones
+   */
+  record VersionPage(boolean more, List<TimedVersion> versions) implements ReadResult {
+    /** Bytes of all keys and values. */
+    public long bytes() {
+      return versions.stream().mapToLong(version -> version.entry().bytes()).sum();
+    }
+  }
+
+  /**
+   * A write of a key, or its deletion.
+   *
+   * @param timeMs the leader's Unix time; 0 if it is not known
+   * @param entry of a deletion, only the key and the mod revision
+   */
+  record TimedVersion(long timeMs, Entry entry) {
+    public boolean isDeletion() {
+      return entry.version() == 0;
+    }
+  }
+
   /** A successful read, and the tenant's current revision when it was made. */
   record AtRevision(long tenantRevision, ReadResult result) implements ReadResult {}
 

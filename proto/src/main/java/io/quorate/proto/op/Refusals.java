@@ -28,7 +28,8 @@ public final class Refusals {
   private static String detail(ErrorCode code) {
     return switch (code) {
       case STORAGE_QUOTA_EXCEEDED, KEY_QUOTA_EXCEEDED ->
-          code.title() + "; delete keys, or ask an operator to raise the tenant's quota";
+          code.title()
+              + "; delete keys, or ask an operator to raise the tenant's quota, which `quorate quota show TENANT` prints with the usage";
       default -> code.title();
     };
   }

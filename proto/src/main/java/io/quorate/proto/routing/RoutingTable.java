@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class RoutingTable {
   private final long epoch;
   private final boolean hasCutsAndTimes;
+  private final boolean hasVersionReads;
   private final boolean hasIngestion;
   private final boolean hasEtcdApi;
   private final boolean hasContinuedReads;
@@ -39,6 +40,7 @@ public final class RoutingTable {
   private RoutingTable(CatalogView view) {
     this.epoch = view.getEpoch();
     this.hasCutsAndTimes = FormatLevel.RECOVERY.isActiveIn(view);
+    this.hasVersionReads = FormatLevel.UNDO.isActiveIn(view);
     this.hasIngestion = FormatLevel.LARGE_DATA.isActiveIn(view);
     this.hasContinuedReads = FormatLevel.ETCD_ACCESS.isActiveIn(view);
     this.hasEtcdApi = FormatLevel.ETCD_API.isActiveIn(view);
@@ -94,6 +96,11 @@ public final class RoutingTable {
   /** Whether all nodes can apply sorted blocks. */
   public boolean hasIngestion() {
     return hasIngestion;
+  }
+
+  /** Whether all nodes have the format level {@link FormatLevel#UNDO}. */
+  public boolean hasVersionReads() {
+    return hasVersionReads;
   }
 
   /** Whether all nodes have the format level {@link FormatLevel#ETCD_ACCESS}. */

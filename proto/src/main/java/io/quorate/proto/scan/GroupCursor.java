@@ -7,6 +7,7 @@ import io.quorate.proto.op.ReadResult;
 import io.quorate.proto.op.Refusals;
 import io.quorate.proto.routing.GroupRoute;
 import io.quorate.proto.routing.TenantRoute.GroupShards;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * begins. All fetches after the first are at the first one's revision.
  */
 public final class GroupCursor {
+  /** After a large folder, the next one is probably large too, and only its first key is needed. */
+  private static final int ROWS_AFTER_SKIP = 4;
+
   private final int tenantId;
   private final long epoch;
   private final GroupShards part;
@@ -24,6 +28,7 @@ public final class GroupCursor {
   private boolean more;
   private List<Entry> rows = List.of();
   private int next;
+  private int maxRows = Integer.MAX_VALUE;
 
   /** Creates a cursor before the first row. */
   GroupCursor(int tenantId, long epoch, GroupShards part, ScanRange range) {
@@ -60,6 +65,29 @@ public final class GroupCursor {
     return rows.get(next++);
   }
 
+  /**
+   * Skips the rows before a key, in an ascending scan whose revision is pinned.
+   *
+   * @param key empty to skip all rows
+   */
+  void skipTo(byte[] key) {
+    if (key.length == 0) {
+      next = rows.size();
+      more = false;
+      return;
+    }
+    int before = next;
+    while (next < rows.size() && Arrays.compareUnsigned(rows.get(next).key(), key) < 0) {
+      next++;
+    }
+    if (Arrays.compareUnsigned(rest.start(), key) < 0) {
+      rest = new ScanRange(key, rest.end(), rest.keysOnly(), false);
+      more = more && !rest.empty();
+      boolean wasOneFolder = before <= 1 && next > before;
+      maxRows = wasOneFolder ? ROWS_AFTER_SKIP : maxRows;
+    }
+  }
+
   boolean needsFetch() {
     return next == rows.size() && more;
   }
@@ -82,7 +110,7 @@ public final class GroupCursor {
         revision,
         rest.start(),
         rest.end(),
-        limit,
+        Math.min(limit, maxRows),
         maxBytes,
         rest.keysOnly(),
         rest.reverse());
@@ -103,6 +131,7 @@ public final class GroupCursor {
     revision = page.revision();
     rows = page.entries();
     next = 0;
+    maxRows = (int) Math.min(Integer.MAX_VALUE, 4L * maxRows);
     more = page.more() && revision > 0;
     if (!rows.isEmpty()) {
       rest = rest.after(rows.get(rows.size() - 1).key());

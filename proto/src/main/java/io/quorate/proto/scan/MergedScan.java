@@ -1,5 +1,6 @@
 package io.quorate.proto.scan;
 
+import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Entry;
 import io.quorate.proto.routing.GroupRoute;
 import io.quorate.proto.routing.TenantRoute.GroupShards;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class MergedScan {
   private final List<GroupCursor> cursors;
   private final boolean reverse;
+  private final Folders folders;
 
   /**
    * Creates a scan before the first row of the range.
@@ -24,6 +26,15 @@ public final class MergedScan {
    * @param epoch of the routing table that the groups came from
    */
   public MergedScan(int tenantId, long epoch, List<GroupShards> groups, ScanRange range) {
+    this(tenantId, epoch, groups, range, Folders.NONE);
+  }
+
+  /**
+   * Creates a scan that returns only the first row of each folder. With folders, it must ascend.
+   */
+  public MergedScan(
+      int tenantId, long epoch, List<GroupShards> groups, ScanRange range, Folders folders) {
+    this.folders = folders;
     this.cursors =
         groups.stream().map(group -> new GroupCursor(tenantId, epoch, group, range)).toList();
     this.reverse = range.reverse();
@@ -73,8 +84,18 @@ public final class MergedScan {
       Entry row = first.take();
       rows.add(row);
       bytes += row.bytes();
+      skipFolderOf(row.key());
     }
     return bytes;
+  }
+
+  /** Skips the rest of a key's folder, if it is in one. The revisions must be pinned. */
+  public void skipFolderOf(byte[] key) {
+    byte[] folder = folders.of(key);
+    if (folder != null) {
+      byte[] end = KeyPrefix.end(folder);
+      cursors.forEach(cursor -> cursor.skipTo(end));
+    }
   }
 
   /** The cursor with the next row; null at the end, and while a drained cursor may have it. */

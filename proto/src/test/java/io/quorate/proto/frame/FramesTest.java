@@ -262,6 +262,30 @@ class FramesTest {
           entry("read-reply-changed", ReadFrames::readReply));
 
   @Test
+  void theVersionsOfAKeyKeepTheirBytes() {
+    byte[] key = {'k'};
+    ReadFrames.Request request =
+        new ReadFrames.Request(
+            "g1", false, List.of(new ReadOperation.Versions(7, 3, 2, 9, 20, key)));
+    var version = new ReadResult.TimedVersion(300, new Entry(key, new byte[] {'v'}, 9, 8, 2));
+    Reply<ReadResult> reply =
+        new Reply.Results<>(List.of(new ReadResult.VersionPage(true, List.of(version))));
+    ByteWriter requestBytes = new ByteWriter(16);
+    ByteWriter replyBytes = new ByteWriter(16);
+    ReadFrames.writeRequest(request, requestBytes);
+    ReadFrames.writeReply(reply, replyBytes);
+
+    assertThat(requestBytes.toByteArray()).asHexString().isEqualTo("0102673100010C0703020914016B");
+    assertThat(replyBytes.toByteArray()).asHexString().endsWith("010C0101AC02016B017609080200");
+    assertThat(ReadFrames.readRequest(new ByteReader(requestBytes.toByteArray())))
+        .usingRecursiveComparison()
+        .isEqualTo(request);
+    assertThat(ReadFrames.readReply(replyBytes.toByteArray()))
+        .usingRecursiveComparison()
+        .isEqualTo(reply);
+  }
+
+  @Test
   void theRevisionOfAPastTimeKeepsItsBytes() {
     ReadFrames.Request request =
         new ReadFrames.Request("g1", false, List.of(new ReadOperation.RevisionAt(7, 2, 300)));

@@ -56,6 +56,11 @@ public record StateView(StoreHandle handle, Position position, Ownership ownersh
     return !handle.store().supersededAfter(List.of(storeKey), revision).isEmpty();
   }
 
+  /** As {@link io.quorate.storage.mvcc.MvccStore#lastSuperseded}. */
+  public long lastSuperseded(byte[] storeKey, long after, long upTo) {
+    return handle.store().lastSuperseded(storeKey, after, upTo);
+  }
+
   /** As {@link io.quorate.storage.mvcc.MvccStore#historyUsage}. */
   public SortedMap<Long, HistoryUsage> historyUsage() {
     return handle.store().historyUsage();

@@ -140,6 +140,9 @@ final class ReadExecutor {
     }
     if (operation instanceof ReadOperation.Get get) {
       return get(view, get, revision);
+    } else if (operation instanceof ReadOperation.Versions versions) {
+      return new VersionReader(view, versions, oldestReadable(view, versions.tenantId()), clock)
+          .page(revision, limits.scanTimeMs());
     } else if (operation instanceof ReadOperation.Count count) {
       return count(view, count, revision);
     } else if (operation instanceof ReadOperation.TenantState state) {
@@ -151,6 +154,13 @@ final class ReadExecutor {
       return new LeaseReader(view, clock.nowMs(position), maxBytes, isContinued).read(leases);
     }
     return scan(view, (ReadOperation.Scan) operation, revision, maxBytes);
+  }
+
+  /** The highest of the limits that the group, the tenant's window and its own compaction set. */
+  private long oldestReadable(StateView view, int tenantId) {
+    long compact = view.compactRevision(tenantId);
+    long ownCompact = RevisionHistory.of(view, tenantId).record().compactRevision();
+    return Math.max(Math.max(compact, ownCompact), windows.oldestReadable(view, tenantId, compact));
   }
 
   private ReadResult revisionAt(StateView view, long timeMs) {

@@ -37,6 +37,9 @@ final class ReadService {
   /** Scanned rows that cost as much as one get. */
   private static final int ROWS_PER_GET = 16;
 
+  /** A version's time takes a binary search. */
+  private static final int GETS_PER_VERSION = 20;
+
   static final String HELD = "the group is raising its revision; retry in a few seconds";
 
   private final RaftReplica replica;
@@ -218,6 +221,8 @@ final class ReadService {
           cost += Math.max(0, scan.limit()) / ROWS_PER_GET;
         } else if (operation.plain() instanceof ReadOperation.Count) {
           cost += Limits.MAX_SCAN_ROWS / ROWS_PER_GET;
+        } else if (operation instanceof ReadOperation.Versions versions) {
+          cost += (long) versions.limit() * GETS_PER_VERSION;
         }
       }
       return cost;

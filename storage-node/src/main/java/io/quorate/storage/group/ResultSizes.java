@@ -20,6 +20,8 @@ public final class ResultSizes {
       for (var change : changed.changes()) {
         bytes += change.bytes();
       }
+    } else if (result instanceof ReadResult.VersionPage page) {
+      bytes = page.bytes();
     } else if (result instanceof ReadResult.LeaseFound found) {
       bytes = found.keys().stream().mapToLong(key -> key.key().length).sum();
     }

@@ -78,6 +78,29 @@ record Timeline(StateView view) {
         : at(slotEndMs - TimeMark.SPACING_MS, nowMs);
   }
 
+  /**
+   * The time of the mark that covers a revision, which is at most a slot before its write; 0 if
+   * that mark is not retained.
+   */
+  long timeOf(long revision) {
+    if (revision <= view.position().compactRevision()) {
+      return 0;
+    }
+    // A mark has the last revision of its log entry, so it can be above those that it covers.
+    long low = revision;
+    long high = view.position().revision();
+    while (low < high) {
+      long middle = high - (high - low) / 2;
+      Mark found = markAt(middle).orElse(null);
+      if (found == null || found.value().revisionBefore() < revision) {
+        low = middle;
+      } else {
+        high = found.revision() - 1;
+      }
+    }
+    return markAt(low).map(mark -> mark.value().wallMs()).orElse(0L);
+  }
+
   private Optional<Mark> markAt(long revision) {
     Version version = view.get(TimeMark.storeKey(), revision);
     return Optional.ofNullable(version)

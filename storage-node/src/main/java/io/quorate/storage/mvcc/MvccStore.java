@@ -106,6 +106,14 @@ public interface MvccStore extends AutoCloseable {
   BitSet supersededAfter(List<byte[]> keys, long revision);
 
   /**
+   * The last revision, after one and up to another, that replaced or deleted a version of a key; 0
+   * if there is none.
+   *
+   * @throws RevisionException when {@code after} is not readable
+   */
+  long lastSuperseded(byte[] key, long after, long upTo);
+
+  /**
    * Pins the published position for reading in the background while writes go on; for any thread.
    * History that the pinned view needs is kept until it is closed.
    */

@@ -8,6 +8,8 @@ import io.quorate.proto.op.ReadResult;
 import io.quorate.storage.apply.TimeMark;
 import io.quorate.storage.command.Command;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
@@ -101,5 +103,38 @@ class TimelineTest {
 
     assertThat(at(20_000)).isInstanceOf(ReadResult.Refused.class);
     assertThat(revisionAt(40_000)).isEqualTo(resumed);
+  }
+
+  private ReadResult.VersionPage versions(long revision, int limit) {
+    ReadOperation read =
+        new ReadOperation.Versions(
+            GroupFixture.TENANT, 0, GroupFixture.EPOCH, revision, limit, GroupFixture.utf8("a"));
+    return (ReadResult.VersionPage) fixture.read(false, read).results().get(0);
+  }
+
+  /**
+   * Each write of the key is followed by another in its log entry, which has the mark's revision.
+   */
+  @Test
+  void theVersionsOfAKeyHaveTheirTimesAndIncludeItsDeletions() {
+    assertThat(versions(0, 10).versions()).isEmpty();
+    for (long offsetMs : new long[] {1_000, 5_000}) {
+      writeAt(offsetMs);
+      fixture.clockMs.addAndGet(1_000);
+      fixture.write(GroupFixture.delete(0, "a"), put(0, "b", "2"));
+    }
+
+    List<String> found = new ArrayList<>();
+    ReadResult.VersionPage page;
+    long upTo = 0;
+    do {
+      page = versions(upTo, 3);
+      for (ReadResult.TimedVersion version : page.versions()) {
+        found.add((version.isDeletion() ? "delete " : "put ") + (version.timeMs() - startMs));
+        upTo = version.entry().modRevision() - 1;
+      }
+    } while (page.more());
+
+    assertThat(found).containsExactly("delete 6000", "put 5000", "delete 2000", "put 1000");
   }
 }

@@ -194,6 +194,17 @@ final class InMemoryStore implements MvccStore {
     return found;
   }
 
+  @Override
+  public synchronized long lastSuperseded(byte[] key, long after, long upTo) {
+    check(after, compact.of(Keyspaces.of(key)));
+    List<Version> versions = rows.getOrDefault(key, List.of());
+    return versions.stream()
+        .mapToLong(Version::modRevision)
+        .filter(at -> at > after && at <= upTo && visible(versions, at - 1) != null)
+        .max()
+        .orElse(0);
+  }
+
   private ChangePage page(List<Change> all, ChangeBudget budget) {
     List<Change> page = new ArrayList<>();
     long revision = -1;

@@ -77,6 +77,23 @@ public abstract class MvccStoreContract {
   }
 
   @Test
+  void theLastDeletionUpToARevisionIsFound() {
+    write.next();
+    long created = write.put("a", "1").put("aa", "1").publish();
+    write.next();
+    long deleted = write.delete("a").publish();
+    write.next();
+    long again = write.put("a", "2").put("aa", "2").publish();
+    write.next();
+    long last = write.delete("a").publish();
+    byte[] key = Mutator.bytes("a");
+
+    assertThat(store.lastSuperseded(key, created, last)).isEqualTo(last);
+    assertThat(store.lastSuperseded(key, created, again)).isEqualTo(deleted);
+    assertThat(store.lastSuperseded(key, deleted, again)).isZero();
+  }
+
+  @Test
   void keysThatWereReplacedOrDeletedAfterARevisionAreFound() {
     write.next();
     write.put("a", "1").put("b", "1").put("c", "1").put("early", "1");

@@ -301,6 +301,21 @@ final class MapDbStore implements MvccStore {
   }
 
   @Override
+  public long lastSuperseded(byte[] key, long after, long upTo) {
+    RecordFilter filter = new RecordFilter(keyspace -> after, after, upTo, upTo, false);
+    return readAt(
+        after,
+        now -> now.of(Keyspaces.of(key)),
+        tree -> {
+          try (Generations generations = history.retain()) {
+            HistoryRecord newest =
+                generations.cursor(key, RevisionReader.successor(key), filter).peek();
+            return newest == null ? 0L : newest.supersededBy();
+          }
+        });
+  }
+
+  @Override
   public PinnedView pin() {
     guard.requireUsable();
     synchronized (pins) {

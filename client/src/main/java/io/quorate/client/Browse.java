@@ -1,0 +1,105 @@
+package io.quorate.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists folders, searches the names of keys, counts keys, and reads their history. The calls block,
+ * and the streams fetch a page at a time while they are consumed. Thread-safe.
+ */
+public final class Browse {
+  private final Transport transport;
+
+  Browse(Transport transport) {
+    this.transport = transport;
+  }
+
+  /** A key, or the common prefix of a folder's keys. */
+  public record Name(byte[] bytes, boolean isFolder) {}
+
+  /**
+   * A write of a key, or its deletion.
+   *
+   * @param time null if it is no longer known
+   * @param record null for a deletion
+   */
+  public record HistoryEntry(long revision, @Nullable Instant time, @Nullable KeyValue record) {}
+
+  /** The keys and folders directly below a prefix, in order. A folder ends with the delimiter. */
+  public Stream<Name> list(byte[] prefix, byte[] delimiter) {
+    return items(scan(prefix, "delimiter", delimiter), Browse::names);
+  }
+
+  /** The keys that contain a text after the prefix. The case of ASCII letters is ignored. */
+  public Stream<Name> search(byte[] prefix, byte[] text) {
+    return items(scan(prefix, "contains", text), Browse::names);
+  }
+
+  /** The number of keys that {@link #search} would return. An empty text matches all keys. */
+  public long count(byte[] prefix, byte[] text) {
+    return pages(scan(prefix, "contains", text) + "&count=true")
+        .mapToLong(page -> KvResponses.number(page, "count"))
+        .sum();
+  }
+
+  /** The versions and deletions of a key within the history window, newest first. */
+  public Stream<HistoryEntry> history(byte[] key) {
+    return items(
+        "/v1/history?key=" + PercentEncoding.query(key),
+        page -> KvResponses.list(page, "items", Browse::historyEntry));
+  }
+
+  private static String scan(byte[] prefix, String parameter, byte[] value) {
+    StringBuilder target =
+        new StringBuilder("/v1/kv?keys_only=true&limit=" + ScanRequest.DEFAULT_PAGE_SIZE);
+    PercentEncoding.parameter(target, "prefix", prefix);
+    PercentEncoding.parameter(target, parameter, value);
+    return target.toString();
+  }
+
+  private <T> Stream<T> items(String target, Function<JsonNode, List<T>> decoder) {
+    return pages(target).map(decoder).flatMap(List::stream);
+  }
+
+  private Stream<JsonNode> pages(String target) {
+    return Stream.iterate(
+        page(target),
+        page -> !page.isMissingNode(),
+        last -> {
+          JsonNode token = last.path("next_page_token");
+          return token.isMissingNode()
+              ? token
+              : page(target + "&page_token=" + PercentEncoding.query(token.asText()));
+        });
+  }
+
+  private JsonNode page(String target) {
+    return transport.await(HttpCall.get(target), ResponseDecoder.ofBody(Json::object));
+  }
+
+  private static List<Name> names(JsonNode page) {
+    List<Name> names = new ArrayList<>();
+    names.addAll(
+        KvResponses.list(
+            page, "items", item -> new Name(KvResponses.bytes(item.path("key")), false)));
+    names.addAll(
+        KvResponses.list(
+            page, "folders", item -> new Name(KvResponses.bytes(item.path("prefix")), true)));
+    names.sort(Comparator.comparing(Name::bytes, Arrays::compareUnsigned));
+    return names;
+  }
+
+  private static HistoryEntry historyEntry(JsonNode json) {
+    return new HistoryEntry(
+        KvResponses.number(json, "revision"),
+        json.has("time") ? KvResponses.time(json.path("time").asText()) : null,
+        json.has("record") ? KvResponses.keyValue(json.path("record")) : null);
+  }
+}
