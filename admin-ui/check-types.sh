@@ -5,6 +5,9 @@ here=$(cd "$(dirname "$0")" && pwd)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 cp "$here"/src/main/resources/ui/*.js "$work"
+cp "$here"/editor/package*.json "$work"
+mkdir -p "$work/vendor/editor"
+cp "$here/editor/editor.js" "$work/vendor/editor"
 cd "$work"
 npm install --silent --no-audit --no-fund typescript@5.9.3 lit@3.3.3 uplot@1.6.32
 # The vendored modules have no types; their packages do.

@@ -57,6 +57,18 @@ done
 } > "$vendor/uplot/uplot.js"
 cp "$work/uplot/dist/uPlot.min.css" "$vendor/uplot/uplot.css"
 
+# editor/package-lock.json has the versions of everything in this bundle.
+cp -R "$here/editor" "$work/editor"
+(
+  cd "$work/editor"
+  npm ci --silent --no-audit --no-fund
+  node_modules/.bin/esbuild editor.js --bundle --minify --format=esm --log-level=warning --outfile="$vendor/editor/editor.js"
+  npm ls --omit=dev --all --parseable | sed 1d | LC_ALL=C sort | while read -r directory; do
+    printf '==== %s\n\n%s\n\n' "${directory##*node_modules/}" "$(cat "$directory/LICENSE")"
+  done > "$vendor/editor/LICENSE"
+)
+packages="$packages editor@$(sed -n 's#.*"@codemirror/view": "\(.*\)".*#\1#p' "$here/editor/package.json")"
+
 {
   echo '# Written by admin-ui/vendor.sh: version, SHA-256, file.'
   for package in $packages; do
