@@ -7,18 +7,24 @@ import { plainAction } from './commands.js';
 import { count, dateTime } from './format.js';
 import { Page } from './page.js';
 import { skeleton, table } from './parts.js';
+import { grantText } from './rights.js';
 import './etcd.js';
 
 /**
- * @typedef {{username: string, roles: string[], disabled: boolean, service_account: boolean, created_at: string | null}} User
- * @typedef {{verbs: string[], prefix?: import('./bytes.js').Text, start?: import('./bytes.js').Text, end?: import('./bytes.js').Text}} Grant
- * @typedef {{name: string, grants: Grant[]}} Role
+ * @typedef {{username: string, roles: string[], disabled: boolean, service_account: boolean, created_at: string | null,
+ *   one_time_password_until: string | null}} User
+ * @typedef {{name: string, grants: import('./rights.js').Grant[]}} Role
  * @typedef {{id: string, name: string, username: string, roles: string[], expires_at: string | null, last_used_at: string | null}} ApiKey
  * @typedef {{id: string, username: string, address: string | null, renewed_at: string | null, current: boolean}} SessionEntry
  */
 
 const PAGE_ROWS = 1_000;
 const MOST = 10_000;
+const TENANT_ROLES = [['owner', 'all keys, users and backups'], ['writer', 'read and write all keys'], ['reader', 'read all keys']];
+const STAFF_ROLES = [['admin', 'everything'], ['operator', 'nodes, groups and backups'], ['viewer', 'view the cluster'], ['backup', 'create backups']];
+
+/** @param {Role['grants']} grants @returns {import('./change.js').Field} */
+const grantsField = (grants) => ({ label: 'Access and prefix', member: 'grants', kind: 'grants', value: JSON.stringify(grants) });
 
 class Access extends Page {
   static properties = { ...Page.properties, tenant: { attribute: false }, users: { state: true }, roles: { state: true }, keys: { state: true }, sessions: { state: true } };
@@ -77,14 +83,14 @@ class Access extends Page {
   }
 
   addUser() {
-    this.open(plainAction('Create a user', 'Without a password, a one-time one is shown to you once.', 'POST', this.path('users'), `user create USER --role ROLE${this.of()}`, {
+    this.open(plainAction('Create a user', 'Leave the password empty to generate a one-time password, which the user changes at the first sign-in.', 'POST', this.path('users'), `user create USER --role ROLE${this.of()}`, {
       body: {},
+      warning: ({ roles }) => (roles ? '' : 'Without a role, the user can only sign in.'),
       fields: [
         { label: 'User name', member: 'username', required: true },
-        { label: this.tenant === 'system' ? 'Roles (admin, operator, viewer, backup)' : 'Roles (owner, writer, reader, or your own)', member: 'roles', kind: 'list',
-          value: this.tenant === 'system' ? 'viewer' : 'reader' },
+        this.rolesField([]),
         { label: 'Password', member: 'password', kind: 'password' },
-        { label: 'It is a service, which signs in by API keys', member: 'service_account', kind: 'check' },
+        { label: 'Service account, which signs in with API keys', member: 'service_account', kind: 'check' },
       ],
     }));
   }
@@ -100,7 +106,7 @@ class Access extends Page {
     this.open(plainAction(`Change the roles of ${user.username}`, 'They apply at once.', 'PATCH', this.path(`users/${encodeURIComponent(user.username)}`),
       `user update ${user.username} --role ROLE${this.of()}`, {
         body: {},
-        fields: [{ label: 'Roles', member: 'roles', kind: 'list', value: user.roles.join(', ') }],
+        fields: [this.rolesField(user.roles)],
         shape: (members) => ({ roles: members.roles ?? [] }),
       }));
   }
@@ -117,20 +123,27 @@ class Access extends Page {
         'A one-time password is shown to you once. The old one is invalid at once, and all sessions end.', 'POST', this.path(`${path}/password`), `user password ${user.username}${this.of()}`, { body: {} })))}
       ${button(turn, () => this.open(plainAction(`${turn} ${user.username}`, user.disabled ? 'The user can sign in again.' : 'The user is signed out everywhere, and can not sign in.',
         'PATCH', this.path(path), `user ${turn.toLowerCase()} ${user.username}${this.of()}`, { body: { disabled: !user.disabled } })))}
-      ${button('Delete', () => this.open({ ...plainAction(`Delete ${user.username}`, 'Sessions and API keys go too.', 'DELETE', this.path(path), `user delete ${user.username}${this.of()}`), word: user.username }))}`;
+      ${button('Delete', () => this.open({ ...plainAction(`Delete ${user.username}`, 'Its sessions and API keys are revoked.', 'DELETE', this.path(path), `user delete ${user.username}${this.of()}`), word: user.username }))}`;
+  }
+
+  /** @param {string[]} chosen @returns {import('./change.js').Field} */
+  rolesField(chosen) {
+    const custom = this.roles.map((role) => [role.name, role.grants.map((grant) => grantText(grant)).join('; ')]);
+    return { label: 'Roles', member: 'roles', kind: 'list', value: chosen.join(), choices: this.tenant === 'system' ? STAFF_ROLES : [...TENANT_ROLES, ...custom] };
   }
 
   addRole() {
-    this.open(plainAction('Create a role', 'It allows what it grants, for keys that begin so. More grants can be given by the CLI.', 'POST', this.path('roles'),
+    this.open(plainAction('Create a role', 'A role gives access to the keys that begin with its prefixes.', 'POST', this.path('roles'),
       `role create ROLE --read PREFIX${this.of()}`, {
         body: {},
-        fields: [
-          { label: 'Name', member: 'name', required: true },
-          { label: 'May (read, write)', member: 'grants.verbs', kind: 'list', value: 'read' },
-          { label: 'Keys that begin with (empty: all)', member: 'grants.prefix', kind: 'text' },
-        ],
-        shape: (members) => ({ ...members, grants: [{ prefix: '', ...members.grants }] }),
+        fields: [{ label: 'Name', member: 'name', required: true }, grantsField([{ verbs: ['read'], prefix: '' }])],
       }));
+  }
+
+  /** @param {Role} role */
+  editRole({ name, grants }) {
+    this.open(plainAction(`Edit the role ${name}`, 'The change applies to all its users within about a second.', 'PUT',
+      this.path(`roles/${encodeURIComponent(name)}`), `role update ${name} --read PREFIX${this.of()}`, { body: {}, act: 'Save the role', fields: [grantsField(grants)] }));
   }
 
   addKey() {
@@ -138,7 +151,8 @@ class Access extends Page {
       body: {},
       fields: [
         { label: 'What it is for', member: 'name', required: true },
-        { label: 'User', member: 'username', required: true, value: this.users?.find((user) => user.service_account)?.username ?? this.session.user?.subject },
+        { label: 'User', member: 'username', choices: this.users?.map(({ username }) => [username, username]),
+          value: this.users?.find((user) => user.service_account)?.username ?? this.session.user?.subject },
         { label: 'Expires in', member: 'expires_in', hint: '90d, or never' },
       ],
     }));
@@ -154,8 +168,8 @@ class Access extends Page {
       <section>${title('users', 'Users', users.length, html`<button @click=${() => this.addUser()}>Create a user…</button>`)}
         ${table('users', [
           ['User', (user) => user.username],
-          ['Roles', (user) => user.roles.join(', ') || 'none'],
-          ['State', (user) => (user.disabled ? 'disabled' : user.service_account ? 'service' : 'active')],
+          ['Roles', (user) => user.roles.join(', ') || 'none', 'whole'],
+          ['State', (user) => (user.disabled ? 'Disabled' : user.service_account ? 'Service account' : user.one_time_password_until ? 'Must set a password' : 'Active')],
           ['Created', (user) => (user.created_at ? dateTime(user.created_at) : '–')],
           ['Actions', (user) => (isChanging ? this.userActions(user) : nothing), 'actions'],
         ], users, (user) => user.disabled)}</section>
@@ -163,7 +177,8 @@ class Access extends Page {
         ${this.roles.length === 0 ? html`<p class="empty">Only the built-in ones: owner, writer and reader.</p>` : table('roles', [
           ['Role', (role) => role.name],
           ['Allows', (role) => role.grants.map((grant) => html`<div>${grantText(grant)}</div>`), 'whole'],
-          ['Actions', (role) => (isChanging ? html`<button class="small" aria-label="Delete ${role.name}" @click=${() => this.open(plainAction(`Delete ${role.name}`,
+          ['Actions', (role) => (isChanging ? html`<button class="small" aria-label="Edit ${role.name}" @click=${() => this.editRole(role)}>Edit…</button>
+            <button class="small" aria-label="Delete ${role.name}" @click=${() => this.open(plainAction(`Delete ${role.name}`,
             'Only a role that no user has can be deleted.', 'DELETE', this.path(`roles/${encodeURIComponent(role.name)}`), `role delete ${role.name}${this.of()}`))}>Delete…</button>` : nothing), 'actions'],
         ], this.roles)}</section>`}
       <section>${title('api-keys', 'API keys', this.keys.length, html`<button @click=${() => this.addKey()}>Create an API key…</button>`)}
@@ -186,14 +201,6 @@ class Access extends Page {
       ${this.tenant === 'system' ? nothing : html`<q-etcd .session=${this.session} .tenant=${this.tenant}></q-etcd>`}
       ${this.dialog()}`;
   }
-}
-
-/** @param {Grant} grant */
-function grantText(grant) {
-  const text = (/** @type {import('./bytes.js').Text | undefined} */ bound) => (bound === undefined ? '' : typeof bound === 'string' ? bound : `base64 ${bound.base64}`);
-  const keys = grant.prefix !== undefined ? (grant.prefix === '' ? 'all keys' : `keys that begin with ${text(grant.prefix)}`)
-    : `keys from ${text(grant.start)}${grant.end ? ` to ${text(grant.end)}` : ' on'}`;
-  return `${grant.verbs.join(' and ')} ${keys}`;
 }
 
 customElements.define('q-access', Access);

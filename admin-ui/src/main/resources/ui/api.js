@@ -2,6 +2,8 @@
 // Requests to the gateway. The session is a cookie that scripts can't read; the header below is the proof that a
 // request was made by this page, which the gateway demands with the cookie.
 
+import { ROOT } from './address.js';
+
 export const UI_HEADERS = { 'Quorate-UI': '1' };
 
 /** A refusal or failure, with what a person needs to report it. */
@@ -94,7 +96,7 @@ export async function jsonOf(response) {
 
 /** @param {string} method @param {string} path @param {RequestInit} init */
 function answer(method, path, init) {
-  return fetch(path, { method, cache: 'no-store', ...init }).catch((failure) => {
+  return fetch(ROOT + path, { method, cache: 'no-store', ...init }).catch((failure) => {
     if (init.signal?.aborted) throw failure;
     throw new ApiError(0, 'no_answer', 'The gateway does not respond. Is it running, and is your network up?', '');
   });

@@ -4,14 +4,16 @@
 
 import { LitElement, html, nothing } from './vendor/lit/index.js';
 import { repeat } from './vendor/lit-html/directives/repeat.js';
+import { ROOT } from './address.js';
 import { clock, switchZone, zone } from './format.js';
 import { icon, mark } from './icons.js';
 import { Live } from './live.js';
+import { pagesFor } from './pages.js';
 import { face, skeleton } from './parts.js';
 import { secretDialog } from './secret.js';
 import { Session } from './session.js';
-import { pagesFor } from './pages.js';
 import './groups.js';
+import './nodes.js';
 import './overview.js';
 import './palette.js';
 import './password.js';
@@ -20,14 +22,19 @@ import './sign-in.js';
 const BASE = '/ui/';
 const FOLDED_KEY = 'quorate.folded';
 
+// Browsers resolve the icon's relative address again whenever the page's address changes.
+document.querySelector('link[rel=icon]')?.setAttribute('href', new URL('./icon.svg', import.meta.url).href);
+
 /** Pages that are loaded when somebody opens them. @type {Record<string, () => Promise<unknown>>} */
 const LATER = {
   'q-access': () => import('./access.js'),
   'q-audit': () => import('./audit.js'),
   'q-backups': () => import('./backups.js'),
   'q-group': () => import('./group.js'),
+  'q-home': () => import('./home.js'),
   'q-jobs': () => import('./jobs.js'),
   'q-keys': () => import('./keys.js'),
+  'q-leases': () => import('./leases.js'),
   'q-metrics': () => import('./metrics.js'),
   'q-node': () => import('./node.js'),
   'q-settings': () => import('./settings.js'),
@@ -43,7 +50,7 @@ class App extends LitElement {
     this.session = new Session();
     this.live = new Live();
     this.live.onExpired = (sentAt) => this.session.renewInPlace(sentAt);
-    this.path = location.pathname;
+    this.path = location.pathname.slice(ROOT.length);
     this.query = location.search;
     /** Whether the palette is open. */
     this.finding = false;
@@ -96,7 +103,7 @@ class App extends LitElement {
   follow(event) {
     const link = event.target instanceof Element ? event.target.closest('a') : null;
     const plain = event.button === 0 && !event.metaKey && !event.ctrlKey && !event.shiftKey && !event.altKey;
-    if (!link || !plain || link.hash || link.download || link.origin !== location.origin || !link.pathname.startsWith(BASE)) return;
+    if (!link || !plain || link.hash || link.download || link.origin !== location.origin || !link.pathname.startsWith(ROOT + BASE)) return;
     event.preventDefault();
     this.go(link.pathname + link.search);
   }
@@ -109,8 +116,8 @@ class App extends LitElement {
   }
 
   async went() {
-    const isOther = this.path !== location.pathname;
-    this.path = location.pathname;
+    const isOther = ROOT + this.path !== location.pathname;
+    this.path = location.pathname.slice(ROOT.length);
     this.query = location.search;
     this.menu = false;
     if (!isOther) return;
@@ -160,7 +167,7 @@ class App extends LitElement {
     if (this.session.problem) {
       const retry = html`<button class="primary" @click=${() => this.session.load()}>Try again</button>`;
       const { message, requestId } = this.session.problem;
-      return face('The gateway could not be asked', message, { tone: 'bad', requestId, action: retry });
+      return face('The gateway is unreachable', message, { tone: 'bad', requestId, action: retry });
     }
     return this.session.known ? html`<q-sign-in .session=${this.session}></q-sign-in>` : nothing;
   }
@@ -169,7 +176,7 @@ class App extends LitElement {
     return html`<header>
       <button class="quiet small menu" aria-expanded=${this.menu} aria-controls="navigation"
         @click=${() => (this.menu = !this.menu)}>${icon('list')}Menu</button>
-      <a class="brand" href=${BASE}>${mark()}<span>Quorate</span></a>
+      <a class="brand" href=${ROOT + BASE}>${mark()}<span>Quorate</span></a>
       ${this.live.overview ? html`<span class="cluster-name">${this.live.overview.cluster.name}</span>` : nothing}
       <div class="spacer"></div>
       ${this.freshness()}
@@ -185,9 +192,9 @@ class App extends LitElement {
     };
     const isHere = (/** @type {string} */ path) => this.path === path || (path !== BASE && this.path.startsWith(path + '/'));
     return html`<nav id="navigation" class=${this.menu ? 'open' : ''} aria-label="Pages">
-      ${pagesFor(this.session).map(({ path, name, icon: sign }) => html`<a href=${path} title=${name}
+      ${pagesFor(this.session).map(({ path, name, icon: sign }) => html`<a href=${ROOT + path} title=${name}
         aria-current=${isHere(path) ? 'page' : nothing}>${icon(sign)}<span>${name}</span></a>`)}
-      <button class="quiet small fold" @click=${fold}>${icon('fold')}<span>Fold</span></button>
+      <button class="quiet small fold" @click=${fold}>${icon('fold')}<span>Collapse</span></button>
     </nav>`;
   }
 
@@ -223,7 +230,7 @@ class App extends LitElement {
     const since = checkedAt ? clock(checkedAt) : '';
     const stale = status === 'stale' && overview;
     return html`<div role="status">${stale ? html`<p class="notice warn">${icon('clock')}<span>
-      <strong>Stale since ${since}.</strong> ${problem?.message ?? ''} Reconnecting; what you see is from then.
+      <strong>Stale since ${since}.</strong> ${problem?.message ?? ''} Reconnecting…
       </span></p>` : nothing}</div>`;
   }
 
@@ -232,6 +239,7 @@ class App extends LitElement {
     const session = this.session;
     const isOpen = pagesFor(session).some((page) => page.path === this.path);
     if (!session.isStaff()) {
+      if (this.path === BASE && isOpen) return this.later('q-home', html`<q-home .session=${session}></q-home>`);
       if (this.path === BASE || (this.path === '/ui/keys' && isOpen)) {
         return this.later('q-keys', html`<q-keys .session=${session} .query=${this.query}></q-keys>`);
       }
@@ -251,10 +259,12 @@ class App extends LitElement {
       if (node) return this.later('q-node', html`<q-node .overview=${overview} .session=${session} .nodeId=${node}></q-node>`);
       const tenant = this.named('tenants');
       if (tenant) return this.later('q-tenant', html`<q-tenant .session=${session} .name=${tenant}></q-tenant>`);
-      if (this.path === BASE) return html`<q-overview .overview=${overview} .session=${session} .stale=${status === 'stale'}></q-overview>`;
+      if (this.path === BASE) return html`<q-overview .overview=${overview} .session=${session} .status=${status}></q-overview>`;
     }
     if (isOpen) {
       switch (this.path) {
+        case '/ui/leases': return this.later('q-leases', html`<q-leases .session=${session}></q-leases>`);
+        case '/ui/nodes': return html`<q-nodes .overview=${overview} .session=${session}></q-nodes>`;
         case '/ui/groups': return html`<q-groups .overview=${overview} .session=${session} .query=${this.query}></q-groups>`;
         case '/ui/tenants': return this.later('q-tenants', html`<q-tenants .session=${session}></q-tenants>`);
         case '/ui/access': return this.later('q-access', html`<h1>Users and API keys</h1><q-access .session=${session}></q-access>`);
@@ -265,7 +275,7 @@ class App extends LitElement {
         case '/ui/settings': return this.later('q-settings', html`<q-settings .overview=${overview} .session=${session}></q-settings>`);
       }
     }
-    const home = html`<a class="button" href=${BASE}>Go to the first page</a>`;
+    const home = html`<a class="button" href=${ROOT + BASE}>Go to the first page</a>`;
     return face('There is no such page', this.path, { action: home });
   }
 

@@ -2,7 +2,10 @@
 // Who did what. The filters stand in the address.
 
 import { html, nothing } from './vendor/lit/index.js';
+import { ROOT, navigate } from './address.js';
 import { exchange, request } from './api.js';
+import { ACTIONS, actionText, detailText } from './audit-text.js';
+import { download } from './download.js';
 import { count, dateTime, zonedTime } from './format.js';
 import { icon } from './icons.js';
 import { Page } from './page.js';
@@ -71,7 +74,7 @@ class Audit extends Page {
     const form = new FormData(event.currentTarget);
     const typed = (/** @type {string} */ name) => (name === 'since' || name === 'until' ? zonedTime : String)(String(form.get(name)));
     const query = new URLSearchParams(FILTERS.map(([name]) => [name, typed(name)]).filter(([, text]) => text));
-    this.dispatchEvent(new CustomEvent('go', { detail: `/ui/audit${query.size > 0 ? `?${query}` : ''}`, bubbles: true }));
+    navigate(this, `${ROOT}/ui/audit${query.size > 0 ? `?${query}` : ''}`);
   }
 
   /** The lines as they are stored, each with the checksum of the one before. */
@@ -79,11 +82,7 @@ class Audit extends Page {
     await this.attempt(async () => {
       const query = this.filters();
       const response = await exchange('GET', `/admin/v1/audit?${encoded(query)}`, { headers: { Accept: 'application/x-ndjson' } });
-      const link = document.createElement('a');
-      link.href = URL.createObjectURL(await response.blob());
-      link.download = 'audit.ndjson';
-      link.click();
-      URL.revokeObjectURL(link.href);
+      download('audit.ndjson', await response.blob());
     });
   }
 
@@ -92,22 +91,22 @@ class Audit extends Page {
     const { entries } = this;
     return html`<div class="section-head"><h1 id="audit">Audit log</h1>
         <button @click=${() => this.save()}>Download</button></div>
-      <form class="inline" @submit=${this.filter}>${FILTERS.map(([name, label, hint]) => html`<label>${label}
-          <input name=${name} placeholder=${hint} autocomplete="off" autocapitalize="none" spellcheck="false" .value=${given.get(name) ?? ''}></label>`)}
-        <button>${icon('search')}Filter</button></form>
+      <form class="inline filters" @submit=${this.filter}>${FILTERS.map(([name, label, hint]) => html`<label>${label}
+          <input name=${name} list=${name === 'action' ? 'actions' : nothing} placeholder=${hint} autocomplete="off" autocapitalize="none" spellcheck="false" .value=${given.get(name) ?? ''}></label>`)}
+        <button>${icon('search')}Filter</button>
+        <datalist id="actions">${Object.keys(ACTIONS).map((action) => html`<option value=${action}></option>`)}</datalist></form>
       ${this.notices()}
       ${this.head ? html`<p class="facts-line">${count(this.head.sequence)} lines, each with the checksum of the one before. The last one's is
         <code>${this.head.digest.slice(0, 16)}…</code>: <code>quorate audit verify</code> checks the chain.</p>` : nothing}
       ${!entries ? this.problem ? nothing : skeleton('Loading the audit log')
-        : entries.length === 0 ? html`<p class="empty">${this.next ? 'None of the newest lines is like that.' : 'No line is like that.'}</p>` : table('audit', [
+        : entries.length === 0 ? html`<p class="empty">${this.next ? 'None of the newest entries matches the filter.' : 'No entry matches the filter.'}</p>` : table('audit', [
           ['Time', (entry) => dateTime(entry.time, true)],
-          ['Who', (entry) => (entry.actor.subject ? `${entry.actor.tenant}/${entry.actor.subject}` : entry.actor.address ?? 'unknown'), 'whole'],
-          ['Action', (entry) => entry.action],
-          ['Target', (entry) => entry.target ?? '–', 'whole'],
-          ['Result', (entry) => entry.result],
-          ['Details', (entry) => Object.entries(entry.details ?? {}).map(([name, value]) => `${name}: ${value}`).join('; ') || '–', 'whole'],
+          ['Who', ({ actor }) => html`<span class="name">${actor.subject ? `${actor.tenant}/${actor.subject}` : actor.address ?? 'unknown'}</span>`],
+          ['Request', ({ action, target }) => html`${actionText(action, target)}<small class="sub">${action} ${target}</small>`, 'whole'],
+          ['Result', ({ result }) => html`<span class="badge ${result === 'ok' ? 'ok' : result === 'begun' ? 'off' : 'bad'}">${result}</span>`],
+          ['Details', ({ details }) => Object.entries(details ?? {}).map(([name, value]) => html`<small class="sub">${detailText(name, value)}</small>`), 'whole'],
         ], entries)}
-      ${this.next ? html`<button @click=${() => this.more(this.next)}>Show older ones</button>` : nothing}`;
+      ${this.next ? html`<button @click=${() => this.more(this.next)}>Show older entries</button>` : nothing}`;
   }
 }
 

@@ -5,16 +5,17 @@
 import { html, nothing } from './vendor/lit/index.js';
 import { repeat } from './vendor/lit-html/directives/repeat.js';
 import { isPassing, request } from './api.js';
+import { backupKind, testResult } from './backup-state.js';
 import { backUpAction, backupAction, restoreToTimeAction, scheduleAction, unscheduleAction } from './commands.js';
-import { bytes, count, dateTime } from './format.js';
+import { bytes, dateTime, plural } from './format.js';
 import { icon } from './icons.js';
 import { Page } from './page.js';
-import { skeleton, table } from './parts.js';
+import { filterField, skeleton, table } from './parts.js';
 import { progressBar } from './progress.js';
 import './restored.js';
 
 /** @typedef {{backup_id: string, tenant: string, group: string | null, created_at: string, keys: number, size_bytes: number,
- *   tenants: {name: string}[]}} Backup */
+ *   scheduled: boolean, tenants: {name: string}[]}} Backup */
 /**
  * @typedef {{tenant: string, cron: string, time_zone: string, keep: number, keep_within: string | null, keep_days: number,
  *   keep_weeks: number, keep_months: number, trial: boolean, next_at: string, retention: string,
@@ -24,7 +25,8 @@ import './restored.js';
 const FOLLOW_MS = 500;
 
 class BackupsPage extends Page {
-  static properties = { ...Page.properties, backups: { state: true }, restored: { state: true }, schedules: { state: true }, range: { state: true } };
+  static properties = { ...Page.properties, backups: { state: true }, restored: { state: true }, schedules: { state: true }, range: { state: true },
+    restores: { state: true }, filter: { state: true } };
 
   constructor() {
     super();
@@ -32,6 +34,9 @@ class BackupsPage extends Page {
     this.backups = null;
     /** @type {Schedule[]} */
     this.schedules = [];
+    /** @type {import('./live.js').Job[]} */
+    this.restores = [];
+    this.filter = '';
     /** The times to which the chosen tenant can be restored. @type {{tenant: string, archive: boolean, earliest: string | null} | null} */
     this.range = null;
     /** Of an owner. @type {import('./restored.js').Tenant[]} */
@@ -55,6 +60,7 @@ class BackupsPage extends Page {
     await this.attempt(async () => {
       this.schedules = (await request('GET', '/admin/v1/backup-schedules')).items;
       this.backups = (await request('GET', '/admin/v1/backups')).items;
+      this.restores = (await request('GET', '/admin/v1/restores')).items;
       if (this.session.isOwner()) {
         const tenants = /** @type {import('./restored.js').Tenant[]} */ ((await request('GET', '/admin/v1/tenants')).items);
         this.restored = tenants.filter((tenant) => tenant.expires_at && tenant.state === 'active');
@@ -92,7 +98,7 @@ class BackupsPage extends Page {
         ${this.session.maySnapshot() || this.session.mayOwn() ? html`<button @click=${() => this.open(backUpAction(owned))}>${icon('camera')}Back up ${owned ?? 'a tenant'}…</button>` : nothing}
       </div>
       ${this.notices()}
-      <div role="status">${running.map((job) => html`<p class="notice off">${icon('clock')}<span>Job ${job.job_id}: ${job.target}, ${job.progress}${progressBar(job)}</span></p>`)}</div>
+      <div role="status">${running.map((job) => html`<p class="notice off">${icon('clock')}<span>Job ${job.job_id}: ${job.description}, ${job.progress}${progressBar(job)}</span></p>`)}</div>
       ${this.list()}
       ${this.times()}
       ${this.schedule(owned)}
@@ -139,14 +145,16 @@ class BackupsPage extends Page {
   list() {
     if (!this.backups) return this.problem ? nothing : skeleton('Loading the backups');
     if (this.backups.length === 0) return html`<p class="empty">There is no backup yet.</p>`;
-    return table('backups', [
-      ['Backup', (backup) => backup.backup_id],
-      ['Of', (backup) => backup.group ?? backup.tenant],
+    const of = (/** @type {Backup} */ backup) => backup.group ?? (backup.tenant === 'system' ? 'Whole cluster' : backup.tenant);
+    const matching = this.backups.filter((backup) => `${of(backup)} ${backup.backup_id} ${backupKind(backup, this.restores)}`.toLowerCase().includes(this.filter));
+    return html`${filterField('Filter by name or kind', (text) => (this.filter = text))}${table('backups', [
+      ['Backup', (backup) => html`${of(backup)}<small class="sub">${backup.backup_id}</small>`],
       ['Created', (backup) => dateTime(backup.created_at)],
-      ['Keys', (backup) => count(backup.keys), 'num'],
-      ['Size', (backup) => bytes(backup.size_bytes), 'num'],
+      ['Kind', (backup) => backupKind(backup, this.restores)],
+      ['Size', (backup) => html`${bytes(backup.size_bytes)}<small class="sub">${plural(backup.keys, 'key')}</small>`, 'num'],
+      ['Tested', (backup) => testResult(backup, this.restores)],
       ['Actions', (backup) => this.actions(backup), 'actions'],
-    ], this.backups);
+    ], matching)}`;
   }
 
   /** @param {Backup} backup */
@@ -156,11 +164,13 @@ class BackupsPage extends Page {
     const button = (kind, words) => html`<button class="small" aria-label="${words} ${backup.backup_id}"
       @click=${() => this.open(backupAction(kind, backup.backup_id, of, this.session.isOwner()))}>${words}…</button>`;
     const mayRestore = this.session.mayAdminister() || this.session.mayOwn();
-    return html`${mayRestore && !backup.group ? button('restore', 'Restore') : nothing}
+    if (!this.session.maySnapshot() && !this.session.mayOwn()) return nothing;
+    return html`<details class="row-menu" name="backup"><summary aria-label="Actions for ${backup.backup_id}">Actions</summary><div>
+      ${mayRestore && !backup.group ? button('restore', 'Restore') : nothing}
       ${mayRestore ? button('in-place', 'Restore in place') : nothing}
-      ${this.session.maySnapshot() || this.session.mayOwn() ? button('verify', 'Verify') : nothing}
-      ${this.session.maySnapshot() && backup.tenant !== 'system' ? button('try', 'Try') : nothing}
-      ${this.session.mayOperate() || this.session.mayOwn() ? button('delete', 'Delete') : nothing}`;
+      ${button('verify', 'Verify')}
+      ${backup.tenant !== 'system' ? button('try', 'Test') : nothing}
+      ${this.session.mayOperate() || this.session.mayOwn() ? button('delete', 'Delete') : nothing}</div></details>`;
   }
 }
 

@@ -44,9 +44,34 @@ function hexOf(bytes) {
   return [...bytes].map((byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
-/** @param {Uint8Array} bytes */
+/** Characters that show nothing or reorder the text, and the signs that stand for them. */
+const INVISIBLE = /(?! )[\p{Cc}\p{Cf}\p{Z}\p{Default_Ignorable_Code_Point}␠⟨]/gu;
+
+/** @param {string} char */
+export function codePoint(char) {
+  return `⟨U+${(char.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}⟩`;
+}
+
+/** A key for people to read. Only a single space within a name stays a space. @param {Uint8Array} bytes */
 export function label(bytes) {
-  return textOf(bytes) ?? `0x${hexOf(bytes)}`;
+  const spaces = /(?<=^|[/ ]) | (?=$|[/ ])/g;
+  return textOf(bytes)?.replace(INVISIBLE, codePoint).replace(spaces, '␠') ?? `0x${hexOf(bytes)}`;
+}
+
+/** Bytes as the API has them in JSON. @param {Uint8Array} bytes @returns {Text} */
+export function encodedText(bytes) {
+  return textOf(bytes) ?? { base64: btoa(Array.from(bytes, (byte) => String.fromCharCode(byte)).join('')) };
+}
+
+/** @param {Uint8Array} bytes @param {Uint8Array} prefix */
+export function startsWith(bytes, prefix) {
+  return !differs(bytes.subarray(0, prefix.length), prefix);
+}
+
+/** As the CLI's option. @param {Uint8Array} prefix */
+export function prefixOption(prefix) {
+  const text = textOf(prefix);
+  return text === null ? `--hex-key --prefix=${hexOf(prefix)}` : `--prefix=${quoted(text)}`;
 }
 
 /** As an argument of the CLI. @param {Uint8Array} key */

@@ -5,6 +5,7 @@
 import { LitElement, html, nothing } from './vendor/lit/index.js';
 import { request } from './api.js';
 import { membersOf } from './commands.js';
+import { fieldInput } from './fields.js';
 import { bytes, count, dateTime, duration } from './format.js';
 import { icon } from './icons.js';
 import { asCommands, refusal } from './parts.js';
@@ -17,22 +18,20 @@ import { asApiError } from './session.js';
  * @typedef {{title: string, act: string, method: string, path: string, headers?: Record<string, string>, body?: object,
  *   effect?: string, word?: string, input?: {label: string, member?: string}, fields?: Field[],
  *   shape?: (members: Record<string, any>, typed: string) => object,
- *   preview?: Preview, commands: Commands | ((members: Record<string, any>) => Commands)}} Action with an effect
- *   in words, it has no plan to ask for; what the user types is a member of the body, or the end of the path
+ *   warning?: (members: Record<string, any>) => string,
+ *   send?: () => Promise<object>, preview?: Preview, commands: Commands | ((members: Record<string, any>) => Commands)}} Action with an effect
+ *   in words, it has no plan to ask for; what the user types is a member of the body, or the end of the path; `send` replaces the request
  * @typedef {{created_at: string, keys: number, size_bytes: number, replaced_keys: number, estimated_seconds: number,
  *   at: string | null, prefix: string | null, replaced_keys_upper_bound: boolean}} RestorePlan
  * @typedef {{path: string, body: (members: Record<string, any>, typed: string) => object | null}} Preview the request for the
  *   plan of what the form says now; null while the form lacks something
- * @typedef {{label: string, member: string, value?: string, hint?: string, kind?: 'text' | 'time' | 'lines' | 'number' | 'list' | 'password' | 'check',
+ * @typedef {{label: string, member: string, value?: string, hint?: string, kind?: 'text' | 'time' | 'lines' | 'number' | 'list' | 'password' | 'check' | 'size' | 'grants',
  *   required?: boolean, choices?: string[][]}} Field a member of the body, left out when it is empty; a path such as
  *   `quota.max_bytes` is one of an object; choices are pairs of a value and its words
  */
 
 /** A plan counts keys, so it is requested only after a pause in typing. */
 const PREVIEW_DELAY_MS = 300;
-
-/** @type {Record<string, string>} */
-const TYPES = { text: 'text', time: 'text', list: 'text', number: 'number', password: 'password', check: 'checkbox' };
 
 /** Emits `done` with the answer in its detail, or `outdated` with the problem when a condition has failed, and `closed`. */
 class ChangeDialog extends LitElement {
@@ -110,7 +109,7 @@ class ChangeDialog extends LitElement {
 
   readFields() {
     const form = new FormData(/** @type {HTMLFormElement} */ (this.querySelector('form')));
-    this.members = membersOf(this.action.fields ?? [], (field) => String(form.get(field.member) ?? ''));
+    this.members = membersOf(this.action.fields ?? [], (field) => form.getAll(field.member).join());
     this.foresee();
   }
 
@@ -137,7 +136,7 @@ class ChangeDialog extends LitElement {
     const planned = this.restore?.at ? { ...this.members, at: this.restore.at } : this.members;
     const members = (this.action.shape ?? ((all) => all))(planned, this.typed);
     try {
-      const answer = await request(
+      const answer = this.action.send ? await this.action.send() : await request(
         method,
         input && !member ? path + encodeURIComponent(this.typed) : this.planId ? `${path}?plan_id=${this.planId}` : path,
         member || fields ? { ...body, ...members, ...(member ? { [member]: this.typed } : {}) } : body,
@@ -159,6 +158,7 @@ class ChangeDialog extends LitElement {
 
   render() {
     const { title, act, word, input, fields, effect, commands } = this.action;
+    const warning = this.action.warning?.(this.members);
     const ready = !this.previewing && (effect || (this.plan && this.plan.length > 0)) && (!word || this.typed === word) && (!input || this.typed);
     return html`<dialog class="confirm" aria-labelledby="change-title" @close=${() => this.dispatchEvent(new Event('closed'))}
       @cancel=${(/** @type {Event} */ event) => this.busy && event.preventDefault()}>
@@ -170,11 +170,8 @@ class ChangeDialog extends LitElement {
           <input name="word" autocomplete="off" autocapitalize="none" spellcheck="false" .value=${this.typed}
             @input=${(/** @type {Event & {currentTarget: HTMLInputElement}} */ event) => (this.typed = event.currentTarget.value)}>
         </label>` : nothing}
-        ${(fields ?? []).map((field) => field.choices ? select(field, field.choices) : field.kind === 'lines' ? lines(field) : html`<label>${field.label}
-          <input name=${field.member} type=${TYPES[field.kind ?? 'text']} min="0" step="1"
-            autocomplete=${field.kind === 'password' ? 'new-password' : 'off'} autocapitalize="none" spellcheck="false"
-            .defaultValue=${field.value ?? (field.kind === 'check' ? 'true' : '')} placeholder=${field.hint ?? nothing}
-            ?required=${field.required}></label>`)}
+        ${(fields ?? []).map((field) => fieldInput(field))}
+        <div role="status">${warning ? html`<p class="notice warn">${icon('warn')}<span>${warning}</span></p>` : nothing}</div>
         ${asCommands(typeof commands === 'function' ? commands(this.members) : commands)}
         <div class="buttons">
           <button type="button" data-cancel ?disabled=${this.busy} @click=${() => this.querySelector('dialog')?.close()}>Cancel</button>
@@ -188,28 +185,15 @@ class ChangeDialog extends LitElement {
     if (!this.plan) return this.problem ? nothing : html`<p>Planning…</p>`;
     if (this.plan.length === 0) return html`<p class="notice off">${icon('check')}<span>There is nothing to change.</span></p>`;
     return this.plan.map((group) => html`<div class="plan">
-      <div class="plan-step"><strong>${group.group_id}</strong> has the voters ${group.voters.join(', ')}${
+      <div class="plan-step"><strong>${group.group_id}</strong> will have the voters ${group.voters.join(', ')}${
         group.learners.length > 0 ? `, and the learners ${group.learners.join(', ')}` : ''}</div>
       <ul>
         <li>It can lose ${group.failures_tolerated} of them (now ${group.failures_tolerated_before}).</li>
-        ${group.copy_bytes > 0 ? html`<li>${bytes(group.copy_bytes)} are copied. Reads and writes go on.</li>` : nothing}
+        ${group.copy_bytes > 0 ? html`<li>${bytes(group.copy_bytes)} are copied. Reads and writes continue.</li>` : nothing}
         ${group.warnings.map((warning) => html`<li class="warn">${warning}</li>`)}
       </ul>
     </div>`);
   }
-}
-
-/** @param {Field} field @param {string[][]} choices */
-function select(field, choices) {
-  return html`<label>${field.label}
-    <select name=${field.member}>
-      ${choices.map(([value, words]) => html`<option value=${value} ?selected=${value === (field.value ?? '')}>${words}</option>`)}
-    </select></label>`;
-}
-
-/** @param {Field} field */
-function lines(field) {
-  return html`<label>${field.label}<textarea name=${field.member} rows="8" spellcheck="false" ?required=${field.required}></textarea></label>`;
 }
 
 /** @param {RestorePlan} plan */

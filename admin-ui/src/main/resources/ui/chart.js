@@ -15,6 +15,13 @@ sheet.rel = 'stylesheet';
 sheet.href = new URL('./vendor/uplot/uplot.css', import.meta.url).href;
 document.head.append(sheet);
 
+/** The samples without a neighbour, which no line reaches. @param {any} plot @param {number} series */
+function isolated(plot, series) {
+  /** @type {(number | null)[]} */
+  const values = plot.data[series];
+  return values.flatMap((value, index) => (value !== null && (values[index - 1] ?? values[index + 1] ?? null) === null ? index : []));
+}
+
 class Chart extends LitElement {
   static properties = {
     heading: { attribute: false },
@@ -96,7 +103,8 @@ class Chart extends LitElement {
       cursor: { sync: { key: 'metrics' }, drag: { x: false, y: false } },
       tzDate: (/** @type {number} */ seconds) => (zone() === 'UTC' ? uPlot.tzDate(new Date(1000 * seconds), 'Etc/UTC') : new Date(1000 * seconds)),
       scales: { y: { range: (/** @type {any} */ _, /** @type {number} */ __, /** @type {number} */ most) => /** @type {[number, number]} */ ([0, most > 0 ? 1.1 * most : 1]) } },
-      series: [{}, ...this.series.map((line, index) => ({ label: line.name, stroke: colour(`chart-${(index % COLOURS) + 1}`), width: 1.5 }))],
+      series: [{}, ...this.series.map((line, index) => ({ label: line.name, stroke: colour(`chart-${(index % COLOURS) + 1}`), width: 1.5,
+        points: { show: true, size: 5, fill: colour(`chart-${(index % COLOURS) + 1}`), filter: isolated } }))],
       axes: [{ ...axis, values: (/** @type {any} */ _, /** @type {number[]} */ ticks) => ticks.map((tick) => clock(new Date(1000 * tick)).slice(0, 5)) }, { ...axis, size: 70, values: (/** @type {any} */ _, /** @type {number[]} */ ticks) => ticks.map((tick) => this.format(tick)) }],
       hooks: { draw: [(/** @type {any} */ plot) => this.drawMarks(plot, colour('line-strong'))] },
     };
@@ -125,7 +133,7 @@ class Chart extends LitElement {
     return html`<section aria-labelledby=${id}>
       <h2 id=${id}>${this.heading}</h2>
       <div class="plot" aria-hidden="true"></div>
-      <table aria-labelledby=${id}><thead><tr><th scope="col">Of</th><th scope="col" class="num">Now</th><th scope="col" class="num">Highest</th></tr></thead>
+      <table aria-labelledby=${id}><thead><tr><th scope="col">Series</th><th scope="col" class="num">Now</th><th scope="col" class="num">Highest</th></tr></thead>
         <tbody>${this.series.map((line, index) => {
           const known = line.values.filter((value) => value !== null);
           return html`<tr><th scope="row"><span class="swatch chart-${(index % COLOURS) + 1}"></span>${line.name}</th>

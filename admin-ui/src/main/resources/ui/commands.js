@@ -1,7 +1,8 @@
 // @ts-check
 // Actions as a shell would do them: the same API, so that what was clicked once can be scripted.
 
-import { timeHint, zonedTime } from './format.js';
+import { ROOT } from './address.js';
+import { parseSize, timeHint, zonedTime } from './format.js';
 
 /** A word for a shell: what others have written must not be commands. @param {string} text */
 export function quoted(text) {
@@ -17,7 +18,7 @@ function options(members) {
 export function curl(method, path, body, headers = {}) {
   const more = Object.entries(headers).map(([name, value]) => ` -H ${quoted(`${name}: ${value}`)}`).join('');
   const data = body ? ` -H 'Content-Type: application/json' -d ${quoted(JSON.stringify(body))}` : '';
-  return `curl -X ${method} -H "Authorization: Bearer $TOKEN"${more}${data} ${quoted(location.origin + path)}`;
+  return `curl -X ${method} -H "Authorization: Bearer $TOKEN"${more}${data} ${quoted(location.origin + ROOT + path)}`;
 }
 
 /**
@@ -32,6 +33,7 @@ export function membersOf(fields, text) {
     if (!given) continue;
     const [outer, inner] = field.member.split('.');
     const value = field.kind === 'number' ? Number(given) : field.kind === 'check' ? true : field.kind === 'time' ? zonedTime(given)
+      : field.kind === 'size' ? parseSize(given) : field.kind === 'grants' ? JSON.parse(given)
       : field.kind === 'list' ? given.split(',').map((one) => one.trim()).filter((one) => one) : given;
     if (inner) members[outer] = { ...members[outer], [inner]: value };
     else members[outer] = value;
@@ -214,14 +216,15 @@ export function scheduleAction(schedules, owned, tenant) {
     fields: [
       { label: 'Minute, hour, day of month, month, day of week', member: 'cron', value: present?.cron ?? '0 3 * * *' },
       { label: 'Time zone', member: 'time_zone', value: present?.time_zone, hint: 'UTC' },
-      { label: 'Backups to keep', member: 'keep', value: present && String(present.keep), hint: '7', kind: 'number' },
+      { label: 'Backups to keep', member: 'keep', value: present && String(present.keep), hint: 'Default: 7', kind: 'number' },
+      { label: 'Test restore', member: 'trial', value: present?.trial ? 'yes' : '', choices: [['', 'Off'], ['yes', 'After each backup of a tenant']] },
       priorityField(owned, present?.priority),
     ],
     shape: (members, typed) => {
       const { tenant: _, next_at: __, retention: ___, keep_within, ...rules } = schedules.find((one) => one.tenant === (tenant ?? typed)) ?? {};
       // A field that was cleared gets the default that its hint shows.
-      const cleared = present ? { time_zone: undefined, keep: undefined, priority: undefined } : {};
-      return { ...rules, ...cleared, ...(keep_within ? { keep_within } : {}), ...members };
+      const cleared = present ? { time_zone: undefined, keep: undefined, priority: undefined, trial: undefined } : {};
+      return { ...rules, ...cleared, ...(keep_within ? { keep_within } : {}), ...members, ...(members.trial ? { trial: true } : {}) };
     },
     commands: {
       cli: `quorate backup schedule ${tenant ?? 'TENANT'} --cron '0 3 * * *'`,
@@ -311,8 +314,8 @@ export function backupAction(kind, backup, of, owned) {
       };
     case 'try':
       return {
-        title: `Try ${backup}`,
-        act: 'Try',
+        title: `Test ${backup}`,
+        act: 'Test',
         method: 'POST',
         path: `${path}:try`,
         body: {},

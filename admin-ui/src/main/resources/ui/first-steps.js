@@ -2,6 +2,7 @@
 // What a new cluster still lacks. It goes away when all is done, or when somebody has read enough.
 
 import { html, nothing } from './vendor/lit/index.js';
+import { ROOT } from './address.js';
 import { request } from './api.js';
 import { icon } from './icons.js';
 import { Page } from './page.js';
@@ -32,14 +33,14 @@ class FirstSteps extends Page {
       const metrics = await request('GET', '/admin/v1/metrics?range=1m');
       this.steps = [
         { done: users.filter((user) => user.roles.includes('admin')).length > 1,
-          words: html`<a href="/ui/tenants/system">Create a second administrator</a>, so that a lost password locks nobody out` },
+          words: html`<a href="${ROOT}/ui/tenants/system">Create a second administrator</a>, so that a lost password locks nobody out` },
         { done: tenants.some((tenant) => !['system', 'default'].includes(tenant.name)),
-          words: html`<a href="/ui/tenants">Create a tenant</a> for each application` },
-        backups ? { done: backups.length > 0, words: html`<a href="/ui/backups">Make a first backup</a>` }
+          words: html`<a href="${ROOT}/ui/tenants">Create a tenant</a> for each application` },
+        backups ? { done: backups.length > 0, words: html`<a href="${ROOT}/ui/backups">Make a first backup</a>` }
           : { done: false, words: html`Give the nodes a backup store: <code>backup.directory</code> in their configuration` },
         { done: schedules.some((schedule) => schedule.tenant === 'system'),
-          words: html`<a href="/ui/backups">Schedule backups</a> of the tenant system, which is the whole cluster` },
-        { done: metrics.scraped_at !== null, words: html`Let Prometheus read <code>/metrics</code> of the nodes and gateways, at <a href="/ui/settings"><code>metrics_listen</code></a>` },
+          words: html`<a href="${ROOT}/ui/backups">Schedule backups</a> of the tenant system, which is the whole cluster` },
+        { done: metrics.scraped_at !== null, words: html`Let Prometheus read <code>/metrics</code> of the nodes and gateways, at <a href="${ROOT}/ui/settings"><code>metrics_listen</code></a>` },
       ];
     });
   }

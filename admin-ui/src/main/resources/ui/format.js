@@ -25,6 +25,23 @@ export function bytes(n) {
   return `${unit > 0 && n < 100 ? n.toFixed(1) : Math.round(n)} ${UNITS[unit]}`;
 }
 
+/** A size without rounding, for a field. @param {number} n */
+export function exactSize(n) {
+  const unit = UNITS.findLastIndex((_, power) => n % 1024 ** power === 0);
+  return `${n / 1024 ** unit} ${UNITS[unit]}`;
+}
+
+/** Reads 1024, 1.5 GiB or 10MB; NaN for anything else. @param {string} text */
+export function parseSize(text) {
+  const [, number, unit = ' ', binary] = /^(\d+(?:\.\d+)?) ?(?:(?:([kmgt])(i)?)?b)?$/.exec(text.trim().toLowerCase()) ?? [];
+  return Math.round(Number(number) * (binary ? 1024 : 1000) ** ' kmgt'.indexOf(unit));
+}
+
+/** @param {number} ms */
+export function latency(ms) {
+  return `${ms < 10 ? ms.toFixed(1) : Math.round(ms)} ms`;
+}
+
 /** The two largest units of a duration. @param {number} ms */
 export function duration(ms) {
   const s = Math.floor(ms / 1000);

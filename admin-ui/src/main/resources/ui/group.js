@@ -2,10 +2,11 @@
 // One group: its replicas on one scale, who leads, what is wrong, and what may be done about it.
 
 import { LitElement, html, nothing } from './vendor/lit/index.js';
+import { ROOT } from './address.js';
 import { bytes, clock, count, plural } from './format.js';
 import { icon } from './icons.js';
 import { memberTable } from './lanes.js';
-import { badge, crumbs, face, findingList } from './parts.js';
+import { badge, crumbs, face, findingList, tiles } from './parts.js';
 import { progressBar } from './progress.js';
 import './members.js';
 import './scrubs.js';
@@ -68,12 +69,12 @@ class GroupPage extends LitElement {
   render() {
     const group = this.group();
     if (!group) {
-      const home = html`<a class="button" href="/ui/">Go to the overview</a>`;
+      const home = html`<a class="button" href="${ROOT}/ui/">Go to the overview</a>`;
       return face(`There is no group ${this.groupId}`, 'The catalog does not know it.', { action: home });
     }
     const job = this.overview.jobs.find((one) => one.target === `group/${group.group_id}`);
     return html`
-      ${crumbs([['/ui/groups', 'Groups']], group.group_id)}
+      ${crumbs([[`${ROOT}/ui/groups`, 'Groups']], group.group_id)}
       <div class="title"><h1>${group.group_id}</h1>${badge(group.state)}</div>
       ${facts(group)}
       <div role="status">
@@ -130,14 +131,14 @@ function facts(group) {
   const pairs = [
     ['Leader', group.leader ? html`<span class="leader">${icon('leader')}${group.leader}</span>` : 'none'],
     ['Term', count(group.term)],
-    ['Losses tolerated', group.failures_tolerated],
+    ['Failures tolerated', group.failures_tolerated],
     ['Revision', html`${count(group.revision)}<small class="sub">readable from ${count(group.compact_revision)}</small>`],
     ['Keys', count(group.keys)],
-    ['Data', bytes(group.size_bytes)],
+    ['Store files', bytes(group.size_bytes)],
     ['Log', html`${bytes(group.log_bytes)}<small class="sub">${count(group.log_first_index)} to ${count(group.log_last_index)}</small>`],
     ['Newest snapshot', group.snapshot_index ? html`${count(group.snapshot_index)}<small class="sub">log position</small>` : 'none'],
   ];
-  return html`<dl class="figures facts">${pairs.map(([term, value]) => html`<div><dt>${term}</dt><dd>${value}</dd></div>`)}</dl>`;
+  return tiles(pairs);
 }
 
 /** @param {Change[]} changes */

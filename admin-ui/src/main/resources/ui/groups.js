@@ -2,6 +2,7 @@
 // All groups, to be filtered: there may be a thousand.
 
 import { LitElement, html, nothing } from './vendor/lit/index.js';
+import { ROOT } from './address.js';
 import { addGroupAction } from './commands.js';
 import { bytes, count, plural } from './format.js';
 import { icon } from './icons.js';
@@ -63,7 +64,7 @@ class Groups extends LitElement {
 /** @param {Group[]} groups */
 export function groupTable(groups) {
   return table('groups', [
-    ['Group', (group) => html`<a href="/ui/groups/${group.group_id}">${group.group_id}</a>`],
+    ['Group', (group) => html`<a href="${ROOT}/ui/groups/${group.group_id}">${group.group_id}</a>`],
     ['State', (group) => badge(group.state)],
     ['Leader', (group) => (group.leader ? html`<span class="leader">${icon('leader')}${group.leader}</span>` : 'none')],
     ['Replicas', (group) => replicas(group), 'whole'],

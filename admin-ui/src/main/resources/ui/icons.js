@@ -22,6 +22,9 @@ const PATHS = {
   gear: svg`<circle cx="10" cy="10" r="2.6"/><path d="M10 2.5v2.2M10 15.3v2.2M2.5 10h2.2M15.3 10h2.2M4.7 4.7l1.6 1.6M13.7 13.7l1.6 1.6M15.3 4.7l-1.6 1.6M6.3 13.7l-1.6 1.6"/>`,
   search: svg`<circle cx="8.5" cy="8.5" r="5.5"/><path d="m12.7 12.7 4.8 4.8"/>`,
   folder: svg`<path d="M2.5 5h5l1.5 2h8.5v8.5h-15z"/>`,
+  home: svg`<path d="M3 9.5 10 3l7 6.5V17h-5v-5H8v5H3z"/>`,
+  lock: svg`<rect x="4" y="9" width="12" height="8" rx="1.5"/><path d="M6.5 9V6.5a3.5 3.5 0 0 1 7 0V9"/>`,
+  server: svg`<rect x="3" y="3.5" width="14" height="5.5" rx="1"/><rect x="3" y="11" width="14" height="5.5" rx="1"/><path d="M6 6.2h.5M6 13.8h.5"/>`,
   fold: svg`<path d="M3 4h14v12H3zM8 4v12"/>`,
   dot: svg`<circle class="filled" cx="10" cy="10" r="4.5"/>`,
 };

@@ -4,19 +4,21 @@
 import { html, nothing } from './vendor/lit/index.js';
 import { request } from './api.js';
 import { cancelAction, priorityAction, restartAction } from './commands.js';
-import { dateTime, restoredState } from './format.js';
+import { count, dateTime, duration, restoredState } from './format.js';
 import { Page } from './page.js';
-import { badge, skeleton, table } from './parts.js';
+import { badge, filterField, skeleton, stateOf, table } from './parts.js';
 import { progressBar } from './progress.js';
 
 /** @typedef {import('./live.js').Job} Job */
+
+const PAGE_ROWS = 100;
 
 /** The kinds of jobs that copy data, and so have a priority. */
 const COPYING = /^(backup\.|member\.(add|replace|repair)|node\.drain)/;
 
 /** @param {Job} job */
 function progress(job) {
-  if (job.ended_at) return job.error ?? `ended ${dateTime(job.ended_at)}${restoredState(job) && `.${restoredState(job)}`}`;
+  if (job.ended_at) return job.error ?? `Took ${duration(Math.max(0, Date.parse(job.ended_at) - Date.parse(job.started_at)))}.${restoredState(job)}`;
   return html`${job.error ?? job.progress ?? '–'}${progressBar(job)}`;
 }
 
@@ -25,10 +27,9 @@ export function jobTable(jobs, open) {
   /** @type {Parameters<typeof table<Job>>[1]} */
   const columns = [
     ['Job', (job) => job.job_id],
-    ['What', (job) => `${job.kind} ${job.target}`, 'whole'],
+    ['Description', (job) => html`${job.description}<small class="sub">${job.kind} ${job.target}</small>`, 'whole'],
     ['State', (job) => badge(job.state)],
-    ['By', (job) => job.subject],
-    ['Started', (job) => dateTime(job.started_at)],
+    ['Started', (job) => html`${dateTime(job.started_at)}<small class="sub name">by ${job.subject}</small>`],
     ['Priority', (job) => (COPYING.test(job.kind) && job.priority) || '–'],
     ['Progress', progress, 'whole'],
   ];
@@ -41,12 +42,14 @@ export function jobTable(jobs, open) {
 }
 
 class JobsPage extends Page {
-  static properties = { ...Page.properties, jobs: { state: true } };
+  static properties = { ...Page.properties, jobs: { state: true }, filter: { state: true }, shown: { state: true } };
 
   constructor() {
     super();
     /** @type {Job[] | null} */
     this.jobs = null;
+    this.filter = '';
+    this.shown = PAGE_ROWS;
     /** The running jobs at the last load. @type {string | null} */
     this.known = null;
   }
@@ -77,13 +80,16 @@ class JobsPage extends Page {
 
   render() {
     const live = new Map(this.running().map((job) => [job.job_id, job]));
-    const jobs = this.jobs?.map((job) => live.get(job.job_id) ?? job);
+    const jobs = this.jobs?.map((job) => live.get(job.job_id) ?? job)
+      .filter((job) => [job.job_id, job.description, job.kind, job.target, job.subject, stateOf(job.state).words].join(' ').toLowerCase().includes(this.filter));
     const open = this.session.mayOperate() ? this.open.bind(this) : null;
     return html`<div class="section-head"><h1 id="jobs">Jobs</h1>
         ${this.session.mayOperate() ? html`<button @click=${() => this.open(restartAction())}>Restart nodes…</button>` : nothing}</div>
       ${this.notices()}
+      ${filterField('Filter by description, state or user', (text) => (this.filter = text))}
       ${!jobs ? this.problem ? nothing : skeleton('Loading the jobs')
-        : jobs.length === 0 ? html`<p class="empty">No job has run yet.</p>` : jobTable(jobs, open)}
+        : jobs.length === 0 ? html`<p class="empty">${this.filter ? 'No job matches the filter.' : 'No job has run yet.'}</p>` : jobTable(jobs.slice(0, this.shown), open)}
+      ${jobs && jobs.length > this.shown ? html`<button @click=${() => (this.shown += PAGE_ROWS)}>Show more of ${count(jobs.length)}</button>` : nothing}
       ${this.dialog()}`;
   }
 }

@@ -2,13 +2,14 @@
 // The live overview: one stream of server-sent events, read by fetch so that it carries the UI's header and tells its
 // status. The stream says something every second; when it does not, what the page shows is the past, and says so.
 
+import { ROOT } from './address.js';
 import { ApiError, UI_HEADERS, errorOf } from './api.js';
 
 /**
  * @typedef {{severity: string, code: string, subject: string, message: string, remedy: string}} Finding
  * @typedef {{node_id: string, role: string, learner: boolean, state: string, match_index: number, next_index: number,
  *   committed_index: number, applied_index: number, lag_entries: number, checksum: string, verified_revision: number,
- *   snapshot_index: number, findings: Finding[]}} Member
+ *   snapshot_index: number, last_contact_ms?: number | null, findings: Finding[]}} Member
  * @typedef {{group_id: string, state: string, leader: string | null, term: number, committed_index: number,
  *   applied_index: number, revision: number, compact_revision: number, keys: number, size_bytes: number,
  *   log_first_index: number, log_last_index: number, log_bytes: number, snapshot_index: number,
@@ -18,7 +19,8 @@ import { ApiError, UI_HEADERS, errorOf } from './api.js';
  *   maintenance: boolean, certificate_expires_at?: string | null, findings: Finding[]}} Node
  * @typedef {{job_id: string, kind: string, target: string, state: string, subject: string, started_at: string,
  *   ended_at: string | null, progress: string | null, restart: string | null, error: string | null, tenant: string | null,
- *   reached_at?: string | null, warning?: string | null, priority?: string, transfer?: Transfer | null}} Job
+ *   reached_at?: string | null, warning?: string | null, description: string, trial: boolean, saved_as?: string | null,
+ *   priority?: string, transfer?: Transfer | null}} Job
  * @typedef {{bytes_done: number, bytes_total: number, bytes_per_second: number, seconds_left: number | null}} Transfer
  * @typedef {{cluster_id: string, name: string, state: string, version: string, epoch: number, nodes: number,
  *   nodes_up: number, groups: number, groups_healthy: number, groups_serving: number, failures_tolerated: number}} Cluster
@@ -95,7 +97,7 @@ export class Live extends EventTarget {
     let watchdog = setTimeout(stop, SILENCE_MS);
     try {
       const headers = { ...UI_HEADERS, Accept: 'text/event-stream' };
-      const response = await fetch('/admin/v1/events', { headers, signal: inner.signal, cache: 'no-store' });
+      const response = await fetch(`${ROOT}/admin/v1/events`, { headers, signal: inner.signal, cache: 'no-store' });
       if (!response.ok || !response.body) return await errorOf(response);
       const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
       let buffer = '';

@@ -2,11 +2,12 @@
 // One storage node: how it is, what happens to each of its groups when it dies, and how to empty and remove it.
 
 import { html, nothing } from './vendor/lit/index.js';
+import { ROOT } from './address.js';
 import { drainAction, maintenanceAction, removeNodeAction } from './commands.js';
 import { bytes, count, duration } from './format.js';
 import { icon } from './icons.js';
 import { Page } from './page.js';
-import { badge, crumbs, face, findingList, table } from './parts.js';
+import { badge, crumbs, face, findingList, table, tiles } from './parts.js';
 import { progressBar } from './progress.js';
 
 /** @typedef {import('./live.js').Node} Node */
@@ -30,13 +31,13 @@ class NodePage extends Page {
     const overview = /** @type {import('./live.js').Overview} */ (this.overview);
     const node = overview.nodes.find((one) => one.node_id === this.nodeId);
     if (!node) {
-      const home = html`<a class="button" href="/ui/">Go to the overview</a>`;
+      const home = html`<a class="button" href="${ROOT}/ui/">Go to the overview</a>`;
       return face(`There is no node ${this.nodeId}`, this.outcome || 'The catalog does not know it.', { action: home });
     }
     const groups = overview.groups.filter((group) => group.members.some((member) => member.node_id === node.node_id));
     const job = overview.jobs.find((one) => one.target === `node/${node.node_id}`);
     return html`
-      ${crumbs([['/ui/', 'Overview']], node.node_id)}
+      ${crumbs([[`${ROOT}/ui/nodes`, 'Nodes']], node.node_id)}
       <div class="title"><h1>${node.node_id}</h1>${badge(node.state)}${node.maintenance ? html`<span class="badge off">${icon('pause')}Maintenance</span>` : nothing}</div>
       ${facts(node)}
       ${this.notices()}
@@ -71,18 +72,18 @@ function facts(node) {
     ['Address', html`<code>${node.address}</code>`],
     ['Zone', node.zone || '–'],
     ['Version', node.version || '–'],
-    ['Up for', up ? duration(node.uptime_ms) : '–'],
-    ['Leads', up ? count(node.leaders) : '–'],
+    ['Uptime', up ? duration(node.uptime_ms) : '–'],
+    ['Leaders', up ? count(node.leaders) : '–'],
     ['Replicas', count(node.replicas)],
     ['Disk free', up ? html`${bytes(node.disk_free_bytes)}<small class="sub">of ${bytes(node.disk_total_bytes)}</small>` : '–'],
   ];
-  return html`<dl class="figures facts">${pairs.map(([term, value]) => html`<div><dt>${term}</dt><dd>${value}</dd></div>`)}</dl>`;
+  return tiles(pairs);
 }
 
 /** @param {Node} node @param {Group[]} groups */
 function groupTable(node, groups) {
   return table('groups', [
-    ['Group', (group) => html`<a href="/ui/groups/${group.group_id}">${group.group_id}</a>`],
+    ['Group', (group) => html`<a href="${ROOT}/ui/groups/${group.group_id}">${group.group_id}</a>`],
     ['Its replica', (group) => (group.leader === node.node_id ? 'leader'
       : group.members.find((member) => member.node_id === node.node_id)?.learner ? 'learner' : 'voter')],
     ['Then', (group) => consequence(node, group)],

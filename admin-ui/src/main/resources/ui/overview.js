@@ -1,16 +1,18 @@
 // @ts-check
 // The overview: can the cluster do its work, what is wrong, and who is where.
 
-import { LitElement, html, nothing } from './vendor/lit/index.js';
-import { bytes, clock, count, duration, list } from './format.js';
+import { html, nothing } from './vendor/lit/index.js';
+import { ROOT } from './address.js';
+import { request } from './api.js';
+import { bytes, clock, count, latency, list } from './format.js';
+import { groupTable } from './groups.js';
 import { icon } from './icons.js';
 import { jobTable } from './jobs.js';
-import { badge, findingList, stateOf, table } from './parts.js';
-import { groupTable } from './groups.js';
+import { OutagePage, nodeTable } from './nodes.js';
+import { findingList, stateOf } from './parts.js';
 import './first-steps.js';
 
 /** @typedef {import('./live.js').Overview} OverviewData */
-/** @typedef {import('./live.js').Node} Node */
 /** @typedef {import('./live.js').Group} Group */
 
 const NAMED = 6;
@@ -18,31 +20,38 @@ const NAMED = 6;
 /** What an overview shows; their own page has all. */
 const MAX_GROUPS = 20;
 
-class Overview extends LitElement {
-  static properties = { overview: { attribute: false }, session: { attribute: false }, stale: { attribute: false } };
+const REFRESH_MS = 5_000;
+
+class Overview extends OutagePage {
+  static properties = { ...OutagePage.properties, status: { attribute: false }, series: { state: true } };
 
   constructor() {
     super();
-    /** @type {OverviewData} */
-    this.overview;
-    /** @type {import('./session.js').Session} */
-    this.session;
-    /** Whether what is shown is the past, against the will of whoever looks. */
-    this.stale = false;
+    /** @type {import('./live.js').Live['status']} */
+    this.status = 'live';
+    /** This gateway's traffic. @type {import('./metrics.js').Series[]} */
+    this.series = [];
+    this.refreshMs = REFRESH_MS;
   }
 
-  createRenderRoot() {
-    return this;
+  firstUpdated() {
+    this.load();
+  }
+
+  async load() {
+    if (this.status !== 'live') return;
+    const metrics = await this.attempt(() => request('GET', '/admin/v1/metrics?range=1m'));
+    if (this.status === 'live') this.series = metrics?.series ?? [];
   }
 
   render() {
-    const { cluster, health, nodes, groups, jobs } = this.overview;
+    const overview = /** @type {OverviewData} */ (this.overview);
+    const { cluster, health, nodes, groups, jobs } = overview;
     const worst = [...groups].sort((a, b) => Number(a.state === 'healthy') - Number(b.state === 'healthy'));
     const silent = nodes.filter((node) => node.state === 'unreachable').map((node) => node.node_id);
     return html`
-      ${this.stale ? past(this.overview) : banner(this.overview)}
-      ${figures(this.overview)}
-      ${this.session.mayAdminister() ? html`<q-first-steps .session=${this.session}></q-first-steps>` : nothing}
+      ${this.status === 'stale' ? past(overview) : html`${banner(overview)}${this.outages(overview)}${this.notices()}`}
+      ${figures(overview, this.series)}
       ${health.findings.length > 0 ? html`<section aria-labelledby="findings">
         <h2 id="findings">Needs attention <span class="number">${health.findings.length}</span></h2>
         ${findingList(health.findings)}
@@ -55,6 +64,7 @@ class Overview extends LitElement {
         <h2 id="jobs">Running jobs <span class="number">${jobs.length}</span></h2>
         ${jobTable(jobs, null)}
       </section>` : nothing}
+      ${this.session.mayAdminister() ? html`<q-first-steps .session=${this.session}></q-first-steps>` : nothing}
       <section aria-labelledby="nodes">
         <h2 id="nodes">Nodes <span class="number">${cluster.nodes}</span></h2>
         ${silent.length > 0 ? partial(silent) : nothing}
@@ -63,8 +73,9 @@ class Overview extends LitElement {
       <section aria-labelledby="groups">
         <h2 id="groups">Groups <span class="number">${cluster.groups}</span></h2>
         ${groups.length > 0 ? groupTable(worst.slice(0, MAX_GROUPS)) : html`<p class="empty">The catalog has no groups yet.</p>`}
-        ${groups.length > MAX_GROUPS ? html`<p><a href="/ui/groups">All ${count(groups.length)} groups</a></p>` : nothing}
-      </section>`;
+        ${groups.length > MAX_GROUPS ? html`<p><a href="${ROOT}/ui/groups">All ${count(groups.length)} groups</a></p>` : nothing}
+      </section>
+      ${this.dialog()}`;
   }
 }
 
@@ -82,7 +93,7 @@ function past(overview) {
   const words = stateOf(overview.health.state).words.toLowerCase();
   return html`<section class="banner off" aria-label="State of the cluster">
     ${icon('clock')}
-    <div><h1>Was ${words} at ${clock(new Date(overview.checked_at))}</h1><p>How it is now is not known.</p></div>
+    <div><h1>Was ${words} at ${clock(new Date(overview.checked_at))}</h1><p>The current state is unknown.</p></div>
   </section>`;
 }
 
@@ -109,18 +120,23 @@ function names(groups) {
   return ids.length <= NAMED ? list(ids) : `${ids.slice(0, NAMED).join(', ')} and ${ids.length - NAMED} more`;
 }
 
-/** @param {OverviewData} overview */
-function figures({ cluster, groups }) {
+/** @param {OverviewData} overview @param {import('./metrics.js').Series[]} series */
+function figures({ cluster, groups }, series) {
+  /** @type {(name: string, format: (value: number) => string) => unknown} */
+  const latest = (name, format) => {
+    const value = series.find((one) => one.source === 'gateway' && one.name === name)?.values.findLast((sample) => sample !== null);
+    return html`${value === undefined ? '–' : format(value)}<small class="sub">at this gateway</small>`;
+  };
   const keys = groups.reduce((sum, group) => sum + group.keys, 0);
   const size = groups.reduce((sum, group) => sum + group.size_bytes, 0);
   return html`<dl class="figures">
     ${figure('Nodes up', html`${cluster.nodes_up}<small> of ${cluster.nodes}</small>`)}
-    ${figure('Groups serving', html`${cluster.groups_serving}<small> of ${cluster.groups}</small>`)}
-    ${figure('Groups without findings', html`${cluster.groups_healthy}<small> of ${cluster.groups}</small>`)}
-    ${figure('Losses tolerated', cluster.failures_tolerated)}
-    ${figure('Keys', count(keys))}
-    ${figure('Data', bytes(size))}
-    ${figure('Routing epoch', count(cluster.epoch))}
+    ${figure('Groups serving', html`${cluster.groups_serving}<small> of ${cluster.groups}</small><small class="sub">${cluster.groups_healthy} healthy</small>`)}
+    ${figure('Failures tolerated', cluster.failures_tolerated)}
+    ${figure('Requests a second', latest('requests', (rate) => count(Math.round(rate))))}
+    ${figure('Read latency, p99', latest('read_p99_ms', (ms) => latency(ms)))}
+    ${figure('Write latency, p99', latest('write_p99_ms', (ms) => latency(ms)))}
+    ${figure('Store files', html`${bytes(size)}<small class="sub">${count(keys)} keys</small>`)}
   </dl>`;
 }
 
@@ -133,28 +149,6 @@ function figure(term, value) {
 function partial(silent) {
   return html`<p class="notice off">${icon('unknown')}<span>${list(silent)} did not respond in time.
     What is shown of ${silent.length === 1 ? 'it' : 'them'} is what the catalog and the other nodes know.</span></p>`;
-}
-
-/** @param {Node[]} nodes */
-function nodeTable(nodes) {
-  const isUp = (/** @type {Node} */ node) => node.state !== 'unreachable';
-  return table('nodes', [
-    ['Node', (node) => html`<a href="/ui/nodes/${node.node_id}">${node.node_id}</a>`],
-    ['State', (node) => html`${badge(node.state)}${node.maintenance ? ' maintenance' : ''}`],
-    ['Address', (node) => html`<code>${node.address}</code>`],
-    ['Version', (node) => node.version || '–'],
-    ['Up for', (node) => (isUp(node) ? duration(node.uptime_ms) : '–')],
-    ['Leads', (node) => (isUp(node) ? count(node.leaders) : '–'), 'num'],
-    ['Replicas', (node) => count(node.replicas), 'num'],
-    ['Disk free', (node) => (isUp(node) ? disk(node) : '–'), 'num'],
-  ], nodes, (node) => !isUp(node));
-}
-
-/** @param {Node} node */
-function disk(node) {
-  if (!node.disk_total_bytes) return '–';
-  const percent = Math.round((100 * node.disk_free_bytes) / node.disk_total_bytes);
-  return html`${bytes(node.disk_free_bytes)} <small>${percent} %</small>`;
 }
 
 customElements.define('q-overview', Overview);

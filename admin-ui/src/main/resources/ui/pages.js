@@ -6,13 +6,17 @@
 
 const staff = (/** @type {Session} */ session) => session.isStaff();
 const users = (/** @type {Session} */ session) => !session.isStaff();
+const members = (/** @type {Session} */ session) => session.seesTenant();
 const owners = (/** @type {Session} */ session) => session.isOwner();
 const readers = (/** @type {Session} */ session) => session.isOwner() || session.has(['admin', 'operator', 'viewer']);
 
 /** @type {PageEntry[]} */
 const PAGES = [
   { path: '/ui/', name: 'Overview', icon: 'check', isFor: staff },
+  { path: '/ui/', name: 'Home', icon: 'home', isFor: members },
   { path: '/ui/keys', name: 'Keys', icon: 'key', isFor: users },
+  { path: '/ui/leases', name: 'Locks and leases', icon: 'lock', isFor: members },
+  { path: '/ui/nodes', name: 'Nodes', icon: 'server', isFor: staff },
   { path: '/ui/groups', name: 'Groups', icon: 'leader', isFor: staff },
   { path: '/ui/tenants', name: 'Tenants', icon: 'people', isFor: staff },
   { path: '/ui/access', name: 'Users and API keys', icon: 'people', isFor: owners },

@@ -1,8 +1,10 @@
 // @ts-check
-// Ctrl K: finds pages, groups, nodes and tenants by some of their letters.
+// Ctrl K: finds pages, groups, nodes, tenants and keys by some of their letters.
 
 import { LitElement, html, nothing } from './vendor/lit/index.js';
+import { ROOT, navigate } from './address.js';
 import { request } from './api.js';
+import { bytesOf, escaped } from './bytes.js';
 import { pagesFor } from './pages.js';
 
 /** @typedef {{name: string, what: string, path: string}} Place */
@@ -55,7 +57,9 @@ class Palette extends LitElement {
     ];
     const text = this.text.toLowerCase();
     const at = (/** @type {Place} */ place) => place.name.toLowerCase().indexOf(text);
-    return all.filter((place) => at(place) >= 0).sort((a, b) => at(a) - at(b)).slice(0, SHOWN);
+    const found = all.filter((place) => at(place) >= 0).sort((a, b) => at(a) - at(b)).slice(0, SHOWN);
+    const search = { name: this.text, what: 'Search key names', path: `/ui/keys?search=${escaped(bytesOf(this.text))}` };
+    return text && !this.session.isStaff() ? [...found, search] : found;
   }
 
   /** @param {KeyboardEvent} event */
@@ -74,23 +78,24 @@ class Palette extends LitElement {
   /** @param {Place} place */
   go(place) {
     this.querySelector('dialog')?.close();
-    this.dispatchEvent(new CustomEvent('go', { detail: place.path, bubbles: true }));
+    navigate(this, ROOT + place.path);
   }
 
   render() {
     const places = this.places();
+    const hint = this.session.isStaff() ? 'Page, node, group or tenant' : 'Page, or a part of a key name';
     const chosen = Math.min(this.chosen, places.length - 1);
     return html`<dialog class="palette" aria-label="Find a page" @close=${() => this.dispatchEvent(new Event('closed'))}>
-      <input role="combobox" aria-label="Page, node, group or tenant" aria-expanded="true" aria-controls="places" aria-autocomplete="list"
+      <input role="combobox" aria-label=${hint} aria-expanded="true" aria-controls="places" aria-autocomplete="list"
         aria-activedescendant=${chosen >= 0 ? `place-${chosen}` : nothing} autocomplete="off" autocapitalize="none" spellcheck="false"
-        placeholder="Page, node, group or tenant" @keydown=${this.pressed}
+        placeholder=${hint} @keydown=${this.pressed}
         @input=${(/** @type {Event & {currentTarget: HTMLInputElement}} */ event) => {
           this.text = event.currentTarget.value;
           this.chosen = 0;
         }}>
       <ul id="places" role="listbox" aria-label="Places">${places.map((place, index) => html`<li id="place-${index}" role="option"
         aria-selected=${index === chosen} @click=${() => this.go(place)}><span>${place.name}</span><small>${place.what}</small></li>`)}</ul>
-      ${places.length === 0 ? html`<p class="empty">Nothing has such a name.</p>` : nothing}
+      ${places.length === 0 ? html`<p class="empty">No results.</p>` : nothing}
     </dialog>`;
   }
 }

@@ -20,15 +20,16 @@ const STATES = {
   running: { tone: 'warn', icon: 'clock', words: 'Running' },
   cancelling: { tone: 'warn', icon: 'clock', words: 'Cancelling' },
   ok: { tone: 'ok', icon: 'check', words: 'Done' },
+  passed: { tone: 'ok', icon: 'check', words: 'Passed' },
   cancelled: { tone: 'off', icon: 'stop', words: 'Cancelled' },
   active: { tone: 'ok', icon: 'check', words: 'Active' },
   suspended: { tone: 'warn', icon: 'pause', words: 'Suspended' },
   deleted: { tone: 'off', icon: 'stop', words: 'Deleted' },
-  warning: { tone: 'warn', icon: 'warn', words: 'Little left' },
-  exceeded: { tone: 'bad', icon: 'stop', words: 'Quota used up' },
-  signing: { tone: 'ok', icon: 'check', words: 'Signs' },
+  warning: { tone: 'warn', icon: 'warn', words: 'Near quota' },
+  exceeded: { tone: 'bad', icon: 'stop', words: 'Quota full' },
+  signing: { tone: 'ok', icon: 'check', words: 'Signing' },
   published: { tone: 'warn', icon: 'clock', words: 'Published' },
-  verifying: { tone: 'off', icon: 'clock', words: 'Verifies' },
+  verifying: { tone: 'off', icon: 'clock', words: 'Verifying only' },
   idle: { tone: 'off', icon: 'pause', words: 'Idle' },
   queued: { tone: 'off', icon: 'clock', words: 'Queued' },
   intact: { tone: 'ok', icon: 'check', words: 'Intact' },
@@ -56,7 +57,7 @@ export function findingList(findings) {
           <span class="sr">${finding.severity === 'error' ? 'Error:' : 'Warning:'}</span>
           <strong>${sentence(finding.message)}</strong>
         </p>
-        ${finding.remedy ? html`<p class="remedy">${finding.remedy}</p>` : nothing}
+        ${finding.remedy ? html`<p class="remedy">${finding.remedy.split('`').map((part, index) => (index % 2 ? html`<code>${part}</code>` : part))}</p>` : nothing}
         <p class="finding-foot">${finding.subject}<code>${finding.code}</code></p>
       </div>
     </li>`,
@@ -121,7 +122,7 @@ export function table(labelledBy, columns, rows, isDim = () => false) {
     <thead role="rowgroup"><tr role="row">${columns.map(([name, , kind]) => html`<th role="columnheader" scope="col"
       class=${kind === 'num' ? 'num' : ''}>${kind === 'actions' ? html`<span class="sr">${name}</span>` : name}</th>`)}</tr></thead>
     <tbody role="rowgroup">${rows.map((row) => html`<tr role="row" class=${isDim(row) ? 'dim' : ''}>${columns.map(([name, value, kind], index) =>
-      index === 0 ? html`<th role="rowheader" scope="row">${value(row)}</th>`
+      index === 0 ? html`<th role="rowheader" scope="row"><span class="name">${value(row)}</span></th>`
       : kind === 'actions' ? html`<td role="cell" class="actions">${value(row)}</td>`
       : html`<td role="cell" data-label=${name} class=${kind ?? ''}>${value(row)}</td>`)}</tr>`)}</tbody>
   </table>`;
@@ -133,10 +134,22 @@ export function crumbs(above, here) {
     <li aria-current="page">${here}</li></ol></nav>`;
 }
 
-/** Of a limit, as a bar and in words. @param {number} used @param {number | null | undefined} most @param {string} words */
-export function meter(used, most, words) {
-  return most ? html`<span class="meter"><meter min="0" max=${most} low=${0.8 * most} high=${0.95 * most} optimum="0" value=${used}
-    aria-hidden="true"></meter>${words}</span>` : words;
+/** Usage and its limit, as a bar and in words. @param {number | undefined} used @param {number | null | undefined} most @param {(n: number) => string} format */
+export function meter(used, most, format) {
+  const words = used === undefined ? '–' : format(used);
+  return most ? html`<span class="meter"><span>${words}<small> of ${format(most)}</small></span><meter min="0" max=${most} low=${0.8 * most}
+    high=${0.95 * most} optimum="0" value=${used ?? 0} aria-hidden="true"></meter></span>` : words;
+}
+
+/** Figures side by side. @param {[term: string, value: unknown][]} pairs */
+export function tiles(pairs) {
+  return html`<dl class="figures facts">${pairs.map(([term, value]) => html`<div><dt>${term}</dt><dd>${value}</dd></div>`)}</dl>`;
+}
+
+/** A field that filters a list while the user types. @param {string} words @param {(text: string) => void} filter gets lower case */
+export function filterField(words, filter) {
+  return html`<label class="filter"><span class="sr">${words}</span><input type="search" placeholder=${words} autocomplete="off" autocapitalize="none" spellcheck="false"
+    @input=${(/** @type {Event & {target: HTMLInputElement}} */ event) => filter(event.target.value.trim().toLowerCase())}></label>`;
 }
 
 /** Browsers lend the clipboard to secure pages only. @param {string} what @param {string} text */
@@ -153,5 +166,5 @@ export function copyButton(what, text) {
     );
     setTimeout(() => say('Copy'), 1500);
   };
-  return html`<button class="quiet small" aria-label="Copy ${what}" @click=${copy}>${icon('copy')}<span>Copy</span></button>`;
+  return html`<button type="button" class="quiet small" aria-label="Copy ${what}" @click=${copy}>${icon('copy')}<span>Copy</span></button>`;
 }

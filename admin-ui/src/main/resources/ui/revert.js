@@ -1,14 +1,14 @@
 // @ts-check
 // The dialog that reverts the keys with a prefix: it lists the keys that would change, starts the job, and shows its result.
 
-import { LitElement, html, nothing } from './vendor/lit/index.js';
+import { html, nothing } from './vendor/lit/index.js';
 import { isPassing, request } from './api.js';
-import { bytesOf, label, textOf } from './bytes.js';
-import { curl, quoted } from './commands.js';
+import { bytesOf, encodedText, label, prefixOption } from './bytes.js';
+import { curl } from './commands.js';
+import { Dialog } from './dialog.js';
 import { count, dateTime, plural, timeHint, zonedTime } from './format.js';
 import { icon } from './icons.js';
-import { asCommands, refusal } from './parts.js';
-import { asApiError } from './session.js';
+import { asCommands } from './parts.js';
 
 /**
  * @typedef {import('./bytes.js').Text} Text
@@ -26,9 +26,9 @@ const LISTED_KEYS = 10;
 const EFFECTS = [['undelete', 'Brought back'], ['overwrite', 'Given the earlier value'], ['delete', 'Deleted, because created later'],
   ['skip', 'Skipped, because of a TTL or a lease']];
 
-/** Emits `reverted` when the job has ended, and `closed`. */
-class RevertDialog extends LitElement {
-  static properties = { folder: { attribute: false }, plan: { state: true }, revert: { state: true }, problem: { state: true }, busy: { state: true } };
+/** Emits `changed` when the job has ended, and `undone` if it is closed after a success. */
+class RevertDialog extends Dialog {
+  static properties = { ...Dialog.properties, plan: { state: true }, revert: { state: true } };
 
   constructor() {
     super();
@@ -39,47 +39,29 @@ class RevertDialog extends LitElement {
     this.plan = null;
     /** @type {Revert | null} */
     this.revert = null;
-    /** @type {import('./api.js').ApiError | null} */
-    this.problem = null;
-    this.busy = false;
-  }
-
-  createRenderRoot() {
-    return this;
+    /** The position before the deletion that this dialog undoes; empty if the user chooses a time. */
+    this.undoes = '';
+    this.addEventListener('input', () => (this.plan = null));
+    this.addEventListener('closed', () => this.revert?.job.state === 'ok' && this.emit('undone'));
   }
 
   firstUpdated() {
-    this.querySelector('dialog')?.showModal();
+    super.firstUpdated();
+    if (this.undoes) this.preview(this.undoes, true);
   }
 
   /** @param {string} before @param {boolean} onlyDeleted */
   body(before, onlyDeleted) {
-    return { prefix: textOf(this.folder) ?? { base64: btoa(String.fromCharCode(...this.folder)) }, before, only_deleted: onlyDeleted };
+    return { prefix: encodedText(this.folder), before, only_deleted: onlyDeleted };
   }
 
-  /** @param {() => Promise<void>} work */
-  async attempt(work) {
-    this.busy = true;
-    this.problem = null;
-    try {
-      await work();
-    } catch (failure) {
-      this.problem = asApiError(failure);
-    } finally {
-      this.busy = false;
-    }
-  }
-
-  /** @param {SubmitEvent & {currentTarget: HTMLFormElement}} event */
-  preview(event) {
-    event.preventDefault();
-    const form = new FormData(event.currentTarget);
-    const onlyDeleted = form.has('only_deleted');
+  /** @param {string} before @param {boolean} onlyDeleted */
+  preview(before, onlyDeleted) {
     /** @type {(before: string, start: Text | null) => Promise<Preview>} */
     const read = (before, start) => request('POST', `${PATH}:preview`, { ...this.body(before, onlyDeleted), start, limit: PAGE_KEYS });
     this.plan = null;
     return this.attempt(async () => {
-      const first = await read(zonedTime(String(form.get('before'))), null);
+      const first = await read(before, null);
       const effects = new Map();
       const endMs = performance.now() + PREVIEW_MS;
       let isPartial = false;
@@ -108,38 +90,31 @@ class RevertDialog extends LitElement {
         this.revert = await request('GET', path);
       });
     }
-    if (this.revert?.job.ended_at && this.isConnected) this.dispatchEvent(new Event('reverted'));
+    if (this.revert?.job.ended_at && this.isConnected) this.emit('changed');
   }
 
   render() {
     const { plan, revert, busy } = this;
     const body = plan && this.body(plan.position, plan.onlyDeleted);
     const writes = [...plan?.effects ?? []].reduce((sum, [effect, { keys }]) => sum + (effect === 'skip' ? 0 : keys), 0);
-    const prefix = textOf(this.folder) === null ? `--hex-key --prefix=${label(this.folder).slice(2)}` : `--prefix=${quoted(label(this.folder))}`;
-    return html`<dialog class="confirm" aria-labelledby="revert-title" @close=${() => this.dispatchEvent(new Event('closed'))}>
-      <form @submit=${this.preview} @input=${() => (this.plan = null)}>
-        <h2 id="revert-title">Revert ${label(this.folder) || 'all keys'}</h2>
-        ${revert ? nothing : html`<label>To the state before (an age, or a time from the audit log)
-            <input name="before" required autocomplete="off" spellcheck="false" placeholder=${timeHint()} ?readonly=${busy}></label>
-          <label>Only bring back deleted keys <input name="only_deleted" type="checkbox" ?disabled=${busy}></label>`}
-        <div role="status">${revert ? outcome(revert) : busy && !plan ? html`<p>Comparing the keys…</p>` : this.differences()}</div>
-        ${this.problem ? refusal(this.problem) : nothing}
-        ${plan && body && !revert ? asCommands({
-          cli: `quorate kv revert ${prefix} --before ${plan.position}${plan.onlyDeleted ? ' --only-deleted' : ''}`, curl: curl('POST', PATH, body) }) : nothing}
-        <div class="buttons">
-          <button type="button" @click=${() => this.querySelector('dialog')?.close()}>${revert ? 'Close' : 'Cancel'}</button>
-          ${revert ? nothing : html`<button class=${writes > 0 ? '' : 'primary'} ?disabled=${busy}>Preview</button>`}
-          ${body && (writes > 0 || plan?.isPartial) && !revert ? html`<button type="button" class="primary" ?disabled=${busy} @click=${() => this.start(body)}>Revert ${
-            plan?.isPartial ? 'at least ' : ''}${plural(writes, 'key')}</button>` : nothing}
-        </div>
-      </form>
-    </dialog>`;
+    const chooses = !revert && !this.undoes;
+    return this.frame(`${this.undoes ? 'Undo the deletion of' : 'Revert'} ${label(this.folder) || 'all keys'}`, html`
+      ${chooses ? html`<label>To the state before (an age, a time from the audit log, or a position)
+          <input name="before" required autocomplete="off" spellcheck="false" placeholder=${timeHint()} ?readonly=${busy}></label>
+        <label class="check"><input name="only_deleted" type="checkbox" ?disabled=${busy}> Only bring back deleted keys</label>` : nothing}
+      <div role="status">${revert ? outcome(revert) : busy && !plan ? html`<p>Comparing the keys…</p>` : this.differences()}</div>
+      ${plan && body && !revert ? asCommands({ curl: curl('POST', PATH, body),
+        cli: `quorate kv revert ${prefixOption(this.folder)} --before ${plan.position}${plan.onlyDeleted ? ' --only-deleted' : ''}` }) : nothing}`,
+    revert ? null : html`${chooses ? html`<button class=${writes > 0 ? '' : 'primary'} ?disabled=${busy}>Preview</button>` : nothing}
+      ${body && (writes > 0 || plan?.isPartial) ? html`<button type="button" class="primary" ?disabled=${busy} @click=${() => this.start(body)}>Revert ${
+        plan?.isPartial ? 'at least ' : ''}${plural(writes, 'key')}</button>` : nothing}`,
+    (form) => this.preview(zonedTime(String(form.get('before'))), form.has('only_deleted')));
   }
 
   differences() {
     const { plan } = this;
     if (!plan) return nothing;
-    const state = plan.asOf ? dateTime(plan.asOf) : plan.position;
+    const state = this.undoes ? 'just before the deletion' : plan.asOf ? dateTime(plan.asOf) : plan.position;
     if (plan.effects.size === 0 && !plan.isPartial) return html`<p>There is nothing to revert since ${state}. If keys are missing, choose an earlier time.</p>`;
     return html`<div class="plan">The keys return to their state of ${state}.${plan.isPartial ? ' The preview has compared only the first keys.' : ''}<ul>${EFFECTS.map(([effect, words]) => {
       const seen = plan.effects.get(effect);

@@ -161,9 +161,9 @@ export class Session extends EventTarget {
     return this.mayChange(['admin']);
   }
 
-  /** Roles that a tenant has made may allow it for some keys; the gateway says for which. */
-  mayWriteKeys() {
-    return !this.isStaff() && !this.isReadOnly() && (this.user?.roles ?? []).some((role) => role !== 'reader');
+  /** Whether a built-in role gives the user all keys of a tenant, and so its usage and its leases. */
+  seesTenant() {
+    return this.has(['owner', 'writer', 'reader']);
   }
 
   /** @param {string[]} roles */

@@ -2,6 +2,7 @@
 // What the cluster's staff set rarely: signing keys, other issuers, how long audit logs are kept, and tokens for new nodes.
 
 import { html, nothing } from './vendor/lit/index.js';
+import { ROOT } from './address.js';
 import { request } from './api.js';
 import { plainAction } from './commands.js';
 import { count, dateTime } from './format.js';
@@ -86,7 +87,7 @@ class Settings extends Page {
         ], this.issuers)}</section>
       <section><div class="section-head"><h2 id="certificates">Certificates of nodes</h2></div>
         ${overview ? table('certificates', [
-          ['Node', (node) => html`<a href="/ui/nodes/${node.node_id}">${node.node_id}</a>`],
+          ['Node', (node) => html`<a href="${ROOT}/ui/nodes/${node.node_id}">${node.node_id}</a>`],
           ['Expires', (node) => (node.certificate_expires_at ? dateTime(node.certificate_expires_at) : node.state === 'unreachable' ? 'unknown' : 'without TLS')],
         ], overview.nodes) : nothing}</section>
       <section><div class="section-head"><h2 id="audit">Audit logs</h2>
@@ -101,7 +102,7 @@ class Settings extends Page {
         ${audit ? html`<p>Kept for ${audit.max_age}: up to ${count(audit.max_lines)} lines of the cluster's, and ${count(audit.max_tenant_lines)} of each tenant's.</p>` : nothing}</section>
       ${session.mayOperate() ? html`<section><div class="section-head"><h2 id="join">New nodes</h2>
           <button @click=${() => this.open(plainAction('Create a join token', 'It is shown to you once, and is valid for an hour.', 'POST', '/admin/v1/join-tokens', 'cluster join-token', { body: {} }))}>Create a join token…</button></div>
-        <p>A new node joins with a token in its configuration.</p></section>` : nothing}
+        <p>A new node joins with a token. <a href="${ROOT}/ui/nodes">Add node</a> creates one, together with the whole configuration.</p></section>` : nothing}
       <section><div class="section-head"><h2 id="configuration">Configuration in force</h2></div>
         <p>Of this gateway and the nodes that respond, from their files and environments, with defaults.</p>
         ${table('configuration', [

@@ -5,6 +5,8 @@ import { LitElement, html, nothing } from './vendor/lit/index.js';
 import { icon, mark } from './icons.js';
 import { asApiError } from './session.js';
 
+const TENANT_KEY = 'quorate.tenant';
+
 class SignIn extends LitElement {
   static properties = {
     session: { attribute: false },
@@ -32,7 +34,7 @@ class SignIn extends LitElement {
   }
 
   firstUpdated() {
-    const field = this.user ? 'password' : 'username';
+    const field = this.user ? 'password' : localStorage.getItem(TENANT_KEY) ? 'username' : 'tenant';
     /** @type {HTMLInputElement | null} */ (this.querySelector(`[name=${field}]`))?.focus();
   }
 
@@ -47,6 +49,7 @@ class SignIn extends LitElement {
       const claimed = /** @type {const} */ ([field('tenant').value, field('username').value, field('password').value]);
       if (this.choosing) await this.session.choosePassword(...claimed, field('chosen').value);
       else await this.session.signIn(...claimed);
+      localStorage.setItem(TENANT_KEY, claimed[0]);
     } catch (failure) {
       this.problem = asApiError(failure);
       if (this.problem.code === 'password_change_needed' || this.problem.code === 'weak_password') {
@@ -68,11 +71,11 @@ class SignIn extends LitElement {
       <div class="sign-in-head">
         ${mark()}
         <h1 id=${again ? 'renewal-title' : 'sign-in-title'}>${again ? 'Your session has ended' : 'Sign in to Quorate'}</h1>
-        <p>${again ? 'Sign in again to go on where you are.' : 'For the people who run this cluster.'}</p>
+        <p>${again ? 'Sign in again to continue.' : "Enter your team's tenant. Operators use the tenant system."}</p>
       </div>
       ${this.problem ? this.refusal(this.problem) : html`<div role="alert"></div>`}
       <label>Tenant
-        <input name="tenant" .defaultValue=${again?.tenant ?? 'system'} required maxlength="64" autocomplete="organization"
+        <input name="tenant" .defaultValue=${again?.tenant ?? localStorage.getItem(TENANT_KEY) ?? ''} required maxlength="64" autocomplete="organization"
           autocapitalize="none" spellcheck="false" ?readonly=${!!again}>
       </label>
       <label>User name

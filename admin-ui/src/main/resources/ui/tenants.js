@@ -2,11 +2,13 @@
 // The tenants, the busiest first, with what they store and may store.
 
 import { html, nothing } from './vendor/lit/index.js';
+import { ROOT } from './address.js';
 import { request } from './api.js';
 import { plainAction } from './commands.js';
 import { bytes, count, dateTime } from './format.js';
 import { Page } from './page.js';
-import { badge, meter, skeleton, table } from './parts.js';
+import { filterField, meter, skeleton, table } from './parts.js';
+import { tenantState } from './usage.js';
 
 /**
  * @typedef {{max_bytes: number | null, max_keys: number | null, warn_percent: number | null}} Quota
@@ -17,11 +19,8 @@ import { badge, meter, skeleton, table } from './parts.js';
 
 const REFRESH_MS = 5_000;
 
-/** What is not known is not shown as 0. @param {Activity | undefined} now @param {(now: Activity) => unknown} show */
-const dashed = (now, show) => (now ? show(now) : '–');
-
 class Tenants extends Page {
-  static properties = { ...Page.properties, tenants: { state: true }, activity: { state: true } };
+  static properties = { ...Page.properties, tenants: { state: true }, activity: { state: true }, filter: { state: true } };
 
   constructor() {
     super();
@@ -29,6 +28,7 @@ class Tenants extends Page {
     this.tenants = null;
     /** @type {Map<string, Activity>} */
     this.activity = new Map();
+    this.filter = '';
     this.refreshMs = REFRESH_MS;
   }
 
@@ -52,7 +52,7 @@ class Tenants extends Page {
         { label: 'Name', member: 'name', hint: '1 to 63 of a-z, 0-9 and -', required: true },
         { label: 'First user (an owner)', member: 'owner.username' },
         { label: 'Password of that user', member: 'owner.password', kind: 'password' },
-        { label: 'Bytes that it may store', member: 'quota.max_bytes', hint: 'No limit', kind: 'number' },
+        { label: 'Storage quota', member: 'quota.max_bytes', hint: 'Such as 10 GiB; empty for none', kind: 'size' },
         { label: "One shard, for etcd's API", member: 'etcd', kind: 'check' },
       ],
       shape: ({ etcd, ...members }) => (etcd ? { ...members, shards: 1 } : members),
@@ -60,22 +60,23 @@ class Tenants extends Page {
   }
 
   render() {
-    const order = [...this.activity.keys()];
-    const at = (/** @type {Tenant} */ tenant) => (order.includes(tenant.name) ? order.indexOf(tenant.name) : order.length);
-    const tenants = this.tenants && [...this.tenants].sort((a, b) => at(a) - at(b));
+    const order = new Map([...this.activity.keys()].map((name, index) => [name, index]));
+    const at = (/** @type {Tenant} */ tenant) => order.get(tenant.name) ?? order.size;
+    const tenants = this.tenants?.filter(({ name }) => name.includes(this.filter)).sort((a, b) => at(a) - at(b));
     const active = (/** @type {Tenant} */ tenant) => this.activity.get(tenant.name);
     const settled = (/** @type {Tenant} */ tenant) => (active(tenant)?.settled ? active(tenant) : undefined);
     return html`<div class="section-head"><h1 id="tenants">Tenants</h1>
         ${this.session.mayAdminister() ? html`<button @click=${() => this.create()}>Create a tenant…</button>` : nothing}</div>
       ${this.notices()}
+      ${filterField('Filter by name', (text) => (this.filter = text))}
       ${!tenants ? this.problem ? nothing : skeleton('Loading the tenants') : table('tenants', [
-        ['Tenant', (tenant) => html`<a href="/ui/tenants/${tenant.name}">${tenant.name}</a>`],
-        ['State', (tenant) => badge(active(tenant)?.quota_state === 'ok' || tenant.state !== 'active' ? tenant.state : active(tenant)?.quota_state ?? tenant.state)],
-        ['Requests/s', (tenant) => dashed(active(tenant), (now) => count(now.requests_per_second)), 'num'],
-        ['Keys', (tenant) => dashed(settled(tenant), (now) => meter(now.keys, tenant.quota?.max_keys, count(now.keys))), 'num'],
-        ['Data', (tenant) => dashed(settled(tenant), (now) => meter(now.bytes, tenant.quota?.max_bytes, bytes(now.bytes))), 'num'],
+        ['Tenant', (tenant) => html`<a href="${ROOT}/ui/tenants/${tenant.name}">${tenant.name}</a>`],
+        ['State', (tenant) => tenantState(tenant, active(tenant)?.quota_state)],
+        ['Requests/s', (tenant) => meter(active(tenant)?.requests_per_second, null, count), 'num'],
+        ['Keys', (tenant) => meter(settled(tenant)?.keys, tenant.quota?.max_keys, count), 'num'],
+        ['Size', (tenant) => meter(settled(tenant)?.bytes, tenant.quota?.max_bytes, bytes), 'num'],
         ['Shards', (tenant) => tenant.shards || '–', 'num'],
-        ['Created', (tenant) => dateTime(tenant.created_at)],
+        ['Created', (tenant) => dateTime(tenant.created_at).split(' ')[0]],
       ], tenants, (tenant) => tenant.state !== 'active')}
       ${this.dialog()}`;
   }

@@ -33,6 +33,7 @@ final class UiFiles {
   private static final String ROOT = "ui";
   private static final String INDEX = "index.html";
   private static final String VERSION_PLACE = "{{version}}";
+  private static final String ROOT_PLACE = "{{root}}";
   private static final int VERSION_BYTES = 8;
 
   private static final Map<String, String> CONTENT_TYPES =
@@ -44,7 +45,7 @@ final class UiFiles {
 
   private final Map<String, UiFile> files = new TreeMap<>();
   private final String version;
-  private final UiFile index;
+  private final String index;
 
   record UiFile(String contentType, Buffer plain, Buffer gzipped) {}
 
@@ -56,8 +57,7 @@ final class UiFiles {
     if (!template.contains(VERSION_PLACE)) {
       throw new IllegalStateException("the admin UI is not on the class path");
     }
-    byte[] page = template.replace(VERSION_PLACE, version).getBytes(StandardCharsets.UTF_8);
-    this.index = file("text/html; charset=utf-8", page);
+    this.index = template.replace(VERSION_PLACE, version);
   }
 
   /** Reads the files of the module admin-ui. Blocks, so call it only at startup. */
@@ -82,9 +82,13 @@ final class UiFiles {
     }
   }
 
-  /** The index page, served for every path that is not an asset. */
-  UiFile index() {
-    return index;
+  /**
+   * The index page for a path that is not an asset. Its links are relative, so that a reverse proxy
+   * can serve the gateway below a path.
+   */
+  String index(String path) {
+    int depth = (int) path.chars().filter(c -> c == '/').count() - 1;
+    return index.replace(ROOT_PLACE, "." + "/..".repeat(depth));
   }
 
   String version() {

@@ -41,7 +41,7 @@ public final class UiRoutes implements RouteModule {
       context.next(); // the route "/ui" also matches "/ui/"
       return;
     }
-    context.response().setStatusCode(302).putHeader(HttpHeaders.LOCATION, PAGE).end();
+    context.response().setStatusCode(302).putHeader(HttpHeaders.LOCATION, "." + PAGE).end();
   }
 
   private void asset(RoutingContext context) {
@@ -68,17 +68,21 @@ public final class UiRoutes implements RouteModule {
         .putHeader("Cross-Origin-Opener-Policy", "same-origin")
         .putHeader("Permissions-Policy", "camera=(), geolocation=(), microphone=(), payment=()")
         .putHeader("Referrer-Policy", "no-referrer");
-    send(context.request(), files.index());
+    respond(context.request(), "text/html; charset=utf-8")
+        .end(files.index(context.request().path()));
+  }
+
+  private static HttpServerResponse respond(HttpServerRequest request, String contentType) {
+    return request
+        .response()
+        .putHeader(HttpHeaders.CONTENT_TYPE, contentType)
+        .putHeader(HttpHeaders.VARY, "Accept-Encoding")
+        .putHeader("Cross-Origin-Resource-Policy", "same-origin")
+        .putHeader("X-Content-Type-Options", "nosniff");
   }
 
   private static void send(HttpServerRequest request, UiFile file) {
-    HttpServerResponse response =
-        request
-            .response()
-            .putHeader(HttpHeaders.CONTENT_TYPE, file.contentType())
-            .putHeader(HttpHeaders.VARY, "Accept-Encoding")
-            .putHeader("Cross-Origin-Resource-Policy", "same-origin")
-            .putHeader("X-Content-Type-Options", "nosniff");
+    HttpServerResponse response = respond(request, file.contentType());
     String accepted = request.getHeader(HttpHeaders.ACCEPT_ENCODING);
     if (accepted != null && accepted.contains("gzip") && !accepted.contains("gzip;q=0")) {
       response.putHeader(HttpHeaders.CONTENT_ENCODING, "gzip").end(file.gzipped());

@@ -59,15 +59,18 @@ final class UiRoutesTest {
   }
 
   @Test
-  void deepLinksGetThePage() {
-    assertThat(get("/ui/groups/g1").body()).isEqualTo(get("/ui/").body());
+  void deepLinksGetThePageWithRelativeLinks() {
+    assertThat(get("/ui/").body()).asString(StandardCharsets.UTF_8).contains("\"./.." + assets());
+    assertThat(get("/ui/groups/g1").body())
+        .asString(StandardCharsets.UTF_8)
+        .contains("\"./../.." + assets());
   }
 
   @Test
   void theRootLeadsToThePage() {
     for (String path : List.of("/", "/ui")) {
       assertThat(get(path).statusCode()).isEqualTo(302);
-      assertThat(get(path).headers().firstValue("location")).contains("/ui/");
+      assertThat(get(path).headers().firstValue("location")).contains("./ui/");
     }
   }
 

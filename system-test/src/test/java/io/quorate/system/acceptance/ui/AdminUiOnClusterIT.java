@@ -108,7 +108,7 @@ final class AdminUiOnClusterIT {
         var unused = client.kv().put(key, new byte[1]);
       }
     }
-    screen.page.getByText("Restore in place…").first().click();
+    screen.chooseInFirstRow("Restore in place…");
     screen.page.getByLabel("Only keys that begin with").fill("planned/");
     screen.waitForText("2 present keys that begin with planned/");
     screen.page.getByLabel("As of").fill("latest");
@@ -126,7 +126,7 @@ final class AdminUiOnClusterIT {
     screen.waitForJob("Back up a tenant: done.");
     assertThat(cluster.admin().get("/admin/v1/jobs").findValuesAsText("priority")).contains("low");
     assertThatThePlanFollowsTheForm();
-    screen.page.getByText("Restore…").first().click();
+    screen.chooseInFirstRow("Restore…");
     screen.page.getByRole(AriaRole.TEXTBOX, named("New tenant")).fill("restored-by-ui");
     screen.page.getByLabel("Only keys that begin with").fill("a b");
     assertThat(screen.page.locator("dialog details.commands").textContent())
@@ -187,7 +187,7 @@ final class AdminUiOnClusterIT {
 
       assertThat(client.kv().deletePrefix("people/1".getBytes(UTF_8))).isEqualTo(311);
       var unusedToo = client.kv().put("people/2", "moved".getBytes(UTF_8));
-      owner.page.getByText("Restore…").first().click();
+      owner.chooseInFirstRow("Restore…");
       owner.failNext("/admin/v1/jobs/*");
       owner.failNext("/admin/v1/tenants");
       owner.button("Restore").click();
@@ -216,7 +216,7 @@ final class AdminUiOnClusterIT {
           "{\"items\":[{\"name\":\"default-r0\",\"state\":\"active\","
               + "\"created_at\":\"2026-01-01T00:00:00Z\",\"expires_at\":\"2026-01-08T00:00:00Z\"}]}";
       owner.stubNext("/admin/v1/tenants", 200, "application/json", tenants);
-      owner.page.getByText("Verify…").first().click();
+      owner.chooseInFirstRow("Verify…");
       owner.button("Verify").click();
       owner.heading("default-r0").waitFor();
       assertThat(owner.page.getByLabel("Your password").count()).isEqualTo(1);

@@ -23,6 +23,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,10 +37,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The pages of the UI on a real cluster, for staff and for users of a tenant. */
 @ExtendWith(SharedCluster.class)
-@SlowTest(seconds = 80)
+@SlowTest(seconds = 130)
 final class AdminUiPagesIT {
   /** What would be markup if it were not shown as text. */
-  private static final String MARKUP = "<img src=x onerror=alert(1)>";
+  private static final String MARKUP = "<img src=x onerror=alert(1)>" + "w".repeat(200);
 
   /** Stubs the first watch, and records the position at which the second one resumes. */
   private static final String STUB_WATCH =
@@ -111,8 +113,8 @@ final class AdminUiPagesIT {
 
   @ParameterizedTest
   @CsvSource({"DARK, " + Screen.NARROW, "DARK, " + Screen.WIDE, "LIGHT, " + Screen.NARROW})
-  @LongTest(seconds = 60)
-  void everyPageHasContrastAndFitsInOtherAppearances(ColorScheme scheme, int width) {
+  @LongTest(seconds = 260)
+  void everyPageIsAccessibleAndFitsInOtherAppearances(ColorScheme scheme, int width) {
     checkEveryPage(scheme, width);
   }
 
@@ -125,6 +127,7 @@ final class AdminUiPagesIT {
             "/ Healthy",
             "/groups Groups",
             "/groups/g1 Replicas",
+            "/nodes Uptime",
             "/nodes/n2 Maintenance",
             "/tenants Created",
             "/tenants/default Signed in",
@@ -139,6 +142,24 @@ final class AdminUiPagesIT {
     }
     screen.open("/ui/settings").waitForText("raft.history_ms");
     check("settings" + suffix);
+    stubList(
+        "tenants",
+        200,
+        """
+        {"name":"%s","state":"active","shards":16,"created_at":"2026-01-01T00:00:00Z",
+         "expires_at":"2026-01-08T00:00:00Z","quota":{"max_keys":1000000000,"max_bytes":1000000000}}""");
+    screen.open("/ui/tenants").waitForText("Restored copy, expires");
+    check("many-tenants" + suffix);
+    stubList(
+        "jobs",
+        1_000,
+        """
+        {"job_id":"1000","kind":"backup.create","target":"backup/%1$s","description":"Back up %1$s","subject":"%1$s",
+         "state":"failed","error":"%1$s","started_at":"2026-01-01T00:00:00Z","ended_at":"2026-01-01T00:00:09Z"}""");
+    screen.open("/ui/jobs").waitForText("Show more of 1,000");
+    check("many-jobs" + suffix);
+    screen.page.getByLabel("Filter by").fill("w999");
+    assertThat(screen.page.locator("tbody tr").count()).isOne();
     screen.page.keyboard().press("Control+k");
     screen.page.getByRole(AriaRole.COMBOBOX).fill("g1");
     check("palette" + suffix);
@@ -150,6 +171,20 @@ final class AdminUiPagesIT {
     check("keys" + suffix);
     screen.open("/ui/access").waitForText("Signed in");
     check("access" + suffix);
+    screen.open("/ui/").waitForText("Next backup");
+    check("home" + suffix);
+    screen.open("/ui/leases").waitForText("Locks and elections");
+    check("leases" + suffix);
+  }
+
+  /** Replaces a listing by items whose names have the greatest length. */
+  private void stubList(String kind, int items, String item) {
+    String body =
+        IntStream.range(0, items)
+            .mapToObj(i -> item.formatted("w".repeat(60) + i))
+            .collect(Collectors.joining(",", "{\"items\":[", "]}"));
+    screen.page.route(
+        "**/admin/v1/" + kind, route -> route.fulfill(new Route.FulfillOptions().setBody(body)));
   }
 
   private static String escaped(String text) {
@@ -162,8 +197,7 @@ final class AdminUiPagesIT {
 
   private void check(String name) {
     screen.shoot("page-" + name);
-    boolean isFirst = name.endsWith("-light-" + Screen.WIDE);
-    assertThat(isFirst ? screen.axe() : screen.contrast()).as(name).isEmpty();
+    assertThat(screen.axe()).as(name).isEmpty();
     assertThat(screen.overflows()).as(name + " needs sideways scrolling").isFalse();
   }
 
@@ -191,7 +225,7 @@ final class AdminUiPagesIT {
     assertThat(screen.page.evaluate("window.resumedAt")).isEqualTo("g1:7");
     screen.page.getByText("The gateway does not respond").waitFor(hidden());
     screen.button("Edit").click();
-    screen.page.getByLabel("Value").fill("mine");
+    screen.enterValue("mine");
     var unusedToo = client.kv().put("tree/one", "theirs".getBytes(UTF_8));
     screen.waitForText("written");
     screen.button("Save").click();
@@ -200,14 +234,18 @@ final class AdminUiPagesIT {
     screen.shoot("flow-conflict");
     assertThat(client.kv().get("tree/one").orElseThrow().value())
         .isEqualTo("theirs".getBytes(UTF_8));
-    screen.button("Go on with mine").click();
+    screen.button("Keep my changes").click();
     screen.button("Save").click();
     screen.waitForText("Saved as revision");
     assertThat(client.kv().get("tree/one").orElseThrow().value()).isEqualTo("mine".getBytes(UTF_8));
 
-    screen.button("Older versions").click();
+    screen.button("History").click();
+    screen.button("Show revision " + second.modRevision()).click();
+    assertThat(screen.page.locator(".differences").textContent()).isEqualTo("− mine\n+ second\n");
+    screen.shoot("flow-history");
     screen.button("Restore revision " + second.modRevision()).click();
     screen.waitForText("Saved as revision");
+    screen.button("History").click();
     value.getByText("second").waitFor();
     // What was not shown is not deleted.
     screen.button("Delete…").click();
@@ -259,15 +297,12 @@ final class AdminUiPagesIT {
     open(ColorScheme.LIGHT, Screen.WIDE, "default", "/ui/keys");
     screen.page.getByRole(AriaRole.LINK, named("object/")).waitFor();
     long start = System.nanoTime();
-    screen.page.reload();
     screen.page.getByRole(AriaRole.LINK, named("object/")).click();
     screen.page.getByRole(AriaRole.LINK, named("00000199")).waitFor();
+    long openedMs = (System.nanoTime() - start) / 1_000_000;
     screen.button("Show more").click();
     screen.page.getByRole(AriaRole.LINK, named("00000399")).waitFor();
-    System.out.printf(
-        Locale.ROOT,
-        "three pages of a million keys took %,d ms%n",
-        (System.nanoTime() - start) / 1_000_000);
+    System.out.printf(Locale.ROOT, "a folder of a million keys opened in %,d ms%n", openedMs);
   }
 
   @Test
@@ -281,13 +316,22 @@ final class AdminUiPagesIT {
     screen.page.getByRole(AriaRole.LINK, named("shop")).click();
     screen.button("Create a role…").click();
     fill("Name", "billing");
-    fill("Keys that begin with (empty: all)", "bills/");
+    fill("Prefix 1", "bills/");
     screen.button("Create a role").click();
     screen.waitForText("read keys that begin with bills/");
+    screen.button("Edit billing").click();
+    screen.button("Add a prefix").click();
+    screen.page.getByLabel("Access 2").selectOption("write");
+    fill("Prefix 2", "drafts/");
+    assertThat(screen.shoot("flow-role").axe()).isEmpty();
+    screen.button("Save the role").click();
+    screen.waitForText("write keys that begin with drafts/");
     screen.button("Create a user…").click();
     fill("User name", "bot");
-    fill("Roles (owner, writer, reader, or your own)", "billing");
-    screen.page.getByLabel("It is a service, which signs in by API keys").check();
+    assertThat(screen.page.locator("[name=roles]:checked").count()).isZero();
+    screen.page.locator("[value=billing]").check();
+    screen.shoot("flow-user");
+    screen.page.getByLabel("Service account").check();
     screen.button("Create a user").click();
     screen.page.getByRole(AriaRole.ROWHEADER, rowheader("bot")).waitFor();
     screen.button("Create an API key…").click();
@@ -306,6 +350,13 @@ final class AdminUiPagesIT {
     screen.button("Suspend…").click();
     screen.button("Suspend shop").click();
     screen.waitForText("Suspended");
+
+    screen.button("Set limits…").click();
+    fill("Storage", "1.5 GiB");
+    screen.button("Set the limits").click();
+    screen.waitForText("of 1.5 GiB");
+    screen.open("/ui/audit").waitForText("max bytes: from none to 1536 MiB");
+    screen.waitForText("Change the role billing");
   }
 
   @ParameterizedTest

@@ -60,6 +60,8 @@ final class DemoIT {
     try (Chromium chromium = Chromium.start();
         Screen owner = signIn(chromium, "default");
         Screen staff = signIn(chromium, "system")) {
+      owner.waitForText("Not scheduled");
+      owner.shoot("readme/home").link("Keys").click();
       owner.link("config/").click();
       owner.link("checkout").click();
       owner.button("JSON").click();

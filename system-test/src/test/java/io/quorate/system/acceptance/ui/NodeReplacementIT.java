@@ -4,17 +4,34 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.microsoft.playwright.options.ColorScheme;
 import io.quorate.system.harness.DevCluster;
+import io.quorate.system.harness.ServerProcess;
 import io.quorate.testreport.LongTest;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** An operator with a browser and a keyboard, and a cluster of which a node was killed. */
-@LongTest(seconds = 40)
+@LongTest(seconds = 70)
 final class NodeReplacementIT {
+
+  private ServerProcess added;
+
+  @AfterEach
+  void stopTheAddedNode() throws InterruptedException {
+    if (added != null) {
+      added.kill();
+    }
+  }
 
   @Test
   void aLostNodeIsFoundReplacedAndRemovedByKeyboard() throws Exception {
-    DevCluster.Options options = new DevCluster.Options(4, 1, Map.of(), false);
+    DevCluster.Options options = new DevCluster.Options(3, 1, Map.of(), false);
     try (DevCluster cluster = DevCluster.start("replacement", options.forBusyMachine());
         Chromium chromium = Chromium.start();
         Screen screen =
@@ -27,38 +44,69 @@ final class NodeReplacementIT {
       screen.heading("Healthy").waitFor();
       cluster.node("n2").kill();
       screen.heading("Degraded").waitFor();
-      screen.waitForText("quorate cluster drain n2");
+      screen.waitForText("Node n2 is unreachable.");
+      assertThat(screen.shoot("outage").axe()).isEmpty();
+      addNode(screen, cluster);
 
-      screen.pressAt("n2");
-      screen.heading("n2").waitFor();
-      screen.pressAt("Move its replicas to other nodes…");
+      screen.pressAt("Replace n2…");
       screen.waitForText("It can lose 1 of them (now 0).");
       screen.shoot("real-4-plan");
       assertThat(screen.axe()).isEmpty();
       screen.typeAt("Type n2 to confirm", "n2");
-      screen.pressAt("Move the replicas of n2");
+      screen.pressAt("Replace n2");
       screen.waitForText("It has no replicas.");
 
-      screen.pressAt("Remove n2 from the cluster…");
+      screen.pressAt("Remove n2…");
       screen.typeAt("Type n2 to confirm", "n2");
       screen.pressAt("Remove n2 from the cluster");
-      screen.heading("There is no node n2").waitFor();
-      screen.pressAt("Go to the overview");
+
       screen.heading("Healthy").waitFor();
 
       screen.pressAt("Jobs");
-      screen.waitForText("node.drain node/n2");
+      screen.waitForText("Move g1, meta from n2 to n4");
       assertThat(screen.axe()).isEmpty();
       screen.shoot("real-5-jobs");
 
       screen.pressAt("Groups");
       screen.pressAt("Add a group…");
-      screen.waitForText("has the voters");
+      screen.waitForText("will have the voters");
       screen.pressAt("Add a group");
       screen.link("g2").waitFor();
       screen.pressAt("g2");
       screen.heading("g2").waitFor();
       assertThat(screen.complaints()).isEmpty();
     }
+  }
+
+  /** Starts a node with nothing but the files that the dialog shows. */
+  private void addNode(Screen screen, DevCluster cluster) throws IOException {
+    Path home = Files.createDirectory(cluster.data().resolve("added"));
+    screen.pressAt("Add node…");
+    screen.typeAt("Name", "n4");
+    try (ServerSocket address = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        ServerSocket metrics = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      screen.typeAt("Address", "127.0.0.1:" + address.getLocalPort());
+      screen.typeAt("Metrics address", "127.0.0.1:" + metrics.getLocalPort());
+    }
+    screen.typeAt("Data directory", "data");
+    screen.pressAt("Create the configuration");
+    for (String name : List.of("node.yaml", "join.token")) {
+      Files.writeString(
+          home.resolve(name), screen.page.locator("pre[aria-label='" + name + "']").textContent());
+    }
+    assertThat(Files.readString(home.resolve("node.yaml"))).contains("data_dir: \"data\"");
+    assertThat(screen.shoot("add-node").axe()).isEmpty();
+    List<String> command =
+        cluster.distribution().command("node", "--config", home.resolve("node.yaml").toString());
+    added =
+        ServerProcess.planned(
+            "n4",
+            cluster.data(),
+            command,
+            cluster.distribution().environment(),
+            home.resolve("n4.log"));
+    added.restart();
+    screen.waitForJob("n4 has joined.");
+    screen.pressAt("Close");
   }
 }

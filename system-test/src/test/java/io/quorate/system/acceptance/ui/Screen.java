@@ -157,6 +157,21 @@ final class Screen implements AutoCloseable {
     throw new AssertionError("no Tab leads to " + words);
   }
 
+  /** Replaces the text in the editor of a value. */
+  void enterValue(String text) {
+    page.locator(".cm-content").press("Control+a");
+    page.keyboard().insertText(text);
+  }
+
+  /** Chooses an action in the menu of a table's first row. */
+  void chooseInFirstRow(String action) {
+    Locator menu = page.locator(".row-menu").first();
+    if (menu.getAttribute("open") == null) {
+      menu.locator("summary").click();
+    }
+    menu.getByText(action).click();
+  }
+
   /** Saves a picture in target/screenshots, if the tests run with {@code -Dui.screenshots=true}. */
   Screen shoot(String name) {
     if (Boolean.getBoolean("ui.screenshots")) {
@@ -169,11 +184,6 @@ final class Screen implements AutoCloseable {
   /** Violations of WCAG 2.2 A and AA and of axe's best practices, one line each. */
   List<String> axe() {
     return violations(new AxeBuilder(page));
-  }
-
-  /** The same of contrast alone, for a page that is checked in other colours. */
-  List<String> contrast() {
-    return violations(new AxeBuilder(page).withRules(List.of("color-contrast")));
   }
 
   private static List<String> violations(AxeBuilder axe) {

@@ -70,7 +70,7 @@ final class UndoByTimeIT {
       String local = shown.substring(0, shown.lastIndexOf(' '));
       screen.page.getByLabel("Until").fill(local);
       screen.button("Filter").click();
-      screen.waitForText("No line is like that.");
+      screen.waitForText("No entry matches the filter.");
       assertThat(http.items("/v1/kv?before=" + Targets.percentEncode(shown))).hasSize(2);
       assertThat(owner.runInProcess("kv", "scan", "--before", shown).orFail().out())
           .contains("users/bob");
