@@ -56,7 +56,7 @@ export class Dialog extends LitElement {
       event.preventDefault();
       if (!this.busy && buttons) submit(new FormData(event.currentTarget));
     };
-    // Browsers close a dialog at the second Escape, even if its `cancel` event is prevented.
+    // It is opened again, because preventing `cancel` would stop only the first Escape.
     const closed = () => (this.isWriting ? this.querySelector('dialog')?.showModal() : this.emit('closed'));
     return html`<dialog class="confirm" aria-labelledby="dialog-title" @close=${closed}>
       <form @submit=${submitted}>

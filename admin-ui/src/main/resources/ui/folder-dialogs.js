@@ -10,7 +10,7 @@ import { download } from './download.js';
 import { bytes, count, plural } from './format.js';
 import { checked, scanPage, scanPages } from './kv.js';
 import { entriesOf } from './listing.js';
-import { asCommands } from './parts.js';
+import { NAMED_KEYS, asCommands, firstNames } from './parts.js';
 import { planWrites, readFile, readFolder, writeRecords } from './records.js';
 
 /**
@@ -20,13 +20,7 @@ import { planWrites, readFile, readFolder, writeRecords } from './records.js';
  * @typedef {{writes: PlannedWrite[], leased: number, same: number}} WritePlan
  */
 
-const NAMED = 10;
 const COUNT_MS = 5_000;
-
-/** @param {Uint8Array[]} keys */
-function firstNames(keys) {
-  return html`${keys.slice(0, NAMED).map((key, index) => html`${index > 0 ? ', ' : ''}<code>${label(key)}</code>`)}${keys.length > NAMED ? ', …' : ''}`;
-}
 
 /** @param {number} leased */
 const skipped = (leased) => (leased > 0 ? html`<li>Skipped, because of a lease: ${count(leased)}</li>` : nothing);
@@ -57,7 +51,7 @@ class DeleteFolder extends FolderDialog {
     super.firstUpdated();
     this.attempt(async () => {
       const range = `prefix=${escaped(this.folder)}&keys_only=true`;
-      const first = await scanPage(this.exchange, `${range}&delimiter=/&limit=${NAMED + 1}`);
+      const first = await scanPage(this.exchange, `${range}&delimiter=/&limit=${NAMED_KEYS + 1}`);
       const plan = { keys: 0, isPartial: false, names: entriesOf(first).map(({ key }) => key) };
       const endMs = performance.now() + COUNT_MS;
       for await (const page of scanPages(this.exchange, `${range}&count=true`)) {

@@ -84,7 +84,6 @@ class Keys extends Page {
     this.entries = null;
     // The browser's Back button works behind a dialog, which must not act on another folder than it has shown.
     this.task = '';
-    this.outcome = '';
     this.load();
   }
 

@@ -2,6 +2,7 @@
 // The small pieces that pages share: states in words, icon and colour; findings; faces; commands to copy.
 
 import { html, nothing } from './vendor/lit/index.js';
+import { label as keyLabel } from './bytes.js';
 import { icon } from './icons.js';
 
 /** @typedef {import('./live.js').Finding} Finding */
@@ -139,6 +140,14 @@ export function meter(used, most, format) {
   const words = used === undefined ? '–' : format(used);
   return most ? html`<span class="meter"><span>${words}<small> of ${format(most)}</small></span><meter min="0" max=${most} low=${0.8 * most}
     high=${0.95 * most} optimum="0" value=${used ?? 0} aria-hidden="true"></meter></span>` : words;
+}
+
+/** How many keys a preview names. */
+export const NAMED_KEYS = 10;
+
+/** @param {Uint8Array[]} keys the first ones @param {number} [total] the number of all */
+export function firstNames(keys, total = keys.length) {
+  return html`${keys.slice(0, NAMED_KEYS).map((key, index) => html`${index > 0 ? ', ' : ''}<code>${keyLabel(key)}</code>`)}${total > NAMED_KEYS ? ', …' : ''}`;
 }
 
 /** Figures side by side. @param {[term: string, value: unknown][]} pairs */

@@ -1,32 +1,22 @@
 // @ts-check
 // The dialog in which the signed-in user changes their own password.
 
-import { LitElement, html, nothing } from './vendor/lit/index.js';
+import { html, nothing } from './vendor/lit/index.js';
 import { ApiError } from './api.js';
+import { Dialog } from './dialog.js';
 import { icon } from './icons.js';
 import { refusal } from './parts.js';
 import { asApiError } from './session.js';
 
 /** Emits `closed`. */
-class PasswordDialog extends LitElement {
-  static properties = { session: { attribute: false }, problem: { state: true }, busy: { state: true }, isDone: { state: true } };
+class PasswordDialog extends Dialog {
+  static properties = { ...Dialog.properties, session: { attribute: false }, isDone: { state: true } };
 
   constructor() {
     super();
     /** @type {import('./session.js').Session} */
     this.session;
-    /** @type {ApiError | null} */
-    this.problem = null;
-    this.busy = false;
     this.isDone = false;
-  }
-
-  createRenderRoot() {
-    return this;
-  }
-
-  firstUpdated() {
-    this.querySelector('dialog')?.showModal();
   }
 
   updated() {
@@ -63,7 +53,7 @@ class PasswordDialog extends LitElement {
         ${this.problem ? refusal(this.problem) : nothing}
         ${this.isDone ? nothing : this.fields()}
         <div class="buttons">
-          <button type="button" ?disabled=${this.busy} @click=${() => this.querySelector('dialog')?.close()}>${this.isDone ? 'Close' : 'Cancel'}</button>
+          <button type="button" ?disabled=${this.busy} @click=${() => this.close()}>${this.isDone ? 'Close' : 'Cancel'}</button>
           ${this.isDone ? nothing : html`<button class="primary" ?disabled=${this.busy}>Change password</button>`}
         </div>
       </form>

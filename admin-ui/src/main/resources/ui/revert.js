@@ -8,7 +8,7 @@ import { curl } from './commands.js';
 import { Dialog } from './dialog.js';
 import { count, dateTime, plural, timeHint, zonedTime } from './format.js';
 import { icon } from './icons.js';
-import { asCommands } from './parts.js';
+import { NAMED_KEYS, asCommands, firstNames } from './parts.js';
 
 /**
  * @typedef {import('./bytes.js').Text} Text
@@ -22,7 +22,6 @@ const FOLLOW_MS = 500;
 /** Nothing holds the history until the job starts, so a preview must be short. */
 const PREVIEW_MS = 10_000;
 const PAGE_KEYS = 5_000;
-const LISTED_KEYS = 10;
 const EFFECTS = [['undelete', 'Brought back'], ['overwrite', 'Given the earlier value'], ['delete', 'Deleted, because created later'],
   ['skip', 'Skipped, because of a TTL or a lease']];
 
@@ -68,7 +67,7 @@ class RevertDialog extends Dialog {
       for (let page = first; this.isConnected; page = await read(first.position, page.next_start)) {
         for (const { key, effect } of page.items) {
           const seen = effects.get(effect) ?? { keys: 0, first: [] };
-          if (seen.keys++ < LISTED_KEYS) seen.first.push(key);
+          if (seen.keys++ < NAMED_KEYS) seen.first.push(key);
           effects.set(effect, seen);
         }
         isPartial = !!page.next_start;
@@ -118,8 +117,7 @@ class RevertDialog extends Dialog {
     if (plan.effects.size === 0 && !plan.isPartial) return html`<p>There is nothing to revert since ${state}. If keys are missing, choose an earlier time.</p>`;
     return html`<div class="plan">The keys return to their state of ${state}.${plan.isPartial ? ' The preview has compared only the first keys.' : ''}<ul>${EFFECTS.map(([effect, words]) => {
       const seen = plan.effects.get(effect);
-      return seen && html`<li class=${effect === 'delete' ? 'warn' : ''}>${words} (${count(seen.keys)}): ${
-        seen.first.map((key, i) => html`${i > 0 ? ', ' : ''}<code>${label(bytesOf(key))}</code>`)}${seen.keys > seen.first.length ? ', …' : ''}</li>`;
+      return seen && html`<li class=${effect === 'delete' ? 'warn' : ''}>${words} (${count(seen.keys)}): ${firstNames(seen.first.map(bytesOf), seen.keys)}</li>`;
     })}</ul></div>`;
   }
 }

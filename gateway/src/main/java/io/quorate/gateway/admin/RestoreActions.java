@@ -204,7 +204,8 @@ record RestoreActions(
   }
 
   /**
-   * Whether a job tests a backup of the caller's tenant, and not of an earlier one with its name.
+   * Whether a job tests a backup with the name of the caller's tenant, and began after that tenant
+   * was created. The backup itself may be older.
    */
   private boolean isTestOf(JobRecord job, Principal caller) {
     return job.getBackup().getTrial()

@@ -94,7 +94,7 @@ public final class ScanRoute {
     Authorizer.requireRead(caller, range.start(), range.end());
     String token = query.text("page_token");
     ReadPoint point = readPoint(query);
-    long fingerprint = Scanner.fingerprint(range, point) ^ listing.fingerprint();
+    long fingerprint = Scanner.fingerprint(range, point, listing);
     Page page =
         new Page(
             exchange,

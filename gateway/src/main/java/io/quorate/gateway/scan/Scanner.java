@@ -110,7 +110,7 @@ public final class Scanner {
     this.tenantId = tenantId;
     this.routeEpoch = tenant.epoch();
     this.keysOnly = requested.keysOnly();
-    this.fingerprint = fingerprint(requested, point) ^ listing.fingerprint();
+    this.fingerprint = fingerprint(requested, point, listing);
     this.unchosen = token == null ? point : null;
     this.stale = stale;
     ScanRange rest = token == null ? range : range.after(token.lastKey());
@@ -137,8 +137,9 @@ public final class Scanner {
   }
 
   /** Identifies a scan in its tokens: a snapshot scan can't continue from another scan's token. */
-  static long fingerprint(ScanRange range, @Nullable ReadPoint point) {
-    return point instanceof ReadPoint.Snapshot ? ~range.fingerprint() : range.fingerprint();
+  static long fingerprint(ScanRange range, @Nullable ReadPoint point, Listing listing) {
+    long hash = range.fingerprint() ^ listing.fingerprint();
+    return point instanceof ReadPoint.Snapshot ? ~hash : hash;
   }
 
   /**

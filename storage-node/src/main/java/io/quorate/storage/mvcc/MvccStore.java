@@ -107,7 +107,7 @@ public interface MvccStore extends AutoCloseable {
 
   /**
    * The last revision, after one and up to another, that replaced or deleted a version of a key; 0
-   * if there is none.
+   * if no such revision exists.
    *
    * @throws RevisionException when {@code after} is not readable
    */

@@ -212,6 +212,7 @@ final class AdminUiIT {
       screen.waitForText("n3 does not respond");
       assertThat(screen.page.locator("dl.figures").textContent())
           .containsPattern("Groups serving\\s*[1-9]")
+          .containsPattern("\\d+ healthy")
           .contains("Requests a second");
       screen.shoot("8-degraded");
       assertThat(screen.axe()).isEmpty();
