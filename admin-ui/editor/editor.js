@@ -2,7 +2,7 @@
 export { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
 export { jsonLanguage } from '@codemirror/lang-json';
 export { yamlLanguage } from '@codemirror/lang-yaml';
-export { bracketMatching, syntaxHighlighting } from '@codemirror/language';
+export { bracketMatching, indentOnInput, syntaxHighlighting } from '@codemirror/language';
 export { Compartment } from '@codemirror/state';
 export { EditorView, highlightSpecialChars, keymap, lineNumbers } from '@codemirror/view';
 export { classHighlighter, highlightCode } from '@lezer/highlight';

@@ -46,6 +46,9 @@ function file(name, text) {
     <pre tabindex="0" role="group" aria-label=${name}>${text}</pre>`;
 }
 
+/** @param {import('./settings.js').ProcessConfiguration} process */
+const isNode = ({ settings }) => settings.some(({ key }) => key === 'node.id');
+
 class AddNode extends Dialog {
   static properties = { ...Dialog.properties, overview: { attribute: false }, made: { state: true } };
 
@@ -53,7 +56,7 @@ class AddNode extends Dialog {
     super();
     /** @type {import('./live.js').Overview} */
     this.overview;
-    /** @type {{id: string, source: string, shared: Record<string, string>, text: string, token: string, expiresAt: string} | null} */
+    /** @type {{id: string, source: string, shared: Record<string, string>, differing: string[], text: string, token: string, expiresAt: string} | null} */
     this.made = null;
   }
 
@@ -65,13 +68,15 @@ class AddNode extends Dialog {
     if (same) throw new ApiError(409, 'conflict', `The node ${same.node_id} has that name or address. Choose another one.`, '');
     /** @type {import('./settings.js').ProcessConfiguration[]} */
     const processes = (await request('GET', '/admin/v1/configuration')).items;
-    const model = processes.find(({ settings }) => settings.some(({ key }) => key === 'node.id'));
+    const model = processes.find(isNode);
     if (!model) throw new ApiError(503, 'unavailable', 'No node has reported its configuration. Try again.', '');
     const { token, expires_at: expiresAt } = await request('POST', '/admin/v1/join-tokens', {});
     const shared = sharedSettings(model.settings);
     const addresses = nodes.filter(({ state }) => state !== 'unreachable').map(({ address }) => address);
     const text = yaml(nested({ ...own, 'join.addresses': addresses, 'join.token_file': 'join.token', ...shared }));
-    this.made = { id: own['node.id'], source: model.source, shared, text, token, expiresAt };
+    const nodeSettings = processes.filter(isNode).map(({ settings }) => sharedSettings(settings));
+    const differing = Object.keys(shared).filter((key) => nodeSettings.some((other) => other[key] !== shared[key]));
+    this.made = { id: own['node.id'], source: model.source, shared, differing, text, token, expiresAt };
   }
 
   fields() {
@@ -86,13 +91,14 @@ class AddNode extends Dialog {
   }
 
   /** @param {NonNullable<AddNode['made']>} made */
-  steps({ id, source, shared, text, token, expiresAt }) {
+  steps({ id, source, shared, differing, text, token, expiresAt }) {
     const files = Object.entries(shared).filter(([key, value]) => value && /(_file|\.ca)$/.test(key)).map(([, path]) => path);
     const hidden = Object.keys(shared).filter((key) => shared[key] === '***');
     const hasJoined = this.overview.nodes.some((node) => node.node_id === id && node.state === 'up');
     return html`<ol class="steps">
         <li>Install Quorate on the new machine, and save these two files where ${source} has its configuration (<code>/etc/quorate</code> with the package).
           The token is valid until ${dateTime(expiresAt)}.
+          ${differing.length > 0 ? `The nodes differ in ${list(differing)}. The file has the values of ${source}.` : ''}
           ${file('node.yaml', text)}${file('join.token', token)}</li>
         <li>Copy ${list(files)} from ${source}. Relative paths begin at <code>node.yaml</code>.
           ${hidden.length > 0 ? `Also fill in its values of ${list(hidden)}.` : ''}

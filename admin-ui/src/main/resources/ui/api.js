@@ -108,19 +108,6 @@ async function accepted(response) {
   return response;
 }
 
-/**
- * Requests as someone else, without the session of this page.
- * @param {string} token an access token
- * @returns {(method: string, path: string, body?: object) => Promise<any>}
- */
-export function requestsAs(token) {
-  return async (method, path, body) => {
-    const response = await send(method, path, body, { Authorization: `Bearer ${token}` });
-    if (!response.ok) throw await errorOf(response);
-    return response.json().catch(cutOff);
-  };
-}
-
 /** The connection broke within the answer. @returns {never} */
 function cutOff() {
   throw new ApiError(0, 'no_answer', 'The connection to the gateway broke. Try again.', '');

@@ -21,6 +21,7 @@ import { planWrites, readFile, readFolder, writeRecords } from './records.js';
  */
 
 const COUNT_MS = 5_000;
+const SAMPLED_KEYS = 1_000;
 
 /** @param {number} leased */
 const skipped = (leased) => (leased > 0 ? html`<li>Skipped, because of a lease: ${count(leased)}</li>` : nothing);
@@ -40,7 +41,7 @@ class DeleteFolder extends FolderDialog {
 
   constructor() {
     super();
-    /** @type {{keys: number, isPartial: boolean, names: Uint8Array[]} | null} */
+    /** @type {{keys: number, isPartial: boolean, expiring: number, names: Uint8Array[]} | null} */
     this.plan = null;
     this.typed = '';
     /** Whether a deletion was sent. The position of a second one would not undo the first. */
@@ -52,7 +53,9 @@ class DeleteFolder extends FolderDialog {
     this.attempt(async () => {
       const range = `prefix=${escaped(this.folder)}&keys_only=true`;
       const first = await scanPage(this.exchange, `${range}&delimiter=/&limit=${NAMED_KEYS + 1}`);
-      const plan = { keys: 0, isPartial: false, names: entriesOf(first).map(({ key }) => key) };
+      const sample = await scanPage(this.exchange, `${range}&limit=${SAMPLED_KEYS}`);
+      const expiring = sample.items.filter((row) => row.lease || row.expires_in_ms !== undefined).length;
+      const plan = { keys: 0, isPartial: false, expiring, names: entriesOf(first).map(({ key }) => key) };
       const endMs = performance.now() + COUNT_MS;
       for await (const page of scanPages(this.exchange, `${range}&count=true`)) {
         plan.keys += page.count ?? 0;
@@ -86,7 +89,8 @@ class DeleteFolder extends FolderDialog {
     return this.frame(`Delete ${label(folder)}`, html`
       <div role="status" class="plan">${hasFailed ? 'Some keys may have been deleted. Revert… brings them back.'
         : !plan ? 'Counting the keys…' : plan.keys === 0 ? 'This folder is empty.' : html`This deletes ${keys}: ${firstNames(plan.names)}
-          <ul><li>You can undo this within the history window, except for keys with a TTL or a lease.</li></ul>`}</div>
+          <ul><li>You can undo this within the history window, except for keys with a TTL or a lease.</li>
+            ${plan.expiring > 0 ? html`<li class="warn">Keys with a TTL or a lease: ${plan.keys > SAMPLED_KEYS ? 'at least ' : ''}${count(plan.expiring)}</li>` : nothing}</ul>`}</div>
       <label>Type ${word} to confirm <input autocomplete="off" autocapitalize="none" spellcheck="false"
         @input=${(/** @type {Event & {currentTarget: HTMLInputElement}} */ event) => (this.typed = event.currentTarget.value)}></label>
       ${asCommands({ cli: `quorate kv delete ${prefixOption(folder)}`, curl: curl('DELETE', path) })}`,

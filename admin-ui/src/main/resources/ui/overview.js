@@ -21,9 +21,11 @@ const NAMED = 6;
 const MAX_GROUPS = 20;
 
 const REFRESH_MS = 5_000;
+/** The list has a row for every tenant, so it is read less often. */
+const QUOTAS_MS = 60_000;
 
 class Overview extends OutagePage {
-  static properties = { ...OutagePage.properties, status: { attribute: false }, series: { state: true } };
+  static properties = { ...OutagePage.properties, status: { attribute: false }, series: { state: true }, full: { state: true } };
 
   constructor() {
     super();
@@ -31,6 +33,9 @@ class Overview extends OutagePage {
     this.status = 'live';
     /** This gateway's traffic. @type {import('./metrics.js').Series[]} */
     this.series = [];
+    /** The tenants whose quota is full. @type {string[]} */
+    this.full = [];
+    this.quotasReadAt = -Infinity;
     this.refreshMs = REFRESH_MS;
   }
 
@@ -42,6 +47,12 @@ class Overview extends OutagePage {
     if (this.status !== 'live') return;
     const metrics = await this.attempt(() => request('GET', '/admin/v1/metrics?range=1m'));
     if (this.status === 'live') this.series = metrics?.series ?? [];
+    const isDue = this.overview?.health.state === 'healthy' && performance.now() - this.quotasReadAt >= QUOTAS_MS;
+    if (!metrics || !isDue) return;
+    this.quotasReadAt = performance.now();
+    /** @type {{name: string, quota_state: string}[]} */
+    const tenants = (await this.attempt(() => request('GET', '/admin/v1/tenant-activity')))?.items ?? [];
+    this.full = tenants.filter((tenant) => tenant.quota_state === 'exceeded').map(({ name }) => name);
   }
 
   render() {
@@ -52,6 +63,8 @@ class Overview extends OutagePage {
     return html`
       ${this.status === 'stale' ? past(overview) : html`${banner(overview)}${this.outages(overview)}${this.notices()}`}
       ${figures(overview, this.series)}
+      ${this.full.length > 0 ? html`<section><p class="notice warn">${icon('warn')}<span>Tenants with a full quota (${count(this.full.length)}):
+        ${this.full.slice(0, NAMED).map((name, index) => html`${index > 0 ? ', ' : ''}<a href="${ROOT}/ui/tenants/${name}">${name}</a>`)}</span></p></section>` : nothing}
       ${health.findings.length > 0 ? html`<section aria-labelledby="findings">
         <h2 id="findings">Needs attention <span class="number">${health.findings.length}</span></h2>
         ${findingList(health.findings)}

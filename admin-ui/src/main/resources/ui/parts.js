@@ -125,8 +125,13 @@ export function table(labelledBy, columns, rows, isDim = () => false) {
     <tbody role="rowgroup">${rows.map((row) => html`<tr role="row" class=${isDim(row) ? 'dim' : ''}>${columns.map(([name, value, kind], index) =>
       index === 0 ? html`<th role="rowheader" scope="row"><span class="name">${value(row)}</span></th>`
       : kind === 'actions' ? html`<td role="cell" class="actions">${value(row)}</td>`
-      : html`<td role="cell" data-label=${name} class=${kind ?? ''}>${value(row)}</td>`)}</tr>`)}</tbody>
+      : html`<td role="cell" data-label=${name} class=${kind ?? ''}>${kind ? value(row) : wrapped(value(row))}</td>`)}</tr>`)}</tbody>
   </table>`;
+}
+
+/** Lets a long name wrap in a cell that otherwise keeps one line. @param {unknown} cell */
+function wrapped(cell) {
+  return typeof cell === 'string' && /\S{25}/.test(cell) ? html`<span class="name">${cell}</span>` : cell;
 }
 
 /** Where a page is. @param {[string, string][]} above paths and names @param {string} here */

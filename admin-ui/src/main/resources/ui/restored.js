@@ -2,7 +2,7 @@
 // A tenant that its owner has restored from a backup: compares it with the present one, and copies over what is missed.
 
 import { LitElement, html, nothing } from './vendor/lit/index.js';
-import { request, requestsAs } from './api.js';
+import { exchange, exchangeBy, request } from './api.js';
 import { shown } from './bytes.js';
 import { copyOver, differences } from './differences.js';
 import { count, dateTime } from './format.js';
@@ -39,7 +39,7 @@ class Restored extends LitElement {
     this.busy = false;
     /** Whether values that differ are copied, too. */
     this.replaces = false;
-    /** @type {import('./differences.js').Requests | null} */
+    /** @type {import('./api.js').Exchange | null} */
     this.restored = null;
     this.scope = '';
   }
@@ -71,9 +71,12 @@ class Restored extends LitElement {
       this.found = null;
       this.scope = String(form.get('prefix'));
       const claims = { tenant: this.tenant.name, username: this.session.user?.subject, password: form.get('password') };
-      this.restored ??= requestsAs((await request('POST', '/v1/auth/login', claims)).access_token);
+      if (!this.restored) {
+        const token = (await request('POST', '/v1/auth/login', claims)).access_token;
+        this.restored = exchangeBy(async () => token);
+      }
       const found = { missing: 0, changed: 0, added: 0, keys: /** @type {[string, string][]} */ ([]) };
-      for await (const { key, here, there } of differences(request, this.restored, this.scope)) {
+      for await (const { key, here, there } of differences(exchange, this.restored, this.scope)) {
         const kind = !here ? 'missing' : !there ? 'added' : 'changed';
         found[kind]++;
         if (found.keys.length < SHOWN_KEYS) found.keys.push([shown(key), kind]);
@@ -86,7 +89,7 @@ class Restored extends LitElement {
     const restored = this.restored;
     if (!restored) return;
     await this.run(async () => {
-      const { copied, refused } = await copyOver(request, restored, this.scope, this.replaces);
+      const { copied, refused } = await copyOver(exchange, restored, this.scope, this.replaces);
       this.found = null;
       this.words = `${count(copied)} keys copied to ${this.session.user?.tenant}.${
         refused ? ` ${count(refused)} were written meanwhile, or rejected, and stay as they are: compare again.` : ''}`;
@@ -116,7 +119,7 @@ class Restored extends LitElement {
     const wanted = found.missing + (this.replaces ? found.changed : 0);
     const more = found.missing + found.changed + found.added - found.keys.length;
     return html`<p>${count(found.missing)} keys are missing in ${present}, ${count(found.changed)} have other values,
-        ${count(found.added)} are only there and stay.</p>
+        ${count(found.added)} are only there and stay. Keys with a lease are left out.</p>
       ${found.changed > 0 && this.session.mayOwn() ? html`<label class="check"><input type="checkbox" .checked=${this.replaces}
         @change=${() => (this.replaces = !this.replaces)}> Replace present values that differ, too</label>` : nothing}
       ${wanted > 0 && this.session.mayOwn() ? html`<button class="primary" ?disabled=${this.busy} @click=${this.copy}>Copy ${count(wanted)} keys to ${present}</button>` : nothing}

@@ -33,8 +33,8 @@ class TenantPage extends Page {
     if (!this.report?.tenant.shards) return;
     /** @type {import('./settings.js').ProcessConfiguration[]} */
     const processes = (await this.attempt(() => request('GET', '/admin/v1/configuration')))?.items ?? [];
-    const ms = processes.flatMap(({ settings }) => settings).find(({ key }) => key === 'raft.history_ms')?.value;
-    if (ms) this.clusterWindow = duration(Number(ms));
+    const windows = processes.flatMap(({ settings }) => settings).filter(({ key }) => key === 'raft.history_ms').map(({ value }) => Number(value));
+    if (windows.length > 0) this.clusterWindow = `${duration(Math.min(...windows))}${new Set(windows).size > 1 ? ' at least; the nodes differ' : ''}`;
   }
 
   path(suffix = '') {

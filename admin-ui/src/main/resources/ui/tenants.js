@@ -71,7 +71,7 @@ class Tenants extends Page {
       ${filterField('Filter by name', (text) => (this.filter = text))}
       ${!tenants ? this.problem ? nothing : skeleton('Loading the tenants') : table('tenants', [
         ['Tenant', (tenant) => html`<a href="${ROOT}/ui/tenants/${tenant.name}">${tenant.name}</a>`],
-        ['State', (tenant) => tenantState(tenant, active(tenant)?.quota_state)],
+        ['State', (tenant) => tenantState(tenant, settled(tenant)?.quota_state)],
         ['Requests/s', (tenant) => meter(active(tenant)?.requests_per_second, null, count), 'num'],
         ['Keys', (tenant) => meter(settled(tenant)?.keys, tenant.quota?.max_keys, count), 'num'],
         ['Size', (tenant) => meter(settled(tenant)?.bytes, tenant.quota?.max_bytes, bytes), 'num'],

@@ -21,8 +21,10 @@ export async function readReport(name) {
 }
 
 /** @param {Tenant} tenant @param {string} [quotaState] */
-export function tenantState(tenant, quotaState = 'ok') {
-  return html`${badge(tenant.state === 'active' && quotaState !== 'ok' ? quotaState : tenant.state)}${
+export function tenantState(tenant, quotaState) {
+  const isUnknown = tenant.state === 'active' && tenant.quota && !quotaState;
+  return html`${badge(tenant.state === 'active' && quotaState && quotaState !== 'ok' ? quotaState : tenant.state)}${
+    isUnknown ? html`<small class="sub">Usage unknown</small>` : nothing}${
     tenant.expires_at && tenant.state !== 'deleted' ? html`<small class="sub">Restored copy, expires ${dateTime(tenant.expires_at)}</small>` : nothing}`;
 }
 

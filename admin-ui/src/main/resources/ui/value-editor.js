@@ -4,7 +4,7 @@
 import { LitElement, html } from './vendor/lit/index.js';
 import {
   Compartment, EditorView, bracketMatching, classHighlighter, defaultKeymap, highlightSpecialChars, history, historyKeymap, keymap, lineNumbers,
-  syntaxHighlighting,
+  indentOnInput, syntaxHighlighting,
 } from './vendor/editor/editor.js';
 import { languageOf } from './values.js';
 
@@ -49,7 +49,7 @@ class ValueEditor extends LitElement {
       extensions: [
         THEME, lineNumbers(), history(), bracketMatching(), EditorView.lineWrapping, syntaxHighlighting(classHighlighter), this.language.of([]),
         highlightSpecialChars({ addSpecialChars: /[\u00a0\u2000-\u200f\u202a-\u202f\u2060]/ }),
-        keymap.of([...defaultKeymap, ...historyKeymap]),
+        indentOnInput(), keymap.of([...defaultKeymap, ...historyKeymap]),
         EditorView.domEventHandlers({ beforeinput: replaceSelection }),
         EditorView.contentAttributes.of({ 'aria-label': 'Value', tabindex: '0' }),
         EditorView.updateListener.of(({ docChanged, state }) => {

@@ -47,6 +47,20 @@ final class SourceRulesTest {
         .contains("/ui/a/{{version}}/");
   }
 
+  @Test
+  void thePagesUseTheUsualWordsOfAConsole() throws IOException {
+    for (Path module : modules()) {
+      assertThat(Files.readString(module))
+          .as("%s", module)
+          .doesNotContain(
+              "a one-time one is",
+              "Little left",
+              "Go on with",
+              "What is left empty",
+              "is from then");
+    }
+  }
+
   private static List<Path> modules() throws IOException {
     try (Stream<Path> files = Files.list(UI)) {
       return files.filter(file -> file.toString().endsWith(".js")).toList();

@@ -77,6 +77,12 @@ final class ListKeysCommand extends ResultCommand {
       // Stop when stdout is closed, for example by `head`.
       names.takeWhile(name -> !shell.out().checkError()).forEach(rows::write);
     }
+    if (delimiter == null
+        && contains.isEmpty()
+        && folder.length > 0
+        && folder[folder.length - 1] != '/') {
+      shell.say("to list the content of a folder, end the prefix with /");
+    }
     return ExitCode.OK;
   }
 }

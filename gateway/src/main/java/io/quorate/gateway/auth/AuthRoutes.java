@@ -3,6 +3,8 @@ package io.quorate.gateway.auth;
 import static io.quorate.proto.error.QuorateException.invalid;
 
 import io.quorate.client.admin.AccessToken;
+import io.quorate.client.admin.GrantInfo;
+import io.quorate.client.admin.KeyGrant;
 import io.quorate.client.admin.Schema;
 import io.quorate.gateway.audit.SignInJournal;
 import io.quorate.gateway.auth.SessionTokens.Issued;
@@ -14,16 +16,15 @@ import io.quorate.gateway.http.JsonResponse;
 import io.quorate.gateway.http.RequestReader;
 import io.quorate.gateway.http.RouteModule;
 import io.quorate.gateway.issuer.TokenExchange;
-import io.quorate.gateway.json.JsonWriter;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.LoginOutcome;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.routing.DataLineage;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.auth.TokenVerifier;
-import io.quorate.proto.key.KeyPrefix;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
@@ -33,7 +34,6 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.time.Clock;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -226,22 +226,20 @@ public final class AuthRoutes implements RouteModule {
           .data()
           .read()
           .ranges()
-          .forEach(range -> grants.add(grant("read", range.start(), range.end())));
+          .forEach(range -> grants.add(grant(true, range.start(), range.end())));
       caller
           .data()
           .write()
           .ranges()
-          .forEach(range -> grants.add(grant("write", range.start(), range.end())));
+          .forEach(range -> grants.add(grant(false, range.start(), range.end())));
       identity.put("grants", grants);
     }
     send(context, Future.succeededFuture(identity));
   }
 
-  private static JsonObject grant(String verb, byte[] start, byte[] end) {
-    JsonObject grant = JsonObject.of("verbs", JsonArray.of(verb));
-    return Arrays.equals(end, KeyPrefix.end(start))
-        ? grant.put("prefix", JsonWriter.value(start))
-        : grant.put("start", JsonWriter.value(start)).put("end", JsonWriter.value(end));
+  private static JsonObject grant(boolean isRead, byte[] start, byte[] end) {
+    KeyGrant grant = KeyGrant.of(new GrantInfo(isRead, !isRead, start, end));
+    return new JsonObject(ApiJson.encode(grant).toStringUtf8());
   }
 
   static JsonObject describe(Principal caller) {

@@ -33,8 +33,12 @@ final class TenantPurge {
     }
     boolean hasMore = deleteRecords(tenantId, catalog);
     if (removed.isPresent() && !hasMore && request.getDataIsGone()) {
+      catalog.detail("step", "data deleted");
       catalog.delete(CatalogKeys.removedTenant(tenantId));
     } else {
+      if (removed.isEmpty()) {
+        catalog.detail("step", "name released");
+      }
       catalog.put(
           CatalogKeys.removedTenant(tenantId),
           RemovedTenant.newBuilder()

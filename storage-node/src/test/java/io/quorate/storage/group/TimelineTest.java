@@ -137,4 +137,21 @@ class TimelineTest {
 
     assertThat(found).containsExactly("delete 6000", "put 5000", "delete 2000", "put 1000");
   }
+
+  @Test
+  void theVersionsOfAKeyEndAtACompactionAndOutlastALeader() {
+    writeAt(1_000);
+    long kept = writeAt(2_000);
+    long last = writeAt(3_000);
+    fixture.propose(new Command.Compact(kept));
+    fixture.replica.electAgain(() -> {});
+
+    ReadResult.VersionPage page = versions(0, 10);
+
+    assertThat(page.versions())
+        .extracting(version -> version.entry().modRevision())
+        .containsExactly(last - 1, kept - 1);
+    assertThat(page.versions().get(0).timeMs()).isEqualTo(startMs + 3_000);
+    assertThat(page.more()).isFalse();
+  }
 }

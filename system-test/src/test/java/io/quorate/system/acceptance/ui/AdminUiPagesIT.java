@@ -8,11 +8,21 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Route;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
+import com.microsoft.playwright.options.WaitForSelectorState;
 import io.quorate.cli.certs.CertificateAuthority;
 import io.quorate.client.Batch;
 import io.quorate.client.BatchResult;
 import io.quorate.client.QuorateClient;
 import io.quorate.client.TokenStore;
+import io.quorate.client.admin.BackupRequests.ScheduleBackups;
+import io.quorate.client.admin.GrantInfo;
+import io.quorate.client.admin.KeyGrant;
+import io.quorate.client.admin.NewTenant;
+import io.quorate.client.admin.RoleRequests.CreateRole;
+import io.quorate.client.admin.StorageQuota;
+import io.quorate.client.admin.TenantRequests.CreateTenant;
+import io.quorate.client.admin.UserRequests.CreateApiKey;
+import io.quorate.client.admin.UserRequests.CreateUser;
 import io.quorate.system.harness.DevCluster;
 import io.quorate.system.harness.SharedCluster;
 import io.quorate.system.workload.TenantContents;
@@ -25,6 +35,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -64,11 +75,36 @@ final class AdminUiPagesIT {
         };
       }""";
 
+  /** Counts the rows of tiles that end before the right edge of their grid. */
+  private static final String TILE_HOLES =
+      """
+    () => [...document.querySelectorAll('.figures')].flatMap((grid) => {
+      const boxes = [...grid.children].map((tile) => tile.getBoundingClientRect());
+      const edge = grid.getBoundingClientRect().right;
+      return boxes.filter((box, i) => boxes[i + 1]?.top !== box.top && edge - box.right > 2);
+    }).length""";
+
+  /** Gives a chart one sample, and returns the opacity of the pixel where it belongs. */
+  private static final String DRAW_ONE_SAMPLE =
+      """
+    async () => {
+      const chart = document.createElement('q-chart');
+      const values = [null, null, null, 498, null, null, null, null];
+      Object.assign(chart, {from: 7, step: 11, format: String, series: [{name: 'p99', values}]});
+      document.querySelector('main').append(chart);
+      await chart.updateComplete;
+      await new Promise(requestAnimationFrame);
+      const {plot} = chart;
+      const pixel = plot.ctx.getImageData(plot.valToPos(40, 'x', true) - 1, plot.valToPos(498, 'y', true) - 1, 2, 2);
+      return Math.min(pixel.data[3], pixel.data[7], pixel.data[11], pixel.data[15]);
+    }""";
+
   private static Chromium chromium;
 
   private final DevCluster cluster;
   private QuorateClient client;
   private Screen screen;
+  private final SoftAssertions pages = new SoftAssertions();
 
   AdminUiPagesIT(DevCluster cluster) {
     this.cluster = cluster;
@@ -98,6 +134,7 @@ final class AdminUiPagesIT {
     List<String> complaints = screen.complaints();
     screen.close();
     assertThat(complaints).as("console errors and policy breaches").isEmpty();
+    pages.assertAll();
   }
 
   private Screen open(ColorScheme scheme, int width, String tenant, String path) {
@@ -197,8 +234,104 @@ final class AdminUiPagesIT {
 
   private void check(String name) {
     screen.shoot("page-" + name);
-    assertThat(screen.axe()).as(name).isEmpty();
-    assertThat(screen.overflows()).as(name + " needs sideways scrolling").isFalse();
+    pages.assertThat(screen.axe()).as(name).isEmpty();
+    pages.assertThat(screen.overflows()).as(name + " needs sideways scrolling").isFalse();
+    pages
+        .assertThat(screen.page.evaluate(TILE_HOLES))
+        .as(name + ": holes among tiles")
+        .isEqualTo(0);
+  }
+
+  @Test
+  void anIsolatedSampleIsDrawnAsADot() {
+    open(ColorScheme.LIGHT, Screen.WIDE, "system", "/ui/metrics").waitForText("Heap");
+
+    assertThat((Integer) screen.page.evaluate(DRAW_ONE_SAMPLE)).isPositive();
+  }
+
+  /** Creates a tenant with a full quota, in which each name has the greatest length. */
+  private void addLongNames(String tenant, String user) throws IOException {
+    try (QuorateClient staff = cluster.client("system");
+        QuorateClient owner =
+            QuorateClient.builder(cluster.url()).tokens(TokenStore.inMemory()).build()) {
+      staff
+          .admin()
+          .call(
+              new CreateTenant(
+                  tenant,
+                  1,
+                  List.of(),
+                  null,
+                  new StorageQuota(null, 1L, null),
+                  null,
+                  new NewTenant.Owner(user, cluster.password())));
+      var unused = owner.auth().login(tenant, user, cluster.password());
+      KeyGrant grant = KeyGrant.of(GrantInfo.ofPrefix(true, true, MARKUP.getBytes(UTF_8)));
+      owner.admin().call(new CreateRole(tenant, List.of(grant), null));
+      owner.admin().call(new CreateUser("v".repeat(128), List.of(tenant), null, true, null));
+      owner.admin().call(new CreateApiKey(user, user, List.of(), null, null));
+      owner.admin().call(new ScheduleBackups(tenant, "0 3 29 2 *", null, null));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "DARK, " + Screen.NARROW,
+    "DARK, " + Screen.WIDE,
+    "LIGHT, " + Screen.NARROW,
+    "LIGHT, " + Screen.WIDE
+  })
+  @LongTest(seconds = 200)
+  void everyPageIsAccessibleAndFitsWithTheLongestNames(ColorScheme scheme, int width)
+      throws IOException {
+    String suffix = "-" + scheme.name().toLowerCase(Locale.ROOT) + "-" + width;
+    String tenant = "w".repeat(63 - suffix.length()) + suffix;
+    String user = "w".repeat(128);
+    addLongNames(tenant, user);
+    screen = new Screen(chromium.browser(), cluster.url().toString(), scheme, width).open("/ui/");
+    screen.button("Sign in").waitFor();
+    check("sign-in" + suffix);
+    screen
+        .signIn(tenant, user, cluster.password())
+        .page
+        .locator("nav")
+        .first()
+        .waitFor(new Locator.WaitForOptions().setState(WaitForSelectorState.ATTACHED));
+    screen.page.evaluate(
+        """
+    async ([name, tenant]) => {
+      const {request} = await import(new URL('api.js', document.querySelector('script[src]').src));
+      const {id: lease} = await request('POST', '/v1/leases', {ttl: '10m'});
+      await request('POST', `/v1/locks/${name}?lease=${lease}`);
+      await request('POST', `/admin/v1/backups?tenant=${tenant}`);
+    }""",
+        List.of(user, tenant));
+    checkPagesWith(tenant, "long-owner" + suffix, "", "access", "backups", "audit");
+    checkPagesWith(user, "long-owner" + suffix, "leases");
+    assertThat(screen.complaints()).isEmpty();
+    screen.close();
+    open(scheme, width, "system", "/ui/tenants/" + tenant).waitForText("1 of 1");
+    checkPagesWith(
+        tenant,
+        "long-staff" + suffix,
+        "",
+        "tenants/" + tenant,
+        "backups",
+        "jobs",
+        "metrics",
+        "audit");
+  }
+
+  private void checkPagesWith(String text, String picture, String... paths) {
+    for (String path : paths) {
+      screen
+          .open("/ui/" + path)
+          .page
+          .locator("main :not(option):text('" + text + "'):visible")
+          .first()
+          .waitFor();
+      check(picture + "-" + path.split("/", 2)[0]);
+    }
   }
 
   @Test
@@ -427,7 +560,6 @@ final class AdminUiPagesIT {
   }
 
   private static Locator.WaitForOptions hidden() {
-    return new Locator.WaitForOptions()
-        .setState(com.microsoft.playwright.options.WaitForSelectorState.HIDDEN);
+    return new Locator.WaitForOptions().setState(WaitForSelectorState.HIDDEN);
   }
 }

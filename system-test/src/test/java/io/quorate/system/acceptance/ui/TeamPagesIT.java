@@ -289,4 +289,36 @@ final class TeamPagesIT {
     assertThat(screen.page.locator("a[href^='/']:not([href^='/quorate/ui/'])").count()).isZero();
     assertThat(outside).isEmpty();
   }
+
+  @Test
+  void aClosingBraceIsOutdented() throws IOException {
+    kv.put("braces", "{}");
+    open("/ui/keys?key=braces").button("Edit").click();
+    screen.enterValue("{");
+    screen.page.keyboard().type("\n\"a\": 1\n}");
+    screen.button("Save").click();
+    screen.waitForText("Saved as revision");
+    assertThat(kv.scan("braces")).containsValue("{\n  \"a\": 1\n}");
+  }
+
+  @Test
+  void aKeyWithALeaseIsNotOverwrittenByACopyAndIsNamedBeforeADeletion() throws IOException {
+    open("/ui/").waitForText("of 1,000");
+    Object copied =
+        screen.page.evaluate(
+            """
+    async () => {
+      const load = (name) => import(new URL(name, document.querySelector('script[src]').src));
+      const [{exchange, request}, {copyOver}] = await Promise.all(['api.js', 'differences.js'].map(load));
+      const {id: lease} = await request('POST', '/v1/leases', {ttl: '10m'});
+      await request('POST', '/v1/batch', {operations: [{put: {key: 'held/a', value: 'new', lease}}]});
+      const items = ['held/a', 'held/b'].map((key) => ({key, value: 'old'}));
+      return (await copyOver(exchange, async () => Response.json({items}), 'held/', true)).copied;
+    }""");
+
+    assertThat(copied).isEqualTo(1);
+    assertThat(kv.scan("held/")).isEqualTo(Map.of("held/a", "new", "held/b", "old"));
+    screen.open("/ui/keys?prefix=held/").button("Delete folder…").click();
+    screen.waitForText("Keys with a TTL or a lease: 1");
+  }
 }
