@@ -54,13 +54,22 @@ final class Conversion {
     Conversion conversion = new Conversion(input, shell);
     if (input.format() == InputFormat.ETCD_SNAPSHOT) {
       EtcdSnapshot.open(input.file()).forEach(input.scratch(), conversion::add);
-    } else if (!requireFlags || !RecordArray.isOne(input)) {
+    } else if (!requireFlags || !JsonRecords.isArray(input)) {
       JsonExport.read(input, options.allowEmptyValues, requireFlags, conversion::add);
-    } else if (RecordArray.read(input, conversion::addLine)) {
+    } else if (JsonRecords.read(input, false, false, conversion::addLine)) {
       shell.say(
           "warning: the values are imported as text; if they are base64, as in an export of Consul, use `quorate kv convert` first");
     }
     conversion.finish(options.skipOversized);
+    return conversion;
+  }
+
+  /** Converts a map, or records whose values need not be strings. */
+  static Conversion ofJson(BulkInput input, boolean isMap, boolean jsonValues, Shell shell)
+      throws IOException {
+    Conversion conversion = new Conversion(input, shell);
+    boolean unused = JsonRecords.read(input, isMap, jsonValues, conversion::addLine);
+    conversion.flush();
     return conversion;
   }
 

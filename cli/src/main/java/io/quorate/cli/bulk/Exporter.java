@@ -2,6 +2,7 @@ package io.quorate.cli.bulk;
 
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
+import io.quorate.cli.output.Units;
 import io.quorate.client.ByteSink;
 import io.quorate.client.JsonBytes;
 import io.quorate.client.KeyValue;
@@ -20,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +49,7 @@ final class Exporter {
   }
 
   String summary(String destination) {
-    return String.format(Locale.ROOT, "exported %,d records%s", records, destination)
-        + skippedText(skipped);
+    return "exported " + Units.count(records, "record") + destination + skippedText(skipped);
   }
 
   /** The number of keys that were skipped because they are attached to a lease. */
@@ -62,7 +61,7 @@ final class Exporter {
   static String skippedText(long skipped) {
     return skipped == 0
         ? ""
-        : String.format(Locale.ROOT, ", skipped %,d keys of leases, locks and elections", skipped);
+        : ", skipped " + Units.count(skipped, "key") + " of leases, locks and elections";
   }
 
   /** Exports to a stream; stops early if its reader has closed it. */

@@ -157,7 +157,7 @@ final class ImportCheckpoint {
     keep();
     if (file != null && !completed) {
       progress.say(
-          "the first %s lines are written; the same command resumes after them (state: %s)"
+          "the input is written up to line %s; the same command resumes after it (state: %s)"
               .formatted(saved.lines(), file.path()));
     }
   }

@@ -6,6 +6,7 @@ import io.quorate.cli.Signals;
 import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ConnectionOptions;
 import io.quorate.cli.context.ResultCommand;
+import io.quorate.cli.output.Units;
 import io.quorate.client.Auth;
 import io.quorate.client.BulkAdvice;
 import io.quorate.client.Kv;
@@ -55,6 +56,9 @@ import picocli.CommandLine.Parameters;
     })
 public final class ImportCommand extends ResultCommand {
 
+  /** Parsing a larger file twice would slow its import down noticeably. */
+  private static final long CHECKED_FIRST_BYTES = 16 << 20;
+
   @Parameters(paramLabel = "FILE", description = "The file, or - for standard input.")
   String input;
 
@@ -90,6 +94,14 @@ public final class ImportCommand extends ResultCommand {
   @Option(names = "--dry-run", description = "Check all lines without writing any.")
   boolean dryRun;
 
+  @Option(names = "--map", description = "Read one JSON object that maps keys to values.")
+  boolean isMap;
+
+  @Option(
+      names = "--json-values",
+      description = "Store objects, arrays, numbers, booleans and null as their JSON text.")
+  boolean jsonValues;
+
   @Mixin ConversionOptions conversionOptions = new ConversionOptions();
 
   /** The machine-readable output of an import. */
@@ -104,7 +116,12 @@ public final class ImportCommand extends ResultCommand {
 
   /** The output of a dry run. */
   private record Checked(
-      long records, long skipped, long rejected, long oversized, long flagsDropped) {}
+      long records,
+      long skipped,
+      long rejected,
+      long oversized,
+      long flagsDropped,
+      @Nullable Long overwritten) {}
 
   /**
    * The NDJSON lines to import, and what their conversion left out.
@@ -123,7 +140,17 @@ public final class ImportCommand extends ResultCommand {
   }
 
   private Records records(BulkInput in) throws IOException {
-    if (in.format() != InputFormat.RECORDS) {
+    if (in.format() == InputFormat.JSON_MAP && !isMap && !keepGoing) {
+      throw new CliException(
+          ExitCode.ERROR,
+          in.name()
+              + " does not begin with a record such as {\"key\":\"a\",\"value\":\"1\"}; if it is one object that maps keys to values, add --map");
+    }
+    if (isMap || jsonValues) {
+      Conversion converted = Conversion.ofJson(in, isMap, jsonValues, shell);
+      return new Records(converted.records(), converted.size(), 0, 0);
+    }
+    if (in.format() != InputFormat.RECORDS && in.format() != InputFormat.JSON_MAP) {
       Conversion converted = Conversion.of(in, conversionOptions, true, shell);
       return new Records(
           converted.records(), converted.size(), converted.oversized(), converted.flagged());
@@ -132,6 +159,9 @@ public final class ImportCommand extends ResultCommand {
       return new Records(in.stream(), in.size(), 0, 0);
     }
     LineReader.check(in.stream(), in.name());
+    if (in.size() <= CHECKED_FIRST_BYTES) {
+      RecordParser.check(Channels.newInputStream(in.file().position(0)), in.name());
+    }
     return new Records(Channels.newInputStream(in.file().position(0)), in.size(), 0, 0);
   }
 
@@ -212,8 +242,8 @@ public final class ImportCommand extends ResultCommand {
   private static String text(Report report) {
     return String.format(
             Locale.ROOT,
-            "imported %,d records in %.1f s (%,d/s)",
-            report.imported(),
+            "imported %s in %.1f s (%,d/s)",
+            Units.count(report.imported(), "record"),
             report.elapsedMs() / 1e3,
             report.imported() * 1_000 / report.elapsedMs())
         + Exporter.skippedText(report.skipped())
@@ -239,20 +269,19 @@ public final class ImportCommand extends ResultCommand {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    progress.say(
-        String.format(Locale.ROOT, "interrupted; imported %,d records", importer.imported()));
+    progress.say("interrupted; imported " + Units.count(importer.imported(), "record"));
     resumption.interrupted();
   }
 
   /** Runs a dry run: parses all lines and discards the requests. */
   private int check(Records records) throws IOException, InterruptedException {
     Progress progress = new Progress(shell, "checked", records.bytes());
-    WindowWriter.Sender discard = (request, idempotencyKey, rejections) -> {};
+    OverwriteCount existing = new OverwriteCount();
     ImportCheckpoint unsaved = new ImportCheckpoint(null, progress);
     Importer.Outcome outcome =
         new Importer(
                 new LineReader(records.lines()),
-                discard,
+                existing,
                 BulkAdvice.UNAVAILABLE,
                 unsaved,
                 progress,
@@ -260,12 +289,15 @@ public final class ImportCommand extends ResultCommand {
                 1)
             .run();
     progress.clear();
+    Long overwritten = existing.read(() -> client().kv(), shell);
     String text =
-        String.format(
-            Locale.ROOT,
-            "%,d records would be imported, %,d lines rejected",
-            outcome.imported(),
-            outcome.rejected());
+        "%s would be imported, %s rejected"
+                .formatted(
+                    Units.count(outcome.imported(), "record"),
+                    Units.count(outcome.rejected(), "line"))
+            + (overwritten == null || overwritten == 0
+                ? ""
+                : ", " + Units.count(overwritten, "existing key") + " overwritten");
     output.print(
         shell,
         new Checked(
@@ -273,7 +305,8 @@ public final class ImportCommand extends ResultCommand {
             outcome.skipped(),
             outcome.rejected(),
             records.oversized(),
-            records.flagsDropped()),
+            records.flagsDropped(),
+            overwritten),
         checked -> text + Exporter.skippedText(checked.skipped()));
     return outcome.rejected() == 0 ? ExitCode.OK : ExitCode.ERROR;
   }

@@ -16,6 +16,8 @@ enum InputFormat {
   ETCD_SNAPSHOT,
   /** JSON of etcd or Consul. */
   JSON_EXPORT,
+  /** An object that does not begin like a record. */
+  JSON_MAP,
   /** NDJSON records, and anything unknown, for which the parser of lines reports the error. */
   RECORDS;
 
@@ -31,6 +33,10 @@ enum InputFormat {
   /** The magic numbers of zip, zstd, xz and bzip2. */
   private static final Pattern OTHER_COMPRESSION =
       Pattern.compile("PK\\x03\\x04|\\x28\\xb5\\x2f\\xfd|\\xfd7zXZ|BZh[1-9]1AY");
+
+  private static final Pattern OBJECT = Pattern.compile("(\\xef\\xbb\\xbf)?\\s*\\{\\s*\"");
+  private static final Pattern RECORD_MEMBER =
+      Pattern.compile("(?i)\"(key|value|" + ConvertCommand.FAILED + ")\"");
 
   private static final int TAR_MAGIC_AT = 257;
 
@@ -58,7 +64,11 @@ enum InputFormat {
     if (OTHER_COMPRESSION.matcher(bytes).lookingAt()) {
       throw unsupported(name, "compressed, but not with gzip; decompress it first");
     }
-    return isJsonExport(head) ? JSON_EXPORT : RECORDS;
+    return isJsonExport(head) ? JSON_EXPORT : isMap(bytes) ? JSON_MAP : RECORDS;
+  }
+
+  private static boolean isMap(String head) {
+    return OBJECT.matcher(head).lookingAt() && !RECORD_MEMBER.matcher(head).find();
   }
 
   private static boolean isJsonExport(byte[] head) {

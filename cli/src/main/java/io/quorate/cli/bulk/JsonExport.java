@@ -13,6 +13,7 @@ import io.quorate.proto.file.JsonErrors;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.util.Base64;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -143,7 +144,8 @@ final class JsonExport {
       if (json.nextToken().isStructStart()) {
         throw unknown("\"" + member + "\" is not a single value");
       }
-      switch (member) {
+      // Consul's HTTP API capitalizes the names of its export.
+      switch (member.toLowerCase(Locale.ROOT)) {
         case "key" -> key = isConsul ? JsonBytes.read(json) : base64(member);
         case "value" -> value = base64(member);
         case "lease" -> leaseId = number(member);

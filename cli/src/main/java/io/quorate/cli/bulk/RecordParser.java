@@ -4,6 +4,8 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import io.quorate.cli.CliException;
+import io.quorate.cli.ExitCode;
 import io.quorate.client.JsonBytes;
 import io.quorate.client.MalformedJsonException;
 import io.quorate.proto.file.JsonErrors;
@@ -12,6 +14,7 @@ import io.quorate.proto.op.Limits;
 import io.quorate.proto.queue.QueueName;
 import java.io.CharConversionException;
 import java.io.IOException;
+import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +34,24 @@ final class RecordParser {
     /** The TTL; 0 for none. It is rounded up to the minimum, so that a key never expires early. */
     long ttlMs() {
       return expiresInMs < 0 ? 0 : Math.max(Limits.MIN_TTL_MS, expiresInMs);
+    }
+  }
+
+  /** Fails at the first line that is not a record. */
+  static void check(InputStream in, String name) throws IOException {
+    RecordParser parser = new RecordParser();
+    LineReader reader = new LineReader(in);
+    while (reader.next()) {
+      try {
+        if (!reader.blank()) {
+          var unused = parser.parse(reader.buffer(), reader.offset(), reader.length());
+        }
+      } catch (MalformedJsonException e) {
+        throw new CliException(
+            ExitCode.ERROR,
+            "%s, line %s: %s; nothing was written".formatted(name, reader.line(), e.getMessage()),
+            e);
+      }
     }
   }
 
@@ -104,7 +125,15 @@ final class RecordParser {
     if (present != null) {
       throw new MalformedJsonException("\"" + name + "\" twice");
     }
-    return JsonBytes.read(parser);
+    boolean isString = parser.currentToken() == JsonToken.VALUE_STRING;
+    try {
+      return JsonBytes.read(parser);
+    } catch (MalformedJsonException e) {
+      throw isString || !name.equals("value")
+          ? e
+          : new MalformedJsonException(
+              e.getMessage() + "; --json-values stores other values as JSON text");
+    }
   }
 
   private static ParsedRecord checked(

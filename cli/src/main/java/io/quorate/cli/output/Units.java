@@ -29,4 +29,9 @@ public final class Units {
     long hours = seconds / 3_600;
     return hours < 24 ? hours + "h" + seconds / 60 % 60 + "m" : hours / 24 + "d" + hours % 24 + "h";
   }
+
+  /** A number with a regular noun, such as "1 line" or "2,000 lines". */
+  public static String count(long number, String noun) {
+    return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
+  }
 }

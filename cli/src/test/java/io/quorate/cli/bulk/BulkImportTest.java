@@ -98,7 +98,7 @@ class BulkImportTest extends ImportTest {
     gateway.loseResponses(number -> number > 2, ErrorCode.INTERNAL);
     Cli.Result first = cli.run("kv", "import", file.toString());
     assertThat(first.code()).isEqualTo(ExitCode.ERROR);
-    assertThat(first.err()).contains("the first 2000 lines are written");
+    assertThat(first.err()).contains("written up to line 2000");
     gateway.loseResponses(number -> false, ErrorCode.INTERNAL);
   }
 }

@@ -84,7 +84,7 @@ class ChangedTargetTest {
 
   private void interruptImport() {
     gateway.refuseKeys(key -> key.equals("k00001200") ? ErrorCode.PERMISSION_DENIED : null);
-    assertThat(cli.run("kv", "import", input).err()).contains("the first 1000 lines are written");
+    assertThat(cli.run("kv", "import", input).err()).contains("written up to line 1000");
     gateway.refuseKeys(key -> null);
   }
 

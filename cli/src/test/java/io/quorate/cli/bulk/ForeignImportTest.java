@@ -58,7 +58,7 @@ class ForeignImportTest {
       Cli.Result result = cli.runWith(in.readAllBytes(), "kv", "import", "-");
 
       assertThat(result.code()).as(result.err()).isZero();
-      assertThat(result.out()).contains("imported 324 records", "skipped 1 keys of leases");
+      assertThat(result.out()).contains("imported 324 records", "skipped 1 key of leases");
       assertThat(gateway.store().text("app/0003")).isEqualTo("new 3");
     }
   }
@@ -138,7 +138,7 @@ class ForeignImportTest {
         Arguments.of("a record is not an object", json(CONSUL.replace("]", ",null]"))),
         Arguments.of("\"value\" is not a string", json(CONSUL.replace("'Mg=='", "2"))),
         Arguments.of("\"value\" is not base64", json(CONSUL.replace("Mg==", "a b"))),
-        Arguments.of("a record has no \"value\"", json(CONSUL.replace("value", "Value"))),
+        Arguments.of("a record has no \"value\"", json(CONSUL.replace("value", "val"))),
         Arguments.of(
             "several Consul namespaces", json(CONSUL + CONSUL.replace("}", ",'namespace':'x'}"))),
         Arguments.of("truncated gzip", Arrays.copyOf(compressed, compressed.length - 1)),
@@ -213,7 +213,7 @@ class ForeignImportTest {
     Cli.Result result = cli.run("kv", "import", file, "--skip-oversized", "--json");
 
     assertThat(result.code()).isZero();
-    assertThat(result.err()).contains("left out 1 keys that exceed", "Consul flags of 1 keys");
+    assertThat(result.err()).contains("left out 1 key that exceed", "Consul flags of 1 key");
     assertThat(result.out())
         .contains("\"imported\" : 1", "\"oversized\" : 1", "\"flags_dropped\" : 1");
   }

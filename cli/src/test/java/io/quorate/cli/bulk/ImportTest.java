@@ -129,7 +129,7 @@ class ImportTest {
     Cli.Result result = importText(lines);
     assertThat(result.code()).as(result.err()).isZero();
     assertThat(result.out())
-        .startsWith("imported 1 records")
+        .startsWith("imported 1 record")
         .endsWith(", skipped 2 keys of leases, locks and elections\n");
     assertThat(gateway.store().text("locks/{deploy}/uses")).isEqualTo("7");
     assertThat(gateway.store().size()).isEqualTo(1);
@@ -163,6 +163,7 @@ class ImportTest {
     }
     Cli.Result result = importText(lines + "nonsense");
     assertThat(result.err()).contains("line 20001: ");
+    assertThat(importText(lines.toString()).code()).isZero();
     assertThat(gateway.store().size()).isEqualTo(20_000);
   }
 
@@ -175,10 +176,16 @@ class ImportTest {
             {"key":"b","val":"2"}
             {"key":"c","value":"3"}
             """);
-    Cli.Result result = cli.run("kv", "import", file.toString());
+    assertThat(cli.run("kv", "import", file.toString()).err())
+        .contains("line 2", "nothing was written");
+    assertThat(gateway.store().size()).isZero();
+    // A pipe can't be checked first.
+    Cli.Result result =
+        cli.runWith(
+            Files.readAllBytes(file), "kv", "import", "-", "--state", file + ".import-state");
     assertThat(result.code()).isEqualTo(1);
     assertThat(result.err()).contains("error: line 2: unknown member \"val\"");
-    assertThat(result.err()).contains("the first 1 lines are written");
+    assertThat(result.err()).contains("written up to line 1");
     assertThat(gateway.store().text("a")).isEqualTo("1");
     assertThat(gateway.store().text("c")).isNull();
     // Once the line is mended the same command goes on.
@@ -238,7 +245,7 @@ class ImportTest {
         cli.run("kv", "import", file.toString(), "--retry-for", "1", "--connections", "1");
     assertThat(result.code()).isEqualTo(5);
     assertThat(result.err())
-        .contains("the first 1000 lines are written; the same command resumes")
+        .contains("written up to line 1000; the same command resumes")
         .contains("the cluster rejects writes: unavailable: as the test wants it")
         .doesNotContain("Is the cluster running");
     gateway.refuseKeys(key -> null);
@@ -306,8 +313,8 @@ class ImportTest {
   void aDryRunWritesNothing() throws IOException {
     Cli.Result result = importText("{\"key\":\"a\",\"value\":\"1\"}\nbad\n", "--dry-run");
     assertThat(result.code()).isEqualTo(1);
-    assertThat(result.out()).isEqualTo("1 records would be imported, 1 lines rejected\n");
-    assertThat(gateway.requests()).isEmpty();
+    assertThat(result.out()).isEqualTo("1 record would be imported, 1 line rejected\n");
+    assertThat(gateway.store().size()).isZero();
   }
 
   @Test

@@ -306,6 +306,14 @@ public final class FakeGateway implements AutoCloseable {
     ObjectNode answer = JSON.createObjectNode();
     var results = answer.putArray("results");
     for (JsonNode operation : operations) {
+      if (operation.has("get")) {
+        byte[] wanted = FakeStore.bytes(operation.path("get").path("key"));
+        boolean exists = store().text(new String(wanted, StandardCharsets.UTF_8)) != null;
+        // Like a response that has no room for the value.
+        ErrorCode code = exists ? ErrorCode.OVERLOADED : ErrorCode.NOT_FOUND;
+        results.addObject().put("status", code.httpStatus()).put("code", code.code());
+        continue;
+      }
       JsonNode put = operation.path("put");
       byte[] key = FakeStore.bytes(put.path("key"));
       ErrorCode refused = refuseKey.get().apply(new String(key, StandardCharsets.UTF_8));
