@@ -12,12 +12,12 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UseApiKeyRequest;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.auth.RoleNames;
-import io.quorate.proto.auth.TokenClaims;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +36,9 @@ record ApiKeySignIn(
   private static final Logger log = LoggerFactory.getLogger(ApiKeySignIn.class);
   private static final long NOTED_EVERY_MS = 600_000;
 
+  /** The last time that RFC 3339 can express. */
+  private static final long NEVER_SECONDS = Instant.parse("9999-12-31T23:59:59Z").getEpochSecond();
+
   /**
    * Verifies an API key and returns the identity to issue access tokens for.
    *
@@ -45,7 +48,7 @@ record ApiKeySignIn(
     ApiKey key;
     SignInThrottle.Attempt attempt;
     try {
-      key = ApiKey.parse(text).orElseThrow(ApiKeySignIn::refusal);
+      key = ApiKey.parse(text.strip()).orElseThrow(ApiKeySignIn::refusal);
       attempt = throttle.beginById(key.tenantId(), key.id(), origin.address());
     } catch (QuorateException refused) {
       return Future.failedFuture(refused);
@@ -103,10 +106,7 @@ record ApiKeySignIn(
   /** Builds a session with those of the key's roles that its user still has. */
   private Session session(String tenant, ApiKeyRecord key, UserRecord user) {
     List<String> roles = RoleNames.ofKey(key.getRolesList(), user.getRolesList());
-    long endsAtSeconds = clock.millis() / 1_000 + TokenClaims.ACCESS_SECONDS;
-    if (key.getExpiresAtMs() != 0) {
-      endsAtSeconds = Math.min(endsAtSeconds, key.getExpiresAtMs() / 1_000);
-    }
+    long endsAtSeconds = key.getExpiresAtMs() == 0 ? NEVER_SECONDS : key.getExpiresAtMs() / 1_000;
     return new Session(
         tenant,
         key.getTenantId(),
@@ -138,7 +138,7 @@ record ApiKeySignIn(
                     failure.getMessage()));
   }
 
-  private static QuorateException refusal() {
+  static QuorateException refusal() {
     return ErrorCode.UNAUTHENTICATED.error("the API key is not valid");
   }
 }

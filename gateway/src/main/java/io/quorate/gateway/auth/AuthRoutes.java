@@ -90,7 +90,7 @@ public final class AuthRoutes implements RouteModule {
   @Override
   public void mount(Router router) {
     router.post("/v1/auth/login").handler(this::login);
-    router.post("/v1/auth/token").handler(this::token);
+    router.post("/v1/auth/token").handler(this::token).failureHandler(TokenRequest::failed);
     router.post("/v1/auth/password").handler(this::changePassword);
     router.post("/v1/auth/logout").handler(this::logout);
     router.get("/v1/auth/whoami").handler(this::whoami);
@@ -132,13 +132,6 @@ public final class AuthRoutes implements RouteModule {
       @Schema(maxLength = Credentials.MAX_PASSWORD_LENGTH) String password,
       @Schema(maxLength = Credentials.MAX_PASSWORD_LENGTH) String newPassword) {}
 
-  private record TokenRequest(
-      String grantType,
-      @Schema(maxLength = TokenVerifier.MAX_LENGTH) @Nullable String refreshToken,
-      @Schema(maxLength = ApiKey.MAX_LENGTH) @Nullable String apiKey,
-      @Schema(maxLength = 8 * 1_024) @Nullable String subjectToken,
-      @Schema(maxLength = Credentials.MAX_TENANT_LENGTH) @Nullable String tenant) {}
-
   private record LogoutRequest(boolean everywhere) {}
 
   private void login(RoutingContext context) {
@@ -153,27 +146,31 @@ public final class AuthRoutes implements RouteModule {
   }
 
   private void token(RoutingContext context) {
-    TokenRequest request = RequestReader.read(TokenRequest.class, context);
+    TokenRequest request = TokenRequest.read(context);
     RequestOrigin origin = RequestOrigin.of(context);
     switch (request.grantType()) {
       case "refresh_token" -> {
         String token = required("refresh_token", request.refreshToken());
         answer(context, signIn.byRefreshToken(token, origin));
       }
-      case "api_key" ->
-          answerOnce(
-              context,
-              waitingKeys.run(
-                  origin.address(),
-                  () -> apiKeys.byKey(required("api_key", request.apiKey()), origin)));
+      case "api_key" -> answerKey(context, required("api_key", request.apiKey()));
+      case "client_credentials" ->
+          answerKey(context, required("client_secret", request.secret(context.request())));
       case TOKEN_EXCHANGE -> {
-        String token = required("subject_token", request.subjectToken());
+        String token = required("subject_token", request.subjectToken()).strip();
         answerOnce(context, external.byToken(token, Optional.ofNullable(request.tenant()), origin));
       }
       default ->
           throw invalid(
-              "'grant_type' must be 'refresh_token', 'api_key' or '" + TOKEN_EXCHANGE + "'");
+              "'grant_type' must be 'refresh_token', 'api_key', 'client_credentials' or '"
+                  + TOKEN_EXCHANGE
+                  + "'");
     }
+  }
+
+  private void answerKey(RoutingContext context, String key) {
+    RequestOrigin origin = RequestOrigin.of(context);
+    answerOnce(context, waitingKeys.run(origin.address(), () -> apiKeys.byKey(key, origin)));
   }
 
   private static String required(String name, @Nullable String value) {

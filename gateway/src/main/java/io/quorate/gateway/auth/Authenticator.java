@@ -1,6 +1,9 @@
 package io.quorate.gateway.auth;
 
+import io.quorate.gateway.catalog.RequestOrigin;
 import io.quorate.proto.auth.Principal;
+import io.vertx.core.Future;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,4 +20,9 @@ public interface Authenticator {
    *     legitimate caller (missing, malformed, expired) and reveals nothing about keys or users
    */
   Principal authenticate(@Nullable String authorization);
+
+  /** Completes when {@link #authenticate} can decide; at once, unless the catalog must be read. */
+  default Future<?> prepare(@Nullable String authorization, Supplier<RequestOrigin> origin) {
+    return Future.succeededFuture();
+  }
 }

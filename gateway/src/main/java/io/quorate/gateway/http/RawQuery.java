@@ -54,6 +54,8 @@ public record RawQuery(Map<String, byte[]> values, Set<String> ambiguous) {
       }
       from = to + 1;
     }
+    // A loop over pages often begins with an empty token.
+    values.computeIfPresent("page_token", (name, token) -> token.length == 0 ? null : token);
     return new RawQuery(values, ambiguous == null ? Set.of() : ambiguous);
   }
 
@@ -83,10 +85,10 @@ public record RawQuery(Map<String, byte[]> values, Set<String> ambiguous) {
 
   public boolean flag(String name) {
     String text = text(name);
-    if (text == null || text.equals("false")) {
+    if (text == null || text.equalsIgnoreCase("false") || text.equals("0")) {
       return false;
     }
-    if (text.equals("true")) {
+    if (text.equalsIgnoreCase("true") || text.equals("1")) {
       return true;
     }
     throw invalid("'" + name + "' must be true or false");

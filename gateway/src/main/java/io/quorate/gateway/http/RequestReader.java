@@ -104,8 +104,8 @@ public final class RequestReader {
       if (text != null && member.isInteger()) {
         long value = query.number(name, member.schema().minimum(), member.maximum(), 0);
         values.put(name, value);
-      } else if (member.isBoolean() && ("true".equals(text) || "false".equals(text))) {
-        values.put(name, Boolean.parseBoolean(text));
+      } else if (member.isBoolean() && text != null) {
+        values.put(name, query.flag(name));
       } else if (text != null) {
         values.put(name, text);
       }

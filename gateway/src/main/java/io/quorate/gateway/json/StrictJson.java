@@ -135,7 +135,8 @@ public record StrictJson(JsonParser json) {
   }
 
   private static QuorateException notOnlyBase64() {
-    return invalid("a binary value must be an object with 'base64' as its only member");
+    return invalid(
+        "a key or value is a string, so serialize the object; for binary data, send an object with 'base64' as its only member");
   }
 
   private static byte[] utf8(String text) {

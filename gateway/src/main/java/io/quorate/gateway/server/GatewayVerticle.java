@@ -144,6 +144,7 @@ final class GatewayVerticle extends VerticleBase {
             services.requestBudget(),
             ApiRouter.of(vertx, modules.routes(parts, access), admission::enterFree),
             modules.metrics(),
+            access.authenticator(),
             admission,
             shared.traces());
     HttpServerOptions options = certificates.secure(HttpOptions.edge(config));

@@ -4,9 +4,11 @@ import io.quorate.gateway.admin.AdminRoutes;
 import io.quorate.gateway.admin.ClusterProbe;
 import io.quorate.gateway.admin.OperatorHealth;
 import io.quorate.gateway.admin.RevertRoutes;
+import io.quorate.gateway.audit.SignInJournal;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.auth.AuthRoutes;
 import io.quorate.gateway.auth.Authenticator;
+import io.quorate.gateway.auth.BearerApiKeys;
 import io.quorate.gateway.auth.PasswordVerifier;
 import io.quorate.gateway.auth.SecretSignIn;
 import io.quorate.gateway.auth.SignInThrottle;
@@ -47,8 +49,13 @@ final class Modules implements GatewayModules {
 
   @Override
   public Authenticator authenticator(Parts parts) {
-    return new TokenVerifier(parts.catalog()::current, () -> clock.millis() / 1_000, metrics::token)
-        ::verify;
+    return new BearerApiKeys(
+        new TokenVerifier(parts.catalog()::current, () -> clock.millis() / 1_000, metrics::token),
+        parts.catalog(),
+        parts.client(),
+        throttle,
+        new SignInJournal(parts.vertx(), parts.catalog(), parts.client()),
+        clock);
   }
 
   @Override

@@ -1,16 +1,20 @@
 package io.quorate.gateway.server;
 
 import io.opentelemetry.api.trace.Span;
+import io.quorate.gateway.auth.Authenticator;
+import io.quorate.gateway.catalog.RequestOrigin;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.http.Exchange;
 import io.quorate.gateway.http.HeadRequest;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.RouteClass;
 import io.quorate.gateway.problem.CorrelationId;
+import io.quorate.gateway.problem.Problems;
 import io.quorate.gateway.quota.RateLimitAdmission;
 import io.quorate.gateway.trace.Traces;
 import io.quorate.proto.guard.GuardedConnection;
 import io.quorate.proto.rpc.GrpcRequests;
+import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
@@ -18,6 +22,7 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +55,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
   private final Handler<HttpServerRequest> grpc;
   private final Handler<HttpServerRequest> router;
   private final GatewayMetrics metrics;
+  private final Authenticator authenticator;
   private final RateLimitAdmission admission;
   private final Traces traces;
   private final BufferBudget bodies;
@@ -65,6 +71,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
       BufferBudget bodies,
       Handler<HttpServerRequest> router,
       GatewayMetrics metrics,
+      Authenticator authenticator,
       RateLimitAdmission admission,
       Traces traces) {
     this.data = data.toArray(new DataRoute[0]);
@@ -72,6 +79,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
     this.bodies = bodies;
     this.router = router;
     this.metrics = metrics;
+    this.authenticator = authenticator;
     this.admission = admission;
     this.traces = traces;
   }
@@ -89,10 +97,7 @@ final class RequestRouter implements Handler<HttpServerRequest> {
     if (InvalidRequests.rejectsFraming(request)) {
       return;
     }
-    String path = request.path();
-    if (path == null) {
-      path = "";
-    }
+    String path = Objects.requireNonNullElse(request.path(), "");
     DataRoute dataRoute = isCall ? null : dataRoute(path);
     RouteClass route =
         isCall
@@ -101,13 +106,40 @@ final class RequestRouter implements Handler<HttpServerRequest> {
     Ending ending = new Ending(request, route, System.nanoTime());
     response.endHandler(ending);
     Exchange exchange = new Exchange(request, requestId);
+    Future<?> caller =
+        authenticator.prepare(
+            request.getHeader(HttpHeaders.AUTHORIZATION),
+            () -> RequestOrigin.of(request, requestId));
+    if (caller.succeeded()) {
+      dispatch(exchange, ending, path, dataRoute);
+      return;
+    }
+    request.pause();
+    caller.onComplete(
+        known -> {
+          if (known.failed() && isCall) {
+            exchange.refuseCall(Problems.errorOf(known.cause()));
+          } else if (known.failed()) {
+            exchange.fail(known.cause());
+          } else if (exchange.open()) {
+            dispatch(exchange, ending, path, dataRoute);
+          }
+          request.resume();
+        });
+  }
+
+  private void dispatch(
+      Exchange exchange, Ending ending, String path, @Nullable DataRoute dataRoute) {
+    HttpServerRequest request = exchange.request();
+    HttpServerResponse response = request.response();
+    RouteClass route = ending.route;
     if (!RateLimitAdmission.isFree(route, request)) {
       ending.visit = admission.enter(exchange, route, path, ending.begunNanos);
       if (ending.visit == null) {
         return;
       }
     }
-    if (isCall) {
+    if (route == RouteClass.GRPC) {
       if (GrpcRequests.rejectsCompressed(request)) {
         exchange.dropBody();
       } else {
@@ -120,7 +152,8 @@ final class RequestRouter implements Handler<HttpServerRequest> {
       }
     } else if (dataRoute != null) {
       request.exceptionHandler(
-          failure -> log.debug("request {} was cut off: {}", requestId, failure.getMessage()));
+          failure ->
+              log.debug("request {} was cut off: {}", exchange.requestId(), failure.getMessage()));
       try {
         dataRoute.handle(exchange);
       } catch (RuntimeException e) {

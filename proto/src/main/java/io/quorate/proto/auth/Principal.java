@@ -85,4 +85,19 @@ public record Principal(
     roles.forEach(role -> names.add(role.id()));
     return names;
   }
+
+  /** This caller as the holder of a session or an API key. */
+  public Principal inSession(String id, int ofGeneration, long endsAtSeconds) {
+    return new Principal(
+        subject,
+        tenantId,
+        tenant,
+        roles,
+        customRoles,
+        data,
+        endsAtSeconds,
+        keyId,
+        id,
+        ofGeneration);
+  }
 }

@@ -176,6 +176,10 @@ public final class TokenVerifier {
   }
 
   private Principal read(String text) {
+    if (text.startsWith("qk_")) {
+      throw rejection(
+          "this port does not take an API key as a token; exchange it at POST /v1/auth/token");
+    }
     SignedToken token =
         signed(text)
             .orElseThrow(
