@@ -176,6 +176,26 @@
               <overrideGroupName>root</overrideGroupName>
             </configuration>
           </execution>
+          <execution>
+            <id>cli-archive</id>
+            <phase>${packages.phase}</phase>
+            <goals>
+              <goal>single</goal>
+            </goals>
+            <configuration>
+              <descriptors>
+                <descriptor>package/cli-archive.xml</descriptor>
+              </descriptors>
+              <finalName>quorate-cli-${project.version}</finalName>
+              <appendAssemblyId>false</appendAssemblyId>
+              <attach>false</attach>
+              <tarLongFileMode>posix</tarLongFileMode>
+              <overrideUid>0</overrideUid>
+              <overrideGid>0</overrideGid>
+              <overrideUserName>root</overrideUserName>
+              <overrideGroupName>root</overrideGroupName>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -256,7 +276,7 @@
                 <data>
                   <src>${project.basedir}/..</src>
                   <!-- The manual and what it links to, as in package/archive.xml. -->
-                  <includes>README.md,SECURITY.md,LICENSE,docs/**,client/DESIGN.md,gateway/DESIGN.md,storage-node/DESIGN.md,system-test/DESIGN.md,deploy/compose/**,deploy/grafana/**,deploy/kubernetes/**,deploy/prometheus/**</includes>
+                  <includes>README.md,SECURITY.md,LICENSE,docs/**,cli/REFERENCE.md,client/DESIGN.md,gateway/DESIGN.md,storage-node/DESIGN.md,system-test/DESIGN.md,deploy/compose/**,deploy/grafana/**,deploy/kubernetes/**,deploy/prometheus/**</includes>
                   <type>directory</type>
                   <mapper>
                     <type>perm</type>

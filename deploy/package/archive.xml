@@ -29,6 +29,7 @@
         <include>SECURITY.md</include>
         <include>LICENSE</include>
         <include>docs/**</include>
+        <include>cli/REFERENCE.md</include>
         <include>client/DESIGN.md</include>
         <include>gateway/DESIGN.md</include>
         <include>storage-node/DESIGN.md</include>

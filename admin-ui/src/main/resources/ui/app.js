@@ -220,7 +220,7 @@ class App extends LitElement {
     const user = this.session.user;
     return html`<div class="user">
       <span class="who">${user?.subject}<span class="tenant">@${user?.tenant}</span></span>
-      ${this.session.isReadOnly() ? nothing : html`<button class="quiet small" @click=${() => (this.changesPassword = true)}>Change password…</button>`}
+      ${this.session.issuer() || this.session.isReadOnly() ? nothing : html`<button class="quiet small" @click=${() => (this.changesPassword = true)}>Change password…</button>`}
       <button class="quiet small" @click=${() => this.session.signOut()}>Sign out</button>
     </div>`;
   }

@@ -51,6 +51,7 @@ export const ACTIONS = {
   'snapshot.create': 'Create a snapshot of %',
   'tenant.create': 'Create the tenant %',
   'tenant.delete': 'Delete the tenant %',
+  'tenant.apply': 'Apply the definition of the tenant %',
   'tenant.purge': 'Purge the tenant %',
   'tenant.read': 'Read the keys of %',
   'tenant.resume': 'Resume the tenant %',

@@ -2,6 +2,7 @@
 // Who is signed in. The session slides while the page is open, up to the end that the gateway has set for it.
 
 import { ApiError, onExpired, request } from './api.js';
+import { finishSignOn } from './sign-on.js';
 
 /** @typedef {{subject: string, tenant: string, roles: string[]}} User */
 /** @typedef {{what: string, text: string}} Secret a password, an API key or a token that the gateway returns only once */
@@ -22,6 +23,8 @@ export class Session extends EventTarget {
     this.expired = false;
     /** @type {ApiError | null} */
     this.problem = null;
+    /** Why single sign-on has failed. @type {ApiError | null} */
+    this.signOnProblem = null;
     /** @type {ReturnType<typeof setTimeout> | undefined} */
     this.timer = undefined;
     /** How long the cookie had left when this page got or found it. */
@@ -48,6 +51,16 @@ export class Session extends EventTarget {
   /** Learns from the cookie, if there is one, who is signed in. */
   async load() {
     try {
+      const started = await finishSignOn();
+      if (started) {
+        this.tabs.postMessage(started);
+        this.begin(started);
+        return;
+      }
+    } catch (failure) {
+      this.signOnProblem = asApiError(failure);
+    }
+    try {
       const answer = await request('GET', '/ui/session');
       this.problem = null;
       this.known = true;
@@ -73,6 +86,7 @@ export class Session extends EventTarget {
   /** @param {User & {expires_in: number}} answer the response to a sign-in */
   begin(answer) {
     this.signedInAt = performance.now();
+    this.signOnProblem = null;
     this.user = answer;
     this.known = true;
     this.expired = false;
@@ -134,6 +148,11 @@ export class Session extends EventTarget {
   switchReadOnly() {
     localStorage.setItem(READ_ONLY_KEY, this.isReadOnly() ? 'no' : 'yes');
     this.changed();
+  }
+
+  /** The issuer that has signed the user in; undefined for a user with a password. */
+  issuer() {
+    return this.user?.subject.match(/^([^:]+):/)?.[1];
   }
 
   isStaff() {

@@ -52,6 +52,7 @@ class Settings extends Page {
       fields: [
         { label: 'Its URL, as tokens have it as iss', member: 'url', hint: 'https://login.example.com/realms/corp', required: true },
         { label: 'Audience', member: 'audience', value: 'quorate', required: true },
+        { label: 'Offer single sign-on, with the audience as the client id', member: 'single_sign_on', kind: 'check' },
         { label: 'Claim that gives a role', member: 'grants.claim', value: 'groups' },
         { label: 'Value of that claim', member: 'grants.value' },
         { label: 'Tenant', member: 'grants.tenant', value: 'default' },

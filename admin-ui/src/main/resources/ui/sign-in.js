@@ -2,8 +2,10 @@
 // Signing in: as a page of its own, or over the page when the session has expired, so that nobody loses their place.
 
 import { LitElement, html, nothing } from './vendor/lit/index.js';
+import { request } from './api.js';
 import { icon, mark } from './icons.js';
 import { asApiError } from './session.js';
+import { startSignOn, tenantChoices } from './sign-on.js';
 
 const TENANT_KEY = 'quorate.tenant';
 
@@ -14,6 +16,7 @@ class SignIn extends LitElement {
     problem: { state: true },
     busy: { state: true },
     choosing: { state: true },
+    issuers: { state: true },
   };
 
   constructor() {
@@ -27,6 +30,8 @@ class SignIn extends LitElement {
     this.busy = false;
     /** Whether the password was a one-time one, so that another one is wanted. */
     this.choosing = false;
+    /** Those that offer single sign-on. @type {string[]} */
+    this.issuers = [];
   }
 
   createRenderRoot() {
@@ -36,6 +41,30 @@ class SignIn extends LitElement {
   firstUpdated() {
     const field = this.user ? 'password' : localStorage.getItem(TENANT_KEY) ? 'username' : 'tenant';
     /** @type {HTMLInputElement | null} */ (this.querySelector(`[name=${field}]`))?.focus();
+    if (!this.user) this.askGateway(async () => (this.issuers = (await request('GET', '/v1/auth/sso')).issuers));
+  }
+
+  /** Runs a request of single sign-on, and shows its error. @param {() => Promise<unknown>} send */
+  async askGateway(send) {
+    try {
+      await send();
+    } catch (failure) {
+      this.problem = asApiError(failure);
+    }
+  }
+
+  providers() {
+    /** @type {(words: string, issuer: string, tenant?: string) => unknown} */
+    const button = (words, issuer, tenant) => html`<button type="button" @click=${() => this.askGateway(() => startSignOn(issuer, tenant))}>${words}</button>`;
+    const own = this.session.issuer();
+    if (this.user) return own ? button(`Sign in with ${own}`, own, this.user.tenant) : nothing;
+    const problem = this.session.signOnProblem;
+    const choices = tenantChoices(problem);
+    return html`${choices.length > 0
+      ? html`<p role="status">Your account has access to several tenants.</p>${choices.map(({ issuer, tenant }) => button(`Open ${tenant}`, issuer, tenant))}`
+      : html`${problem ? html`<div role="alert" class="notice bad">${icon('stop')}<span>${problem.message}</span></div>` : nothing}
+        ${this.issuers.map((issuer) => button(`Sign in with ${issuer}`, issuer))}`}
+      ${this.issuers.length > 0 ? html`<p class="sub">Or sign in with a password:</p>` : nothing}`;
   }
 
   /** @param {SubmitEvent & {currentTarget: HTMLFormElement}} event */
@@ -74,7 +103,15 @@ class SignIn extends LitElement {
         <p>${again ? 'Sign in again to continue.' : "Enter your team's tenant. Operators use the tenant system."}</p>
       </div>
       ${this.problem ? this.refusal(this.problem) : html`<div role="alert"></div>`}
-      <label>Tenant
+      ${this.providers()}
+      ${this.session.issuer() ? nothing : this.passwordFields()}
+      ${again ? html`<button type="button" class="quiet" @click=${() => this.session.signOut()}>Sign out instead</button>` : nothing}
+    </form>`;
+  }
+
+  passwordFields() {
+    const again = this.user;
+    return html`<label>Tenant
         <input name="tenant" .defaultValue=${again?.tenant ?? localStorage.getItem(TENANT_KEY) ?? ''} required maxlength="64" autocomplete="organization"
           autocapitalize="none" spellcheck="false" ?readonly=${!!again}>
       </label>
@@ -88,9 +125,7 @@ class SignIn extends LitElement {
       ${this.choosing ? html`<label>New password
         <input name="chosen" type="password" required minlength="10" maxlength="1024" autocomplete="new-password">
       </label>` : nothing}
-      <button class="primary" ?disabled=${this.busy}>${this.busy ? 'Signing in…' : 'Sign in'}</button>
-      ${again ? html`<button type="button" class="quiet" @click=${() => this.session.signOut()}>Sign out instead</button>` : nothing}
-    </form>`;
+      <button class="primary" ?disabled=${this.busy}>${this.busy ? 'Signing in…' : 'Sign in'}</button>`;
   }
 
   /** @param {import('./api.js').ApiError} problem */

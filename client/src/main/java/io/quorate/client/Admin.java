@@ -58,6 +58,7 @@ import io.quorate.proto.admin.Member;
 import java.io.InputStream;
 import java.net.http.HttpResponse.BodySubscriber;
 import java.net.http.HttpResponse.BodySubscribers;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
@@ -100,11 +101,12 @@ public final class Admin {
     ObjectNode members = ApiJson.MAPPER.valueToTree(request);
     ObjectNode body = ApiJson.MAPPER.createObjectNode();
     String path = action.path();
+    List<String> headers = new ArrayList<>();
     StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
     for (Member member : action.members()) {
       String name = member.name();
       JsonNode value = members.path(name);
-      if (value.isNull()) {
+      if (value.isNull() || value.isMissingNode()) {
         continue;
       }
       switch (action.placeOf(member)) {
@@ -114,6 +116,7 @@ public final class Admin {
             query.add(name + "=" + PercentEncoding.query(value.asText()));
           }
         }
+        case HEADER -> headers.addAll(List.of(AdminAction.nameOf(member), value.asText()));
         case BODY -> {
           boolean isCleared = member.schema().clearable() && "".equals(value.textValue());
           body.set(name, isCleared ? NullNode.instance : value);
@@ -123,10 +126,12 @@ public final class Admin {
     String method = action.method();
     return switch (method) {
       case "GET" -> HttpCall.get(path + query);
-      case "DELETE" -> HttpCall.delete(path + query);
+      case "DELETE" ->
+          new HttpCall(method, path + query, headers, null, HttpCall.Effect.NOT_IDEMPOTENT);
       // These set a desired state, so they are idempotent.
       case "PUT", "PATCH" ->
-          new HttpCall(method, path + query, HttpCall.Effect.REPEATABLE).json(Json.body(body));
+          new HttpCall(method, path + query, headers, null, HttpCall.Effect.REPEATABLE)
+              .json(Json.body(body));
       default -> HttpCall.post(path + query).json(Json.body(body));
     };
   }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.client.admin.KeyGrant;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import java.net.URI;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -78,6 +79,52 @@ public final class Auth {
       body.put("tenant", tenant);
     }
     return signIn(() -> ask(HttpCall.post("/v1/auth/token"), body));
+  }
+
+  /** The names of the issuers that offer single sign-on. */
+  public List<String> signOnIssuers() {
+    return Blocking.read(
+        transport.sendAnonymous(
+            HttpCall.get("/v1/auth/sso"),
+            ResponseDecoder.ofBody(body -> Json.read(body, SignOnIssuers.class).issuers())));
+  }
+
+  private record SignOnIssuers(List<String> issuers) {}
+
+  private record SignOnStarted(String url, String state, String codeVerifier) {}
+
+  /** The part of single sign-on that involves the user. */
+  public interface Browser {
+    /** Opens a URL, and returns the query parameters of the redirect that has this state. */
+    Map<String, String> signIn(URI url, String state);
+  }
+
+  /**
+   * Signs in through an identity provider, and stores the tokens.
+   *
+   * @param tenant may be null if the user has access to only one tenant
+   */
+  public Tokens loginWithProvider(
+      String issuer, URI redirect, @Nullable String tenant, Browser browser) {
+    Map<String, @Nullable String> body = new HashMap<>();
+    body.put("issuer", issuer);
+    body.put("redirect_uri", redirect.toString());
+    HttpCall start =
+        new HttpCall("POST", "/v1/auth/sso/start", HttpCall.Effect.NONE).json(Json.body(body));
+    SignOnStarted started =
+        Blocking.read(
+            transport.sendAnonymous(
+                start, ResponseDecoder.ofBody(json -> Json.read(json, SignOnStarted.class))));
+    Map<String, String> response = browser.signIn(URI.create(started.url()), started.state());
+    if (response.containsKey("error")) {
+      throw ErrorCode.UNAUTHENTICATED.error(
+          "the provider has rejected the sign-in: "
+              + response.getOrDefault("error_description", response.get("error")));
+    }
+    List.of("code", "state", "iss").forEach(name -> body.put(name, response.get(name)));
+    body.put("code_verifier", started.codeVerifier());
+    body.put("tenant", tenant);
+    return signIn(() -> ask(HttpCall.post("/v1/auth/sso/finish"), body));
   }
 
   /**

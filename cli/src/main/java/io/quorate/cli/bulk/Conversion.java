@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorate.cli.CliException;
 import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
+import io.quorate.cli.output.Units;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.op.Limits;
 import java.io.ByteArrayOutputStream;
@@ -131,8 +132,8 @@ final class Conversion {
     String excess =
         String.format(
             Locale.ROOT,
-            "%,d keys that exceed the limits of %,d bytes for a key and %,d for a value",
-            oversized,
+            "%s above the limits of %,d bytes for a key and %,d for a value",
+            Units.count(oversized, "key"),
             Limits.MAX_KEY_BYTES,
             Limits.MAX_VALUE_BYTES);
     if (oversized > 0 && !skipOversized) {
@@ -148,8 +149,8 @@ final class Conversion {
       shell.say(
           String.format(
               Locale.ROOT,
-              "warning: left out the Consul flags of %,d keys; their values are kept",
-              flagged));
+              "warning: left out the Consul flags of %s; the values are kept",
+              Units.count(flagged, "key")));
     }
   }
 

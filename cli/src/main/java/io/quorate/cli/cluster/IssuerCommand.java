@@ -5,6 +5,7 @@ import io.quorate.cli.context.GatewayOptions;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.cli.output.Table;
 import io.quorate.client.admin.IssuerInfo;
+import io.quorate.client.admin.IssuerRequests.PutIssuer;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -34,7 +35,8 @@ public final class IssuerCommand extends CommandGroup {
             .text("ISSUER", IssuerInfo::name)
             .text("URL", IssuerInfo::url)
             .text("AUDIENCE", IssuerInfo::audience)
-            .text("GRANTS", IssuerCommand::grants);
+            .text("GRANTS", IssuerCommand::grants)
+            .text("SIGN-ON", issuer -> issuer.singleSignOn() ? "yes" : "no");
     options.print(table, options.admin().issuers());
   }
 
@@ -89,11 +91,33 @@ public final class IssuerCommand extends CommandGroup {
               paramLabel = "CLAIM=VALUE:TENANT:ROLE,...",
               converter = GrantConverter.class,
               description = "Roles for tokens with this claim; can be repeated.")
-          @Nullable List<IssuerInfo.Grant> grants) {
+          @Nullable List<IssuerInfo.Grant> grants,
+      @Option(
+              names = "--single-sign-on",
+              description =
+                  "Offer it in the web UI and to `login --sso`; the audience is the client id.")
+          boolean singleSignOn,
+      @Option(
+              names = "--scope",
+              paramLabel = "SCOPE",
+              split = ",",
+              description = "Scopes to request besides openid (default: profile,email).")
+          @Nullable List<String> scopes) {
     options.print(
         options
             .admin()
-            .putIssuer(name, url, audience, usernameClaim, grants == null ? List.of() : grants),
+            .call(
+                new PutIssuer(
+                    name,
+                    url,
+                    audience,
+                    usernameClaim,
+                    grants == null ? List.of() : grants,
+                    singleSignOn,
+                    scopes == null ? List.of() : scopes,
+                    false,
+                    null,
+                    null)),
         issuer -> issuer.name() + ": " + issuer.url() + " " + grants(issuer));
   }
 

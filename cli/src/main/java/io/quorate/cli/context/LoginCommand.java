@@ -39,6 +39,7 @@ import picocli.CommandLine.Parameters;
       "  quorate login http://127.0.0.1:8080 --tenant system --user admin --context staff",
       "  quorate login http://127.0.0.1:8080 --user ada --new-password",
       "  quorate login http://127.0.0.1:8080 --api-key-file nightly.key",
+      "  quorate login https://kv.example.com --sso",
       "  quorate login https://127.0.0.1:8080 --ca data/certs/ca.pem"
     })
 public final class LoginCommand extends ShellCommand implements Callable<Integer> {
@@ -88,6 +89,23 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
       description = "Sign in with the API key in a file, without --user and --tenant.")
   @Nullable Path apiKeyFile;
 
+  @Option(names = "--sso", description = "Sign in with a browser, through the identity provider.")
+  boolean byProvider;
+
+  @Option(
+      names = "--issuer",
+      paramLabel = "NAME",
+      description = "The issuer for --sso, if the cluster has several.")
+  @Nullable String issuer;
+
+  @Option(
+      names = "--sso-port",
+      paramLabel = "PORT",
+      defaultValue = "8250",
+      description =
+          "The port of the redirect to http://127.0.0.1:PORT/callback (default: ${DEFAULT-VALUE}).")
+  int redirectPort;
+
   @Option(
       names = "--ca",
       paramLabel = "FILE",
@@ -108,6 +126,16 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
             || !Shell.isStream(newPasswordFile)
             || !(passwordStdin || (passwordFile != null && Shell.isStream(passwordFile))),
         "only one of the two passwords can come from standard input");
+    UsageChecks.check(byProvider || issuer == null, "--issuer needs --sso");
+    UsageChecks.check(
+        !byProvider
+            || (apiKeyFile == null
+                && passwordFile == null
+                && newPasswordFile == null
+                && !passwordStdin
+                && !changesPassword),
+        "--sso can't be combined with a password or an API key");
+    UsageChecks.check("--sso-port", redirectPort, 1, 65_535);
     shell.warnIfIgnored(
         apiKeyFile != null && (changesPassword || newPasswordFile != null),
         changesPassword ? "--new-password" : "--new-password-file",
@@ -125,8 +153,15 @@ public final class LoginCommand extends ShellCommand implements Callable<Integer
     QuorateClient client = ConnectionOptions.build(server, caFile, TokenStore.inMemory(), TIMEOUT);
     Tokens tokens;
     String userName = user;
-    if (apiKeyFile != null) {
-      tokens = client.auth().loginWithApiKey(shell.readSecret(apiKeyFile));
+    if (apiKeyFile != null || byProvider) {
+      tokens =
+          apiKeyFile != null
+              ? client.auth().loginWithApiKey(shell.readSecret(apiKeyFile))
+              : new LoopbackSignOn(shell, redirectPort)
+                  .signIn(
+                      client.auth(),
+                      issuer,
+                      tenant != null ? tenant : shell.variable("QUORATE_TENANT").orElse(null));
       Auth.Identity identity = client.auth().whoami();
       tenantName = identity.tenant();
       userName = identity.subject();

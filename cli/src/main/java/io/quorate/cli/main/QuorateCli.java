@@ -7,6 +7,8 @@ import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
 import io.quorate.cli.ShellCommand;
 import io.quorate.cli.TimeArgument;
+import io.quorate.cli.apply.ApplyCommand;
+import io.quorate.cli.apply.ExportDefinitionsCommand;
 import io.quorate.cli.audit.AuditCommand;
 import io.quorate.cli.bench.BenchCommand;
 import io.quorate.cli.certs.CertsCommand;
@@ -97,6 +99,8 @@ public final class QuorateCli {
           RestoreCommand.class,
           CompactCommand.class,
           TenantCommand.class,
+          ApplyCommand.class,
+          ExportDefinitionsCommand.class,
           AuditCommand.class,
           IssuerCommand.class,
           SigningKeyCommand.class,

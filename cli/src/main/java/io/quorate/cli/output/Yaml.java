@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions;
 
 /** Formats JSON trees as YAML. */
-final class Yaml {
+public final class Yaml {
   private static final ObjectMapper MAPPER = new ObjectMapper();
 
   private Yaml() {}
 
-  static String document(JsonNode json) {
+  public static String document(JsonNode json) {
     return dump(plain(json));
   }
 
@@ -26,6 +26,7 @@ final class Yaml {
     options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
     options.setAllowUnicode(true);
     options.setSplitLines(false);
+    options.setNonPrintableStyle(DumperOptions.NonPrintableStyle.ESCAPE);
     return new org.yaml.snakeyaml.Yaml(options).dump(value);
   }
 

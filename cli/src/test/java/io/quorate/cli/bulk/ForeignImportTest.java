@@ -213,7 +213,7 @@ class ForeignImportTest {
     Cli.Result result = cli.run("kv", "import", file, "--skip-oversized", "--json");
 
     assertThat(result.code()).isZero();
-    assertThat(result.err()).contains("left out 1 key that exceed", "Consul flags of 1 key");
+    assertThat(result.err()).contains("left out 1 key above", "Consul flags of 1 key");
     assertThat(result.out())
         .contains("\"imported\" : 1", "\"oversized\" : 1", "\"flags_dropped\" : 1");
   }

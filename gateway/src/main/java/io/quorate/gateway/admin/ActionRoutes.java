@@ -2,6 +2,7 @@ package io.quorate.gateway.admin;
 
 import io.quorate.client.admin.AdminRequest;
 import io.quorate.client.admin.AdminRoute;
+import io.quorate.client.admin.Tagged;
 import io.quorate.gateway.audit.AuditTrail;
 import io.quorate.gateway.auth.Access;
 import io.quorate.gateway.catalog.RequestOrigin;
@@ -143,6 +144,9 @@ public record ActionRoutes(Router router, Access access, AuditTrail trail, Runna
           .putHeader(HttpHeaders.CACHE_CONTROL, "no-store")
           .end();
       return;
+    }
+    if (response instanceof Tagged tagged && tagged.etag() != null) {
+      context.response().putHeader(HttpHeaders.ETAG, tagged.etag());
     }
     Object whole = response instanceof List<?> items ? Map.of("items", items) : response;
     JsonResponse.send(context, route.status(), json(whole));

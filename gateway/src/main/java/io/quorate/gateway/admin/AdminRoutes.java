@@ -76,7 +76,10 @@ public record AdminRoutes(
     new MetricsActions(catalogs, nodes, history, clock).mount(routes);
     new IssuerActions(catalogs, client).mount(routes);
     new SigningKeyActions(catalogs, client, clock).mount(routes);
-    new TenantActions(catalogs, client, new HistoryProbe(nodes), passwordHash).mount(routes);
+    TenantActions tenants =
+        new TenantActions(catalogs, client, new HistoryProbe(nodes), passwordHash);
+    tenants.mount(routes);
+    new DefinitionActions(tenants, backups).mount(routes);
     new AuditRoutes(access, catalogs, client, new AuditReader(client), clock).mount(router, routes);
     EventStreams events = new EventStreams(vertx, access, this::view, probe::recent);
     router

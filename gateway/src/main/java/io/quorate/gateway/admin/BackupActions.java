@@ -101,6 +101,11 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
   }
 
   private Future<BackupScheduleInfo> putSchedule(Call<ScheduleBackups> call) {
+    return schedule(call, call.request().tenant(), permitted(call));
+  }
+
+  /** The requested schedule, if the caller may set it. */
+  BackupSchedule permitted(Call<ScheduleBackups> call) {
     BackupSchedule schedule = schedule(call.request());
     int most =
         Math.max(
@@ -119,7 +124,7 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
         .noneMatch(set -> set.getPriority() == schedule.getPriority())) {
       var unused = priority(call, call.request().priority());
     }
-    return schedule(call, call.request().tenant(), schedule);
+    return schedule;
   }
 
   /**

@@ -11,6 +11,8 @@ import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.DeleteIssuerRequest;
 import io.quorate.internal.v1.IssuerRecord;
+import io.quorate.proto.catalog.DefinitionTags;
+import io.quorate.proto.catalog.FormatLevel;
 import io.vertx.core.Future;
 import java.util.Objects;
 
@@ -23,19 +25,33 @@ record IssuerActions(CatalogSource catalogs, CatalogClient client) {
         call ->
             Future.succeededFuture(
                 catalogs.current().getIssuersList().stream().map(IssuerActions::info).toList()));
-    routes.serve(
-        PutIssuer.class,
-        call -> change(call, CatalogChange.newBuilder().setPutIssuer(issuer(call.request()))));
+    routes.serve(PutIssuer.class, this::put);
     routes.serve(DeleteIssuer.class, this::delete);
+  }
+
+  private Future<IssuerInfo> put(Call<PutIssuer> call) {
+    PutIssuer request = call.request();
+    return change(
+        call,
+        DefinitionActions.conditional(request.ifMatch(), request.ifNoneMatch())
+            .setPutIssuer(issuer(request)));
   }
 
   private Future<IssuerInfo> delete(Call<DeleteIssuer> call) {
     var delete = DeleteIssuerRequest.newBuilder().setName(call.request().issuer());
-    return change(call, CatalogChange.newBuilder().setDeleteIssuer(delete));
+    return change(
+        call,
+        DefinitionActions.conditional(call.request().ifMatch(), null).setDeleteIssuer(delete));
   }
 
   private Future<IssuerInfo> change(Call<?> call, CatalogChange.Builder change) {
-    return client.change(call.actor(), change).map(changed -> info(changed.getIssuer()));
+    if (change.getIfAbsent() || !change.getIfMatch().isEmpty()) {
+      FormatLevel.SELF_SERVICE.require(catalogs.current(), "a conditional change");
+    }
+    return (call.request().dryRun()
+            ? client.dryRun(call.actor(), change)
+            : client.change(call.actor(), change))
+        .map(changed -> info(changed.getIssuer()));
   }
 
   private static IssuerRecord.Builder issuer(PutIssuer request) {
@@ -44,6 +60,8 @@ record IssuerActions(CatalogSource catalogs, CatalogClient client) {
             .setName(request.issuer())
             .setUrl(request.url())
             .setAudience(request.audience())
+            .setSingleSignOn(request.singleSignOn())
+            .addAllScopes(request.scopes())
             .setUsernameClaim(Objects.requireNonNullElse(request.usernameClaim(), "sub"));
     for (IssuerInfo.Grant grant : request.grants()) {
       issuer
@@ -71,6 +89,9 @@ record IssuerActions(CatalogSource catalogs, CatalogClient client) {
                         grant.getTenant(),
                         grant.getRolesList()))
             .toList(),
-        Timestamps.of(issuer.getCreatedAtMs()));
+        Timestamps.of(issuer.getCreatedAtMs()),
+        issuer.getSingleSignOn(),
+        issuer.getScopesList(),
+        DefinitionTags.of(issuer));
   }
 }

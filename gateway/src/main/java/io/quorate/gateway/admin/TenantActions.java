@@ -204,7 +204,7 @@ record TenantActions(
   }
 
   /** Builds an update in which null settings stay unchanged. */
-  private UpdateTenantRequest.Builder settings(
+  UpdateTenantRequest.Builder settings(
       @Nullable String historyWindow,
       @Nullable StorageQuota quota,
       @Nullable TenantRates rates,
@@ -312,7 +312,7 @@ record TenantActions(
         orNull(quota.getMaxBytes()), orNull(quota.getMaxKeys()), warnPercent(quota));
   }
 
-  private static TenantRates rates(TenantRecord tenant) {
+  static TenantRates rates(TenantRecord tenant) {
     RateQuota rates = tenant.getRates();
     return new TenantRates(
         orNull(rates.getRequestsPerSecond()),
@@ -323,7 +323,7 @@ record TenantActions(
   }
 
   /** The catalog stores 0 for no limit. */
-  private static <T extends Number> @Nullable T orNull(T limit) {
+  static <T extends Number> @Nullable T orNull(T limit) {
     return limit.longValue() == 0 ? null : limit;
   }
 

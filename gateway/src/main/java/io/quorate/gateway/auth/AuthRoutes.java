@@ -15,11 +15,13 @@ import io.quorate.gateway.catalog.RequestOrigin;
 import io.quorate.gateway.http.JsonResponse;
 import io.quorate.gateway.http.RequestReader;
 import io.quorate.gateway.http.RouteModule;
+import io.quorate.gateway.issuer.SingleSignOn;
 import io.quorate.gateway.issuer.TokenExchange;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.LoginOutcome;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.routing.DataLineage;
+import io.quorate.internal.v1.IssuerRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.auth.Principal;
@@ -53,6 +55,8 @@ public final class AuthRoutes implements RouteModule {
   private final SignIn signIn;
   private final ApiKeySignIn apiKeys;
   private final ExternalSignIn external;
+  private final SingleSignOn providers;
+  private final UnverifiedLimit waitingCodes = new UnverifiedLimit();
   private final UnverifiedLimit waitingKeys = new UnverifiedLimit();
 
   /**
@@ -84,6 +88,7 @@ public final class AuthRoutes implements RouteModule {
     this.signIn = new SignIn(client, passwords, throttle, tokens, journal, clock, metrics);
     this.apiKeys = new ApiKeySignIn(client, catalogs, throttle, journal, clock);
     TokenExchange exchange = new TokenExchange(vertx, catalogs, clock, config.issuers());
+    this.providers = new SingleSignOn(vertx, catalogs, exchange, config.issuers(), clock);
     this.external = new ExternalSignIn(exchange, journal, clock);
   }
 
@@ -95,7 +100,28 @@ public final class AuthRoutes implements RouteModule {
     router.post("/v1/auth/logout").handler(this::logout);
     router.get("/v1/auth/whoami").handler(this::whoami);
     router.get("/.well-known/jwks.json").handler(this::jwks);
-    new UiSessionRoutes(signIn, tokens, access).mount(router);
+    router.get("/v1/auth/sso").handler(this::listProviders);
+    router
+        .post("/v1/auth/sso/start")
+        .handler(
+            context ->
+                send(
+                    context,
+                    providers.start(RequestReader.read(SingleSignOn.Start.class, context))));
+    router.post("/v1/auth/sso/finish").handler(context -> answer(context, signOn(context)));
+    new UiSessionRoutes(signIn, tokens, access, this::signOn).mount(router);
+  }
+
+  private void listProviders(RoutingContext context) {
+    JsonArray names = new JsonArray(providers.issuers().map(IssuerRecord::getName).toList());
+    send(context, Future.succeededFuture(JsonObject.of("issuers", names)));
+  }
+
+  private Future<Session> signOn(RoutingContext context) {
+    SingleSignOn.Finish response = RequestReader.read(SingleSignOn.Finish.class, context);
+    RequestOrigin origin = RequestOrigin.of(context);
+    return waitingCodes.run(
+        origin.address(), () -> signIn.byProvider(() -> providers.finish(response), origin));
   }
 
   /**

@@ -8,6 +8,7 @@ import io.quorate.gateway.auth.SessionTokens.Renewal;
 import io.quorate.gateway.auth.SessionTokens.Session;
 import io.quorate.gateway.catalog.CatalogClient;
 import io.quorate.gateway.catalog.RequestOrigin;
+import io.quorate.gateway.issuer.SingleSignOn;
 import io.quorate.gateway.metrics.GatewayMetrics;
 import io.quorate.gateway.metrics.LoginOutcome;
 import io.quorate.gateway.problem.Problems;
@@ -83,6 +84,23 @@ record SignIn(
         .onFailure(refusal -> journal.refused(claimed.actor(origin), refusal));
   }
 
+  /** Starts the session of a user whom an identity provider has signed in. */
+  Future<Session> byProvider(
+      Supplier<Future<SingleSignOn.SignedOn>> verification, RequestOrigin origin) {
+    return counted(
+            LoginOutcome.ACCEPTED,
+            () ->
+                verification
+                    .get()
+                    .compose(
+                        user ->
+                            start(
+                                origin.actor(
+                                    user.identity().tenant().getName(), user.identity().username()),
+                                StartSessionRequest.newBuilder().setExternal(user.session()))))
+        .onFailure(refusal -> journal.refused(origin.actor("", ""), refusal));
+  }
+
   Future<Session> byRefreshToken(String token, RequestOrigin origin) {
     return counted(LoginOutcome.RENEWED, () -> renew(tokens.readRefresh(token), origin));
   }
@@ -125,16 +143,18 @@ record SignIn(
   }
 
   private Future<Session> start(Credentials claimed, String verifiedHash, RequestOrigin origin) {
-    StartSessionRequest request =
-        StartSessionRequest.newBuilder()
-            .setUsername(claimed.username())
-            .setVerifiedHash(verifiedHash)
-            .setLifetimeMs(tokens.lifetimes().sessionMs())
-            .setSessionId(ApiKey.hex(RANDOM, SESSION_ID_BYTES))
-            .build();
+    return start(
+        claimed.actor(origin), StartSessionRequest.newBuilder().setVerifiedHash(verifiedHash));
+  }
+
+  private Future<Session> start(Actor user, StartSessionRequest.Builder request) {
+    request
+        .setUsername(user.getSubject())
+        .setLifetimeMs(tokens.lifetimes().sessionMs())
+        .setSessionId(ApiKey.hex(RANDOM, SESSION_ID_BYTES));
     return catalog
-        .signIn(claimed.actor(origin), in(claimed.tenant()).setStartSession(request).build())
-        .map(started -> Session.of(claimed.tenant(), started.getSession()));
+        .signIn(user, in(user.getTenant()).setStartSession(request).build())
+        .map(started -> Session.of(user.getTenant(), started.getSession()));
   }
 
   private Future<Session> change(

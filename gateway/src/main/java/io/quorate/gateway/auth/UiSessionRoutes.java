@@ -17,6 +17,7 @@ import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,12 +26,17 @@ import org.slf4j.LoggerFactory;
  * Routes for the admin UI's session: an ordinary session whose access token is in a cookie. One per
  * event loop.
  */
-record UiSessionRoutes(SignIn signIn, SessionTokens tokens, Access access) {
+record UiSessionRoutes(
+    SignIn signIn,
+    SessionTokens tokens,
+    Access access,
+    Function<RoutingContext, Future<Session>> signOn) {
   private static final Logger log = LoggerFactory.getLogger(UiSessionRoutes.class);
 
   void mount(Router router) {
     router.post("/ui/session").handler(this::start);
     router.post("/ui/session/refresh").handler(this::prolong);
+    router.post("/ui/session/sso").handler(this::startByProvider);
     router.get("/ui/session").handler(this::show);
     router.delete("/ui/session").handler(this::end);
   }
@@ -53,6 +59,11 @@ record UiSessionRoutes(SignIn signIn, SessionTokens tokens, Access access) {
         chosen == null
             ? signIn.byPassword(claimed, origin)
             : signIn.byNewPassword(claimed, chosen, origin));
+  }
+
+  private void startByProvider(RoutingContext context) {
+    SessionCookie.requireUi(context.request());
+    answer(context, signOn.apply(context));
   }
 
   private void prolong(RoutingContext context) {

@@ -20,6 +20,12 @@ record AppliedChange(CatalogChange request, CatalogChanged changed) {
       default ->
           switch (changed.getRecordCase()) {
             case TENANT -> view.getTenantsList().contains(changed.getTenant());
+            // Views don't have users.
+            case APPLIED ->
+                changed.getApplied().getBefore().toBuilder()
+                    .clearUsers()
+                    .build()
+                    .equals(changed.getApplied().getAfter().toBuilder().clearUsers().build());
             case ISSUER -> view.getIssuersList().contains(changed.getIssuer());
             case ROLE -> view.getRolesList().contains(changed.getRole());
             case NODE -> view.getNodesList().contains(changed.getNode());

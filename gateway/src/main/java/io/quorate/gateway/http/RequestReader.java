@@ -14,7 +14,6 @@ import io.quorate.proto.admin.ApiJson;
 import io.quorate.proto.admin.Member;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
-import io.quorate.proto.time.TimeSpan;
 import io.vertx.ext.web.RoutingContext;
 import java.io.IOException;
 import java.util.List;
@@ -25,7 +24,6 @@ import java.util.stream.Collectors;
  * Unknown members are rejected, since a caller would wrongly rely on an ignored one. Pure.
  */
 public final class RequestReader {
-  private static final int MAX_ITEMS = 1_000;
 
   private RequestReader() {}
 
@@ -37,6 +35,13 @@ public final class RequestReader {
   public static <Q> Q read(Class<Q> type, AdminAction<?> action, RoutingContext context) {
     ObjectNode request = body(action.membersIn(Location.BODY), bytes(context));
     request.setAll(query(action.membersIn(Location.QUERY), context));
+    for (Member member : action.membersIn(Location.HEADER)) {
+      List<String> values = context.request().headers().getAll(AdminAction.nameOf(member));
+      if (!values.isEmpty()) {
+        request.put(member.name(), String.join(",", values));
+        check(member, request.get(member.name()));
+      }
+    }
     for (Member member : action.membersIn(Location.PATH)) {
       request.put(member.name(), context.pathParam(member.name()));
     }
@@ -154,44 +159,15 @@ public final class RequestReader {
   }
 
   private static void check(Member member, JsonNode value) {
-    Schema schema = member.schema();
-    if (member.rawType() == String.class) {
-      int length = value.isTextual() ? value.textValue().length() : 0;
-      require(
-          length > 0 && length <= schema.maxLength(),
-          member,
-          "a string of 1 to " + schema.maxLength() + " characters");
-      require(
-          !schema.format().equals(Schema.TIME_SPAN)
-              || TimeSpan.parseMs(value.textValue()).orElse(-1) >= schema.minimum(),
-          member,
-          "a time span such as 90s, 10m or 365d" + (schema.minimum() > 0 ? ", and not zero" : ""));
-      List<String> values = List.of(schema.values());
-      require(
-          values.isEmpty() || values.contains(value.textValue()),
-          member,
-          "one of " + String.join(", ", values));
-    } else if (member.isInteger()) {
-      require(
-          value.isIntegralNumber()
-              && value.canConvertToLong()
-              && value.longValue() >= schema.minimum()
-              && value.longValue() <= member.maximum(),
-          member,
-          member.maximum() == Long.MAX_VALUE
-              ? "an integer of at least " + schema.minimum()
-              : "an integer from " + schema.minimum() + " to " + member.maximum());
-    } else if (member.rawType() == byte[].class) {
-      require(ApiJson.isBytes(value), member, "a string or {\"base64\": …}");
-    } else if (member.isBoolean()) {
-      require(value.isBoolean(), member, "true or false");
-    } else if (member.rawType() == List.class) {
-      require(
-          value.isArray() && value.size() <= MAX_ITEMS,
-          member,
-          "a list of " + MAX_ITEMS + " items at most");
+    member
+        .violation(value)
+        .ifPresent(
+            expected -> {
+              throw rejection(member, expected);
+            });
+    if (member.rawType() == List.class) {
       value.forEach(item -> check(member.item(), item));
-    } else {
+    } else if (member.rawType().isRecord()) {
       String what = "'" + member.name() + "'";
       checkMembers(what, Member.of(member.rawType()), object(what, value));
     }
@@ -204,13 +180,11 @@ public final class RequestReader {
     throw invalid(what + " must be a JSON object");
   }
 
-  private static void require(boolean isValid, Member member, String what) {
-    if (!isValid) {
-      throw new QuorateException(
-          member.name().equals("page_token")
-              ? ErrorCode.PAGE_TOKEN_INVALID
-              : ErrorCode.INVALID_ARGUMENT,
-          "'" + member.name() + "' must be " + what);
-    }
+  private static QuorateException rejection(Member member, String what) {
+    return new QuorateException(
+        member.name().equals("page_token")
+            ? ErrorCode.PAGE_TOKEN_INVALID
+            : ErrorCode.INVALID_ARGUMENT,
+        "'" + member.name() + "' must be " + what);
   }
 }

@@ -1,7 +1,5 @@
 package io.quorate.gateway.identity;
 
-import com.google.protobuf.ByteString;
-import io.quorate.client.admin.GrantInfo;
 import io.quorate.client.admin.KeyGrant;
 import io.quorate.client.admin.RoleRequests.CreateRole;
 import io.quorate.client.admin.RoleRequests.DeleteRole;
@@ -12,6 +10,7 @@ import io.quorate.client.admin.RoleRequests.RoleDefinition;
 import io.quorate.gateway.admin.ActionRoutes;
 import io.quorate.gateway.admin.ActionRoutes.Call;
 import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.gateway.catalog.GrantRecords;
 import io.quorate.gateway.json.Timestamps;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogChange;
@@ -74,15 +73,8 @@ record RoleActions(CatalogSource catalogs, CatalogClient client) {
             .setTenant(owner.getName())
             .setTenantId(owner.getTenantId())
             .setName(name)
-            .setIsNew(isNew);
-    for (KeyGrant grant : grants) {
-      GrantInfo info = grant.info();
-      role.addGrantsBuilder()
-          .setRead(info.read())
-          .setWrite(info.write())
-          .setStart(ByteString.copyFrom(info.start()))
-          .setEnd(ByteString.copyFrom(info.end()));
-    }
+            .setIsNew(isNew)
+            .addAllGrants(GrantRecords.of(grants));
     return client
         .change(call.actor(), CatalogChange.newBuilder().setPutRole(role))
         .map(changed -> definition(changed.getRole()));
@@ -100,17 +92,6 @@ record RoleActions(CatalogSource catalogs, CatalogClient client) {
 
   private static RoleDefinition definition(RoleRecord role) {
     return new RoleDefinition(
-        role.getName(),
-        role.getGrantsList().stream()
-            .map(
-                grant ->
-                    KeyGrant.of(
-                        new GrantInfo(
-                            grant.getRead(),
-                            grant.getWrite(),
-                            grant.getStart().toByteArray(),
-                            grant.getEnd().toByteArray())))
-            .toList(),
-        Timestamps.of(role.getCreatedAtMs()));
+        role.getName(), GrantRecords.grantsOf(role), Timestamps.of(role.getCreatedAtMs()));
   }
 }

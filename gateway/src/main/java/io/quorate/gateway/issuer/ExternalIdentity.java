@@ -2,6 +2,7 @@ package io.quorate.gateway.issuer;
 
 import static io.quorate.proto.error.QuorateException.invalid;
 
+import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.IssuerRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.error.QuorateException;
@@ -35,7 +36,7 @@ public record ExternalIdentity(
   static Optional<ExternalIdentity> of(
       IssuerRecord issuer,
       Map<String, Object> claims,
-      List<TenantRecord> tenants,
+      CatalogSource catalogs,
       Optional<String> wanted,
       long nowSeconds) {
     if (!issuer.getUrl().equals(claims.get("iss"))
@@ -52,11 +53,14 @@ public record ExternalIdentity(
       return Optional.empty();
     }
     Map<String, ExternalIdentity> byTenant = new TreeMap<>();
-    for (TenantRecord tenant : tenants) {
+    List<IssuerRecord.Grant> matching = matching(issuer, claims);
+    for (TenantRecord tenant :
+        matching.stream()
+            .flatMap(grant -> catalogs.tenant(grant.getTenantId()).stream())
+            .toList()) {
       List<String> roles =
-          issuer.getGrantsList().stream()
+          matching.stream()
               .filter(grant -> grant.getTenantId() == tenant.getTenantId())
-              .filter(grant -> has(claims.get(grant.getClaim()), grant.getValue()))
               .flatMap(grant -> grant.getRolesList().stream())
               .distinct()
               .sorted()
@@ -74,6 +78,12 @@ public record ExternalIdentity(
       throw invalid("'tenant' must be one of " + String.join(", ", byTenant.keySet()));
     }
     return byTenant.values().stream().findFirst();
+  }
+
+  static List<IssuerRecord.Grant> matching(IssuerRecord issuer, Map<String, Object> claims) {
+    return issuer.getGrantsList().stream()
+        .filter(grant -> has(claims.get(grant.getClaim()), grant.getValue()))
+        .toList();
   }
 
   /** Whether a claim, which is one value or a list, contains the value. */

@@ -16,7 +16,10 @@ import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Fetches small JSON documents from allowed hosts, with SSRF protection: HTTPS only, no redirects,
@@ -53,6 +56,27 @@ final class GuardedFetch {
    * Fetches a JSON object. A rejected URL or response fails with an IOException for the operator.
    */
   Future<JsonObject> get(String text) {
+    return fetch(text, HttpClientRequest::send, Set.of(200));
+  }
+
+  /** Posts a form of OAuth, whose rejection is a JSON object too. */
+  Future<JsonObject> post(String text, String form, Optional<String> authorization) {
+    return fetch(
+        text,
+        request -> {
+          authorization.ifPresent(value -> request.putHeader("Authorization", value));
+          return request
+              .setMethod(HttpMethod.POST)
+              .putHeader("Content-Type", "application/x-www-form-urlencoded")
+              .send(form);
+        },
+        Set.of(200, 400, 401, 403));
+  }
+
+  private Future<JsonObject> fetch(
+      String text,
+      Function<HttpClientRequest, Future<HttpClientResponse>> send,
+      Set<Integer> statuses) {
     URI url;
     try {
       url = URI.create(text);
@@ -71,7 +95,12 @@ final class GuardedFetch {
     return vertx
         .executeBlocking(() -> address(host), false)
         .compose(address -> client.request(options(url, address)))
-        .compose(this::exchange)
+        .compose(
+            request ->
+                send.apply(request.putHeader("Accept", "application/json"))
+                    .compose(response -> body(response, statuses))
+                    .timeout(DEADLINE_MS, TimeUnit.MILLISECONDS)
+                    .onFailure(failed -> request.reset()))
         .map(JsonObject::new);
   }
 
@@ -95,22 +124,14 @@ final class GuardedFetch {
         .setPort(port)
         .setSsl(true)
         .setFollowRedirects(false)
+        .setConnectTimeout(DEADLINE_MS)
         .setURI(url.getRawQuery() == null ? path : path + "?" + url.getRawQuery());
   }
 
-  private Future<Buffer> exchange(HttpClientRequest request) {
-    return request
-        .putHeader("Accept", "application/json")
-        .send()
-        .compose(GuardedFetch::body)
-        .timeout(DEADLINE_MS, TimeUnit.MILLISECONDS)
-        .onFailure(failed -> request.reset());
-  }
-
-  private static Future<Buffer> body(HttpClientResponse response) {
+  private static Future<Buffer> body(HttpClientResponse response, Set<Integer> statuses) {
     Promise<Buffer> whole = Promise.promise();
     response.exceptionHandler(whole::tryFail);
-    if (response.statusCode() != 200) {
+    if (!statuses.contains(response.statusCode())) {
       whole.fail(new IOException("it returns HTTP " + response.statusCode()));
     }
     Buffer body = Buffer.buffer();

@@ -11,11 +11,18 @@ import java.util.Set;
  * @param hosts such as {@code login.example.com}, or with a port; empty allows none
  * @param privateAddresses whether the hosts may resolve to private addresses
  * @param authority PEM file of the CA of their certificates; empty uses Java's trust store
+ * @param secrets a directory with the client secrets, in files that are named after their issuers
  */
-public record IssuerAccess(Set<String> hosts, boolean privateAddresses, Optional<Path> authority) {
+public record IssuerAccess(
+    Set<String> hosts, boolean privateAddresses, Optional<Path> authority, Optional<Path> secrets) {
   public static final IssuerAccess NONE = new IssuerAccess(Set.of(), false, Optional.empty());
 
   public IssuerAccess {
     hosts = Set.copyOf(hosts);
+  }
+
+  /** Without client secrets. */
+  public IssuerAccess(Set<String> hosts, boolean privateAddresses, Optional<Path> authority) {
+    this(hosts, privateAddresses, authority, Optional.empty());
   }
 }

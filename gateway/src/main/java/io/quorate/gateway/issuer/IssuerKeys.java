@@ -22,6 +22,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +44,7 @@ final class IssuerKeys {
   private final Clock clock;
   private final String issuer;
   private List<Key> keys = List.of();
+  private JsonObject configuration = new JsonObject();
   private long fetchedAtMs = Long.MIN_VALUE / 2;
   private long triedAtMs = Long.MIN_VALUE / 2;
   private @Nullable Future<Void> inFlight;
@@ -58,11 +60,21 @@ final class IssuerKeys {
 
   /** Whether the issuer signed a token; fails with ISSUER_UNAVAILABLE without its keys. */
   Future<Boolean> signed(SignedToken token) {
+    return current(() -> isSigned(token)).map(fetched -> isSigned(token));
+  }
+
+  /** The issuer's discovery document; fails with ISSUER_UNAVAILABLE. */
+  Future<JsonObject> configuration() {
+    return current(() -> true).map(fetched -> configuration);
+  }
+
+  /** Fetches the keys, unless fresh ones suffice or the last attempt was recent. */
+  private Future<Void> current(BooleanSupplier suffice) {
     long nowMs = clock.millis();
     // The absolute values end both waits when the clock is set back.
     boolean isFresh = Math.abs(nowMs - fetchedAtMs) < MAX_AGE_MS;
-    if (isFresh && isSigned(token)) {
-      return Future.succeededFuture(true);
+    if (isFresh && suffice.getAsBoolean()) {
+      return Future.succeededFuture();
     }
     Future<Void> running = inFlight;
     if (running == null && Math.abs(nowMs - triedAtMs) >= PAUSE_MS) {
@@ -71,9 +83,9 @@ final class IssuerKeys {
       inFlight = running.isComplete() ? null : running;
     }
     if (running == null) {
-      return isFresh ? Future.succeededFuture(false) : Future.failedFuture(unavailable());
+      return isFresh ? Future.succeededFuture() : Future.failedFuture(unavailable());
     }
-    return running.map(refreshed -> isSigned(token));
+    return running;
   }
 
   /** Without a key id, exactly one key must fit the token (OpenID Connect Core, 10.1). */
@@ -96,7 +108,7 @@ final class IssuerKeys {
             found ->
                 issuer.equals(found.getValue("issuer"))
                         && found.getValue("jwks_uri") instanceof String url
-                    ? fetch.get(url)
+                    ? fetch.get(url).andThen(fetched -> configuration = found)
                     : Future.failedFuture(
                         new IOException(
                             "its OpenID configuration names another issuer or has no jwks_uri")))

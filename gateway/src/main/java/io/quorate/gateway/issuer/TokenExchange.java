@@ -50,9 +50,7 @@ public final class TokenExchange {
     if (token == null || issuers.isEmpty()) {
       return Future.failedFuture(refusal());
     }
-    keys.keySet()
-        .removeIf(url -> catalog.getIssuersList().stream().noneMatch(i -> i.getUrl().equals(url)));
-    return keys.computeIfAbsent(issuers.get(0).getUrl(), url -> new IssuerKeys(fetch, clock, url))
+    return keysOf(issuers.get(0))
         .signed(token)
         .map(
             isSigned ->
@@ -61,14 +59,16 @@ public final class TokenExchange {
                     .flatMap(
                         issuer ->
                             ExternalIdentity.of(
-                                issuer,
-                                token.claims(),
-                                catalog.getTenantsList(),
-                                tenant,
-                                clock.millis() / 1_000)
+                                issuer, token.claims(), catalogs, tenant, clock.millis() / 1_000)
                                 .stream())
                     .findFirst()
                     .orElseThrow(TokenExchange::refusal));
+  }
+
+  IssuerKeys keysOf(IssuerRecord issuer) {
+    List<IssuerRecord> all = catalogs.current().getIssuersList();
+    keys.keySet().removeIf(url -> all.stream().noneMatch(other -> other.getUrl().equals(url)));
+    return keys.computeIfAbsent(issuer.getUrl(), url -> new IssuerKeys(fetch, clock, url));
   }
 
   private static QuorateException refusal() {

@@ -3,6 +3,7 @@ package io.quorate.gateway.openapi;
 import com.fasterxml.jackson.databind.JavaType;
 import io.quorate.client.admin.RevertRequests;
 import io.quorate.client.admin.Schema;
+import io.quorate.client.admin.Tagged;
 import io.quorate.client.admin.UserRequests.Page;
 import io.quorate.proto.admin.AdminAction;
 import io.quorate.proto.admin.AdminAction.Location;
@@ -26,6 +27,7 @@ final class AdminDescription {
               Map.entry(404, "NotFound"),
               Map.entry(409, "Conflict"),
               Map.entry(410, "Gone"),
+              Map.entry(412, "PreconditionFailed"),
               Map.entry(414, "UriTooLong"),
               Map.entry(413, "PayloadTooLarge"),
               Map.entry(415, "UnsupportedMediaType"),
@@ -61,6 +63,9 @@ final class AdminDescription {
     JsonArray parameters = new JsonArray();
     action.membersIn(Location.PATH).forEach(member -> parameters.add(parameter(member, "path")));
     action.membersIn(Location.QUERY).forEach(member -> parameters.add(parameter(member, "query")));
+    action
+        .membersIn(Location.HEADER)
+        .forEach(member -> parameters.add(parameter(member, "header")));
     if (!parameters.isEmpty()) {
       operation.put("parameters", parameters);
     }
@@ -79,7 +84,7 @@ final class AdminDescription {
   private JsonObject parameter(Member member, String in) {
     JsonObject parameter =
         new JsonObject()
-            .put("name", member.name())
+            .put("name", AdminAction.nameOf(member))
             .put("in", in)
             .put("required", !member.isOptional())
             .put("schema", requested(member.present()));
@@ -110,6 +115,9 @@ final class AdminDescription {
         new JsonObject()
             .put("Quorate-Request-Id", ref("headers", "RequestId"))
             .put("Cache-Control", ref("headers", "NoStore"));
+    if (action.response().isTypeOrSubTypeOf(Tagged.class)) {
+      headers.put("ETag", JsonObject.of("schema", JsonObject.of("type", "string")));
+    }
     JsonObject success = new JsonObject().put("description", "Done").put("headers", headers);
     if (action.response().hasRawClass(byte[].class)) {
       JsonObject bytes = new JsonObject().put("schema", new JsonObject());
@@ -126,6 +134,7 @@ final class AdminDescription {
               switch (status) {
                 case 400 -> !isRead || names(action, Location.QUERY);
                 case 404 -> names(action, Location.PATH) || names(action, Location.QUERY);
+                case 412 -> names(action, Location.HEADER);
                 case 410, 414 ->
                     !isRead && action.request().getEnclosingClass() == RevertRequests.class;
                 case 409, 413, 415, 422, 429 -> !isRead;

@@ -36,6 +36,7 @@ public record ApiDocument(JsonObject json, Buffer body, String etag) {
           "leases",
           "locks",
           "auth",
+          "sso",
           "admin",
           "identity",
           "ui",

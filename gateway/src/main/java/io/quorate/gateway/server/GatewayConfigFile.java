@@ -145,8 +145,10 @@ public final class GatewayConfigFile {
             "auth.issuer_hosts[]",
             "Hosts that keys of other issuers of tokens may be fetched from"),
         Setting.flag("auth.issuer_private_addresses", "Whether issuers may have private addresses"),
+        Setting.text("auth.issuer_ca", "PEM file that the issuers' certificates are verified with"),
         Setting.text(
-            "auth.issuer_ca", "PEM file that the issuers' certificates are verified with"));
+            "auth.issuer_secrets",
+            "directory with the client secrets of single sign-on, in files named after their issuers"));
   }
 
   static GatewayConfig read(Path file, Map<String, String> environment) {
@@ -232,7 +234,8 @@ public final class GatewayConfigFile {
         new IssuerAccess(
             Set.copyOf(settings.list("auth.issuer_hosts")),
             settings.flag("auth.issuer_private_addresses"),
-            settings.text("auth.issuer_ca").map(name -> settings.file("auth.issuer_ca"))),
+            settings.text("auth.issuer_ca").map(name -> settings.file("auth.issuer_ca")),
+            settings.text("auth.issuer_secrets").map(name -> settings.file("auth.issuer_secrets"))),
         settings.masterKeys(),
         new AuthConfig.TokenLifetimes(
             settings.integer("auth.access_token_ms"), settings.integer("auth.session_ms")));

@@ -1,5 +1,6 @@
 package io.quorate.client.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -10,10 +11,29 @@ public record IssuerInfo(
     @Schema("The value that the `aud` claim must contain") String audience,
     @Schema("The claim with the username") String usernameClaim,
     List<Grant> grants,
-    @Schema(format = "date-time") @Nullable String createdAt) {
-
+    @Schema(format = "date-time") @Nullable String createdAt,
+    @Schema("Whether the web UI and the CLI sign in through it, with the audience as client id")
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+        boolean singleSignOn,
+    @Schema("Requested besides `openid`; empty: `profile` and `email`")
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        List<String> scopes,
+    @Nullable String etag)
+    implements Tagged {
   public IssuerInfo {
     grants = Lists.copyOrEmpty(grants);
+    scopes = Lists.copyOrEmpty(scopes);
+  }
+
+  /** Without single sign-on. */
+  public IssuerInfo(
+      String name,
+      String url,
+      String audience,
+      String usernameClaim,
+      List<Grant> grants,
+      @Nullable String createdAt) {
+    this(name, url, audience, usernameClaim, grants, createdAt, false, List.of(), null);
   }
 
   /** Grants these roles in the tenant to tokens whose claim equals or contains the value. */

@@ -1,5 +1,6 @@
 package io.quorate.client.admin;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quorate.proto.auth.Permission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,10 +33,30 @@ public interface IssuerRequests {
           String audience,
       @Schema(value = "The claim with the username; absent: `sub`", maxLength = 256)
           @Nullable String usernameClaim,
-      List<IssuerInfo.Grant> grants)
+      List<IssuerInfo.Grant> grants,
+      @Schema("Whether the web UI and the CLI sign in through it, with the audience as client id")
+          @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+          boolean singleSignOn,
+      @Schema("Requested besides `openid`; empty: `profile` and `email`")
+          @JsonInclude(JsonInclude.Include.NON_EMPTY)
+          List<String> scopes,
+      boolean dryRun,
+      @Schema(value = Schema.IF_MATCH, maxLength = 1_024) @Nullable String ifMatch,
+      @Schema(value = Schema.IF_NONE_MATCH, values = "*") @Nullable String ifNoneMatch)
       implements AdminRequest<IssuerInfo> {
     public PutIssuer {
       grants = Lists.copyOrEmpty(grants);
+      scopes = Lists.copyOrEmpty(scopes);
+    }
+
+    /** Creates an unconditional request, without single sign-on. */
+    public PutIssuer(
+        String issuer,
+        String url,
+        String audience,
+        @Nullable String usernameClaim,
+        List<IssuerInfo.Grant> grants) {
+      this(issuer, url, audience, usernameClaim, grants, false, List.of(), false, null, null);
     }
   }
 
@@ -44,6 +65,13 @@ public interface IssuerRequests {
       value = "DELETE /admin/v1/issuers/{issuer}",
       summary = "Delete an issuer",
       description = "Access tokens that were issued for its tokens last for 15 minutes at most.")
-  record DeleteIssuer(@Schema(example = "corp") String issuer)
-      implements AdminRequest<IssuerInfo> {}
+  record DeleteIssuer(
+      @Schema(example = "corp") String issuer,
+      @Schema(value = Schema.IF_MATCH, maxLength = 1_024) @Nullable String ifMatch)
+      implements AdminRequest<IssuerInfo> {
+    /** Creates an unconditional request. */
+    public DeleteIssuer(String issuer) {
+      this(issuer, null);
+    }
+  }
 }

@@ -20,6 +20,12 @@ public @interface Schema {
   /** The description of a query parameter {@code tenant}. */
   String TENANT = "The tenant, for staff; absent: the caller's own";
 
+  /** The description of the header {@code If-Match}. */
+  String IF_MATCH = "Change it only if it still has this ETag";
+
+  /** The description of the header {@code If-None-Match}. */
+  String IF_NONE_MATCH = "Only create it";
+
   /** The description. */
   String value() default "";
 

@@ -6,6 +6,7 @@ import io.quorate.client.admin.AdminRoute;
 import io.quorate.client.admin.AuditRequests;
 import io.quorate.client.admin.BackupRequests;
 import io.quorate.client.admin.ClusterRequests;
+import io.quorate.client.admin.DefinitionRequests;
 import io.quorate.client.admin.EtcdRequests;
 import io.quorate.client.admin.GroupRequests;
 import io.quorate.client.admin.IssuerRequests;
@@ -20,6 +21,7 @@ import io.quorate.proto.auth.Permission;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -41,10 +43,14 @@ public record AdminAction<R>(
   /** Members that are query parameters for every HTTP method, unless the path names them. */
   private static final Set<String> IN_QUERY = Set.of("tenant", "dry_run", "plan_id");
 
+  private static final Map<String, String> HEADERS =
+      Map.of("if_match", "If-Match", "if_none_match", "If-None-Match");
+
   /** The part of the HTTP request that carries a member. */
   public enum Location {
     PATH,
     QUERY,
+    HEADER,
     BODY
   }
 
@@ -81,6 +87,7 @@ public record AdminAction<R>(
             AuditRequests.class,
             BackupRequests.class,
             ClusterRequests.class,
+            DefinitionRequests.class,
             EtcdRequests.class,
             GroupRequests.class,
             IssuerRequests.class,
@@ -112,6 +119,9 @@ public record AdminAction<R>(
     if (path.contains("{" + member.name() + "}")) {
       return Location.PATH;
     }
+    if (HEADERS.containsKey(member.name())) {
+      return Location.HEADER;
+    }
     boolean isInQuery =
         method.equals("GET") || method.equals("DELETE") || IN_QUERY.contains(member.name());
     return isInQuery ? Location.QUERY : Location.BODY;
@@ -119,5 +129,10 @@ public record AdminAction<R>(
 
   public List<Member> membersIn(Location place) {
     return members.stream().filter(member -> placeOf(member) == place).toList();
+  }
+
+  /** The name of a parameter in HTTP. */
+  public static String nameOf(Member member) {
+    return HEADERS.getOrDefault(member.name(), member.name());
   }
 }

@@ -1,13 +1,16 @@
 package io.quorate.proto.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import io.quorate.client.admin.Schema;
+import io.quorate.proto.time.TimeSpan;
 import java.lang.reflect.AnnotatedParameterizedType;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record Member(
     String name, AnnotatedType type, Schema schema, boolean isNullable, boolean isLeftOut) {
+
+  private static final int MAX_ITEMS = 1_000;
 
   /** Supplies the default schema for components without the annotation. */
   private record Plain(@Schema Object value) {}
@@ -73,5 +78,49 @@ public record Member(
 
   public boolean isBoolean() {
     return rawType() == boolean.class || rawType() == Boolean.class;
+  }
+
+  /**
+   * What the value must be, if it violates the schema. Items and nested members are not checked.
+   */
+  public Optional<String> violation(JsonNode value) {
+    if (rawType() == String.class) {
+      return violation(value.isTextual() ? value.textValue() : "");
+    } else if (isInteger()) {
+      return unless(
+          value.isIntegralNumber()
+              && value.canConvertToLong()
+              && value.longValue() >= schema.minimum()
+              && value.longValue() <= maximum(),
+          maximum() == Long.MAX_VALUE
+              ? "an integer of at least " + schema.minimum()
+              : "an integer from " + schema.minimum() + " to " + maximum());
+    } else if (rawType() == byte[].class) {
+      return unless(ApiJson.isBytes(value), "a string or {\"base64\": …}");
+    } else if (isBoolean()) {
+      return unless(value.isBoolean(), "true or false");
+    } else if (rawType() == List.class) {
+      return unless(
+          value.isArray() && value.size() <= MAX_ITEMS,
+          "a list of " + MAX_ITEMS + " items at most");
+    }
+    return Optional.empty();
+  }
+
+  private Optional<String> violation(String text) {
+    if (text.isEmpty() || text.length() > schema.maxLength()) {
+      return Optional.of("a string of 1 to " + schema.maxLength() + " characters");
+    }
+    if (schema.format().equals(Schema.TIME_SPAN)
+        && TimeSpan.parseMs(text).orElse(-1) < schema.minimum()) {
+      return Optional.of(
+          "a time span such as 90s, 10m or 365d" + (schema.minimum() > 0 ? ", and not zero" : ""));
+    }
+    List<String> values = List.of(schema.values());
+    return unless(values.isEmpty() || values.contains(text), "one of " + String.join(", ", values));
+  }
+
+  private static Optional<String> unless(boolean isValid, String expected) {
+    return isValid ? Optional.empty() : Optional.of(expected);
   }
 }

@@ -1,6 +1,7 @@
 package io.quorate.proto.catalog;
 
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.proto.error.ErrorCode;
 
 /**
  * The levels of log commands, files and calls between nodes. A replica stops at a command that it
@@ -25,10 +26,13 @@ public enum FormatLevel {
    * Revert jobs, replicated holds on the history, blocks that keep later deletions, and reads of a
    * key's versions.
    */
-  UNDO(7);
+  UNDO(7),
+
+  /** Definitions of tenants, conditional changes of issuers, and sessions of single sign-on. */
+  SELF_SERVICE(8);
 
   /** The highest level that this version understands. */
-  public static final FormatLevel SUPPORTED = UNDO;
+  public static final FormatLevel SUPPORTED = SELF_SERVICE;
 
   private final int number;
 
@@ -44,5 +48,14 @@ public enum FormatLevel {
   /** Whether all nodes of the cluster understand this level. */
   public boolean isActiveIn(CatalogView view) {
     return view.getCluster().getFormatLevel() >= number;
+  }
+
+  /** Rejects a feature of this level, with CONFLICT, until the level is active. */
+  public void require(CatalogView view, String feature) {
+    if (!isActiveIn(view)) {
+      throw ErrorCode.CONFLICT.error(
+          "%s needs format level %s; upgrade all storage nodes, and check `quorate cluster info`"
+              .formatted(feature, number));
+    }
   }
 }

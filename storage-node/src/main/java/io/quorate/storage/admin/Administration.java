@@ -93,9 +93,8 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
           answer.setTenant(TenantLifecycle.undelete(change.getUndeleteTenant(), catalog));
       case PURGE_TENANT -> answer.setTenant(TenantPurge.apply(change.getPurgeTenant(), catalog));
       case UPDATE_AUDIT -> answer.setAudit(AuditRetention.apply(change.getUpdateAudit(), catalog));
-      case PUT_ISSUER -> answer.setIssuer(Issuers.put(change.getPutIssuer(), catalog));
-      case DELETE_ISSUER ->
-          answer.setIssuer(Issuers.delete(change.getDeleteIssuer().getName(), catalog));
+      case PUT_ISSUER -> answer.setIssuer(Issuers.put(change, catalog));
+      case DELETE_ISSUER -> answer.setIssuer(Issuers.delete(change, catalog));
       case ROTATE_SIGNING_KEY ->
           answer.setSigningKey(
               SigningKeyRotation.apply(change.getRotateSigningKey(), catalog, masterKeys.keys()));
@@ -139,6 +138,7 @@ public record Administration(long historyMs, MasterKeySource masterKeys, int own
       case RAISE_REVISIONS ->
           answer.setJob(LostHistory.raiseRevisions(change.getRaiseRevisions(), catalog));
       case REVERT -> answer.setJob(Reverts.begin(change.getRevert(), catalog));
+      case APPLY_TENANT -> answer.setApplied(new TenantReconciliation(change, catalog, this).run());
       case IDENTITY -> IdentityChanges.apply(change.getIdentity(), catalog, answer);
       case RECORD_EVENTS, DRY_RUN, CHANGE_NOT_SET -> throw unknownChange();
     }

@@ -17,9 +17,11 @@ import io.quorate.storage.catalog.CatalogRecord;
 import io.quorate.storage.command.Command.CatalogUpdate;
 import io.quorate.storage.command.Command.Guard;
 import io.quorate.storage.command.Command.Mutation;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -37,7 +39,7 @@ final class CatalogTransaction {
   private final long nowMs;
   private final AuditRecord.Builder audit;
   private final Map<String, Long> guards = new TreeMap<>();
-  private final Map<String, Optional<byte[]>> writes = new TreeMap<>();
+  private final NavigableMap<String, Optional<byte[]>> writes = new TreeMap<>();
 
   /**
    * Begins a transaction on the reader's state of the catalog.
@@ -157,18 +159,8 @@ final class CatalogTransaction {
 
   /** As {@link #list}, with what this transaction has written. */
   <T> List<T> listWritten(String prefix, Parser<T> parser) {
-    Map<String, byte[]> records = new TreeMap<>();
-    reader
-        .list(prefix, "", Integer.MAX_VALUE)
-        .forEach(present -> records.put(present.key(), present.value()));
-    writes.forEach(
-        (name, written) -> {
-          if (name.startsWith(prefix)) {
-            written.ifPresentOrElse(value -> records.put(name, value), () -> records.remove(name));
-          }
-        });
-    return records.entrySet().stream()
-        .map(record -> parse(record.getKey(), record.getValue(), parser))
+    return result().list(prefix, "", Integer.MAX_VALUE).stream()
+        .map(record -> parse(record.key(), record.value(), parser))
         .toList();
   }
 
@@ -231,6 +223,43 @@ final class CatalogTransaction {
       return parser.parseFrom(value);
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("catalog record " + name + " is damaged", e);
+    }
+  }
+
+  /** The catalog with this transaction's writes, on which a further change can be planned. */
+  CatalogReader result() {
+    return new CatalogReader() {
+      @Override
+      public Optional<CatalogRecord> get(String name) {
+        return getBytes(name).map(value -> new CatalogRecord(name, value, 0));
+      }
+
+      @Override
+      public List<CatalogRecord> list(String prefix, String after, int limit) {
+        Map<String, Optional<byte[]>> written = writes.subMap(prefix, prefix + Character.MAX_VALUE);
+        NavigableMap<String, CatalogRecord> records = new TreeMap<>();
+        reader
+            .list(prefix, after, (int) Math.min(Integer.MAX_VALUE, (long) limit + written.size()))
+            .forEach(record -> records.put(record.key(), record));
+        written.forEach(
+            (name, value) ->
+                value.ifPresentOrElse(
+                    bytes -> records.put(name, new CatalogRecord(name, bytes, 0)),
+                    () -> records.remove(name)));
+        return records.tailMap(after, false).values().stream().limit(limit).toList();
+      }
+    };
+  }
+
+  /** Adds the writes of a change that was planned on {@link #result}. */
+  void include(CatalogUpdate planned) {
+    for (Mutation mutation : planned.mutations()) {
+      String name = new String(mutation.key(), StandardCharsets.UTF_8);
+      if (mutation.delete()) {
+        delete(name);
+      } else {
+        putBytes(name, mutation.value());
+      }
     }
   }
 }

@@ -3,9 +3,11 @@ package io.quorate.storage.admin;
 import static io.quorate.proto.error.QuorateException.invalid;
 import static io.quorate.storage.admin.AdminErrors.checkArgument;
 
+import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.IssuerRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.DefinitionTags;
 import io.quorate.proto.error.ErrorCode;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -25,13 +27,17 @@ final class Issuers {
   private Issuers() {}
 
   /** Creates or replaces an issuer. */
-  static IssuerRecord put(IssuerRecord wanted, CatalogTransaction catalog) {
+  static IssuerRecord put(CatalogChange change, CatalogTransaction catalog) {
+    IssuerRecord wanted = change.getPutIssuer();
     catalog.describe("issuer.put", "issuer/" + wanted.getName());
     checkArgument(
         NAME.matcher(wanted.getName()).matches(),
         "invalid issuer name: it must be 1 to 32 characters of a-z, 0-9 and -, starting with a letter");
     checkArgument(isHttps(wanted.getUrl()), "'url' must be an https URL without a query");
     requireText("audience", wanted.getAudience());
+    checkArgument(
+        String.join(" ", wanted.getScopesList()).length() <= MAX_TEXT_LENGTH,
+        "'scopes' must have at most 256 characters together");
     requireText("username_claim", wanted.getUsernameClaim());
     checkArgument(wanted.getGrantsCount() <= MAX_GRANTS, "an issuer has 100 grants at most");
     String name = CatalogKeys.issuer(wanted.getName());
@@ -45,15 +51,20 @@ final class Issuers {
     }
     next.setCreatedAtMs(present.map(IssuerRecord::getCreatedAtMs).orElse(catalog.nowMs()));
     IssuerRecord record = next.build();
+    if (!present.equals(Optional.of(record))) {
+      DefinitionTags.require(change, present);
+    }
     catalog.put(name, record);
     catalog.detail("url", record.getUrl());
     return record;
   }
 
-  static IssuerRecord delete(String name, CatalogTransaction catalog) {
+  static IssuerRecord delete(CatalogChange change, CatalogTransaction catalog) {
+    String name = change.getDeleteIssuer().getName();
     catalog.describe("issuer.delete", "issuer/" + name);
     IssuerRecord present =
         catalog.require(CatalogKeys.issuer(name), IssuerRecord.parser(), "issuer");
+    DefinitionTags.require(change, Optional.of(present));
     catalog.delete(CatalogKeys.issuer(name));
     return present;
   }

@@ -17,10 +17,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Sessions start with a password and are renewed by single-use refresh tokens. Reuse of an older
- * token means that it was copied, and revokes the session. A response may be lost, so for {@link
- * #GRACE_MS} a retry with the previous token gets the same response; a theft within that time is
- * detected at the next renewal. Pure.
+ * Sessions start with a password or by single sign-on, and are renewed by single-use refresh
+ * tokens. Reuse of an older token means that it was copied, and revokes the session. A response may
+ * be lost, so for {@link #GRACE_MS} a retry with the previous token gets the same response; a theft
+ * within that time is detected at the next renewal. Pure.
  */
 final class Sessions {
   static final int MAX_PER_USER = 1_000;
@@ -34,7 +34,11 @@ final class Sessions {
 
   static SessionRecord start(Identity identity, StartSessionRequest request) {
     identity.auditAs("session.start", "user/" + request.getUsername());
-    return put(identity, create(identity, byPassword(identity, request), request));
+    return put(
+        identity,
+        request.hasExternal()
+            ? ExternalSessions.create(identity, request)
+            : create(identity, byPassword(identity, request), request));
   }
 
   /** The user whose password the gateway has verified, if that password still signs in. */
@@ -81,16 +85,18 @@ final class Sessions {
   /** Renews a session. Returns empty on token reuse, which revokes the session and is audited. */
   static Optional<SessionRecord> renew(Identity identity, RenewSessionRequest request) {
     identity.auditAs(AuditLog.NO_LINE, "user/" + request.getUsername());
-    UserRecord user =
-        identity
-            .findUser(request.getUsername())
-            .filter(known -> !known.getDisabled())
-            .orElseThrow(Identity::unauthenticated);
+
     long nowMs = identity.nowMs();
     SessionRecord session =
-        find(identity, user, request.getSessionId())
+        find(identity, request.getUsername(), request.getSessionId())
             .filter(known -> known.getEndsAtMs() > nowMs)
             .filter(known -> request.getGeneration() <= known.getGeneration())
+            .orElseThrow(Identity::unauthenticated);
+    UserRecord user =
+        (session.hasExternal()
+                ? ExternalSessions.user(identity, session.getUsername(), session.getExternal())
+                : identity.findUser(session.getUsername()))
+            .filter(known -> !known.getDisabled())
             .orElseThrow(Identity::unauthenticated);
     if (request.getGeneration() == session.getGeneration()) {
       SessionRecord renewed =
@@ -125,24 +131,30 @@ final class Sessions {
     if (isOwn) {
       RevocationList.requireRoom(identity);
     }
-    if (isOwn && !sessionId.isEmpty() && identity.findUser(username).isEmpty()) {
-      // A user of an external issuer has no records here.
+    if (isOwn
+        && !sessionId.isEmpty()
+        && identity.findUser(username).isEmpty()
+        && find(identity, username, sessionId).isEmpty()) {
+      // A token that was exchanged for an issuer's has no records here.
       RevocationList.add(identity, sessionId, RevocationList.ALL_GENERATIONS, identity.nowMs());
       return 1;
     }
-    UserRecord user = identity.user(username);
+    if (!ExternalSessions.isUser(username)) {
+      var unused = identity.user(username);
+    }
     if (sessionId.isEmpty()) {
       return endAll(identity, username);
     }
     identity.catalog().detail("session", sessionId);
     end(
         identity,
-        find(identity, user, sessionId).orElseThrow(() -> notFound("there is no such session")));
+        find(identity, username, sessionId)
+            .orElseThrow(() -> notFound("there is no such session")));
     return 1;
   }
 
-  static Optional<SessionRecord> find(Identity identity, UserRecord user, String sessionId) {
-    String name = CatalogKeys.session(user.getTenantId(), user.getUsername(), sessionId);
+  static Optional<SessionRecord> find(Identity identity, String username, String sessionId) {
+    String name = CatalogKeys.session(identity.tenantId(), username, sessionId);
     return identity.catalog().get(name, SessionRecord.parser());
   }
 
@@ -216,10 +228,15 @@ final class Sessions {
 
   static List<SessionRecord> of(Identity identity, String username) {
     String prefix = CatalogKeys.sessions(identity.tenantId(), username);
-    return identity.catalog().list(prefix, MAX_PER_USER + 1, SessionRecord.parser());
+    // An external name can have slashes, so the prefix can also match the sessions of other users.
+    int limit =
+        ExternalSessions.isUser(username) ? ExternalSessions.MAX_SESSIONS : MAX_PER_USER + 1;
+    return identity.catalog().list(prefix, limit, SessionRecord.parser()).stream()
+        .filter(session -> session.getUsername().equals(username))
+        .toList();
   }
 
-  private static String name(SessionRecord session) {
+  static String name(SessionRecord session) {
     return CatalogKeys.session(
         session.getTenantId(), session.getUsername(), session.getSessionId());
   }

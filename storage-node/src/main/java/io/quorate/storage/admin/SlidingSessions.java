@@ -67,7 +67,7 @@ final class SlidingSessions {
     identity.auditAs(AuditLog.NO_LINE, "user/" + request.getUsername());
     UserRecord user = identity.user(request.getUsername());
     SessionRecord session =
-        Sessions.find(identity, user, request.getSessionId())
+        Sessions.find(identity, user.getUsername(), request.getSessionId())
             .filter(known -> isLive(identity, known))
             .orElseThrow(Identity::unauthenticated);
     return extend(identity, user, session.toBuilder(), request.getLifetimeMs());

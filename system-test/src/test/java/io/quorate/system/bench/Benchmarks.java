@@ -21,6 +21,7 @@ import picocli.CommandLine;
       BackupBench.class,
       ReplacementBench.class,
       RestartBench.class,
+      CliBench.class,
     })
 public final class Benchmarks extends CommandGroup {
   public static void main(String[] arguments) {

@@ -39,7 +39,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class OpenApiIT {
   /**
    * Those that want a spare node, or a broken cluster: see {@code MembersIT}; or a backup: see
-   * {@code BackupGuideIT}; or a history that no example has compacted: see {@code RevertIT}.
+   * {@code BackupGuideIT}; or a history that no example has compacted: see {@code RevertIT}; or an
+   * identity provider: see {@code SingleSignOnIT}.
    */
   private static final Set<String> ELSEWHERE =
       Set.of(
@@ -67,7 +68,10 @@ final class OpenApiIT {
           "removeNode",
           "previewRevert",
           "startRevert",
-          "getRevert");
+          "getRevert",
+          "startSignOn",
+          "finishSignOn",
+          "startSessionBySignOn");
 
   private static final Pattern UI_FILE = Pattern.compile("/ui/a/[0-9a-f]+/app\\.js");
 

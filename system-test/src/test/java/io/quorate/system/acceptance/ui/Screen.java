@@ -47,6 +47,8 @@ final class Screen implements AutoCloseable {
         browser.newContext(
             new Browser.NewContextOptions()
                 .setColorScheme(scheme)
+                // The identity provider of the tests has a self-signed certificate.
+                .setIgnoreHTTPSErrors(true)
                 .setTimezoneId(timeZone)
                 // Without a graphics card, an endless animation keeps the browser busy drawing.
                 .setReducedMotion(ReducedMotion.REDUCE)

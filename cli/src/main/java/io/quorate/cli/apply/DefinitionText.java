@@ -1,0 +1,103 @@
+package io.quorate.cli.apply;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.proto.admin.ApiJson;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
+
+/** Shows definitions as people write them, and the differences between two. Pure. */
+final class DefinitionText {
+  private static final List<String> UNITS = List.of("", "KiB", "MiB", "GiB", "TiB");
+
+  private DefinitionText() {}
+
+  /** A definition without nulls, and with units for its sizes. */
+  static JsonNode tree(Object definition) {
+    return tidy(ApiJson.MAPPER.valueToTree(definition));
+  }
+
+  private static JsonNode tidy(JsonNode json) {
+    json.forEach(DefinitionText::tidy);
+    if (json instanceof ObjectNode object) {
+      object.properties().removeIf(member -> member.getValue().isNull());
+      for (String size : List.of("max_bytes", "bytes_per_second")) {
+        long bytes = object.path(size).asLong();
+        int unit = Math.min(Long.numberOfTrailingZeros(bytes) / 10, UNITS.size() - 1);
+        if (bytes > 0 && unit > 0) {
+          object.put(size, (bytes >> (10 * unit)) + UNITS.get(unit));
+        }
+      }
+    }
+    return json;
+  }
+
+  /** One line for each part that is added (+), changed (~) or removed (-). */
+  static List<String> differences(@Nullable Object before, Object after) {
+    Map<String, String> old = before == null ? new HashMap<>() : parts(before);
+    List<String> lines = new ArrayList<>();
+    parts(after)
+        .forEach(
+            (part, value) -> {
+              String previous = old.remove(part);
+              if (previous == null) {
+                lines.add("+ " + part + value);
+              } else if (!previous.equals(value)) {
+                lines.add("~ " + part + previous + " -> " + value);
+              }
+            });
+    old.forEach((part, value) -> lines.add("- " + part + value));
+    return lines;
+  }
+
+  /** The values of the parts, by the text that precedes them. */
+  private static Map<String, String> parts(Object definition) {
+    Map<String, String> parts = new LinkedHashMap<>();
+    for (Map.Entry<String, JsonNode> member : tree(definition).properties()) {
+      String name = member.getKey();
+      JsonNode value = member.getValue();
+      switch (name) {
+        case "name" -> {}
+        case "users", "roles" ->
+            value.forEach(
+                item ->
+                    parts.put(
+                        name.substring(0, name.length() - 1)
+                            + " "
+                            + ((ObjectNode) item).remove("name").asText()
+                            + ": ",
+                        inline(item)));
+        case "grants" -> value.forEach(grant -> parts.put("grant " + inline(grant), ""));
+        case "quota", "rates", "backup_schedule" ->
+            value
+                .properties()
+                .forEach(
+                    setting ->
+                        parts.put(
+                            name + "." + setting.getKey() + ": ", inline(setting.getValue())));
+        default -> parts.put(name + ": ", inline(value));
+      }
+    }
+    return parts;
+  }
+
+  private static String inline(JsonNode json) {
+    if (json.isObject()) {
+      return json.properties().stream()
+          .map(member -> member.getKey() + ": " + inline(member.getValue()))
+          .collect(Collectors.joining(", ", "{", "}"));
+    }
+    if (json.isArray()) {
+      return StreamSupport.stream(json.spliterator(), false)
+          .map(DefinitionText::inline)
+          .collect(Collectors.joining(", ", "[", "]"));
+    }
+    return json.asText().matches("[\\w./:@+-]+") ? json.asText() : json.toString();
+  }
+}

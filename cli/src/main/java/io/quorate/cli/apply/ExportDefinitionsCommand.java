@@ -1,0 +1,62 @@
+package io.quorate.cli.apply;
+
+import io.quorate.cli.ExitCode;
+import io.quorate.cli.context.ConnectionOptions.Audience;
+import io.quorate.cli.context.GatewayCommand;
+import io.quorate.cli.output.Yaml;
+import io.quorate.client.Admin;
+import io.quorate.client.QuorateClient;
+import io.quorate.client.admin.DefinitionRequests.GetDefinition;
+import io.quorate.client.admin.TenantInfo;
+import io.quorate.proto.auth.Principal;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code quorate export}: prints tenants and issuers in the form that {@code apply} reads. */
+@Command(
+    name = "export",
+    header = "Print tenants, their users and roles, and issuers as YAML for `apply`.",
+    description = {
+      "The output has no passwords, API keys or data; `quorate kv export` exports keys. Owners",
+      "get their own tenant. Deleted tenants and owners' restored copies are left out."
+    },
+    footer = {"  quorate export > cluster.yaml", "  quorate export --tenant shop > shop.yaml"})
+public final class ExportDefinitionsCommand extends GatewayCommand {
+  @Option(
+      names = "--tenant",
+      paramLabel = "NAME",
+      description = "Print only this tenant, and no issuers; can be repeated.")
+  List<String> tenants = new ArrayList<>();
+
+  @Override
+  public Integer call() {
+    QuorateClient client = client(Audience.ANY);
+    Admin admin = client.admin();
+    String own = client.auth().whoami().tenant();
+    boolean isAll = tenants.isEmpty() && own.equals(Principal.SYSTEM_TENANT);
+    Stream<String> names =
+        isAll
+            ? admin.tenants().stream()
+                .filter(tenant -> tenant.removedAt() == null && tenant.expiresAt() == null)
+                .map(TenantInfo::name)
+            : tenants.isEmpty() ? Stream.of(own) : tenants.stream();
+    Map<String, Object> file = new LinkedHashMap<>();
+    file.put(
+        "tenants",
+        names
+            .distinct()
+            .sorted()
+            .map(name -> admin.call(new GetDefinition(name)).definition())
+            .toList());
+    if (isAll) {
+      file.put("issuers", admin.issuers().stream().map(IssuerDefinition::of).toList());
+    }
+    shell.out().print(Yaml.document(DefinitionText.tree(file)));
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,97 @@
+package io.quorate.client.admin;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.time.TimeSpan;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The declared state of a tenant, as {@code quorate apply} reads it. A member that is absent is
+ * left as it is. A member that is present is replaced as a whole.
+ */
+public record TenantDefinition(
+    @Schema(maxLength = 63) String name,
+    @Schema(value = "A power of two, 16 by default; can't be changed", minimum = 1)
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Nullable Integer shards,
+    @Schema("Groups dedicated to the tenant; can't be changed")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Nullable List<String> allowedGroups,
+    @Schema("Whether etcd's API serves it") @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Nullable Boolean etcd,
+    @Schema("A time span, or `default` for the cluster's window")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Nullable String historyWindow,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable StorageQuota quota,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable TenantRates rates,
+    @Schema("An empty object means no schedule") @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Nullable Schedule backupSchedule,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<CustomRole> roles,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<User> users) {
+  public static final String DEFAULT_WINDOW = "default";
+
+  public TenantDefinition {
+    if (historyWindow != null
+        && !historyWindow.equals(DEFAULT_WINDOW)
+        && TimeSpan.parseMs(historyWindow).orElse(0) == 0) {
+      throw QuorateException.invalid(
+          "'history_window' must be a time span such as 90s or 10m, or default");
+    }
+    requireUnique("role", Lists.copyOrEmpty(roles).stream().map(CustomRole::name));
+    requireUnique("user", Lists.copyOrEmpty(users).stream().map(User::name));
+  }
+
+  private static void requireUnique(String kind, Stream<String> names) {
+    Set<String> seen = new HashSet<>();
+    names.forEach(
+        name -> {
+          if (!seen.add(name)) {
+            throw QuorateException.invalid(kind + " " + name + " is listed twice");
+          }
+        });
+  }
+
+  /** A backup schedule, with the members of {@link BackupRequests.ScheduleBackups}. */
+  public record Schedule(
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String cron,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String timeZone,
+      @Schema(minimum = 1, maximum = 1_000) @JsonInclude(JsonInclude.Include.NON_NULL)
+          @Nullable Integer keep,
+      @Schema(maximum = 1_000) @JsonInclude(JsonInclude.Include.NON_NULL)
+          @Nullable Integer keepDays,
+      @Schema(maximum = 1_000) @JsonInclude(JsonInclude.Include.NON_NULL)
+          @Nullable Integer keepWeeks,
+      @Schema(maximum = 1_000) @JsonInclude(JsonInclude.Include.NON_NULL)
+          @Nullable Integer keepMonths,
+      @Schema(format = Schema.TIME_SPAN) @JsonInclude(JsonInclude.Include.NON_NULL)
+          @Nullable String keepWithin,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean trial,
+      @Schema(values = {JobInfo.LOW, JobInfo.NORMAL, JobInfo.HIGH})
+          @JsonInclude(JsonInclude.Include.NON_NULL)
+          @Nullable String priority) {
+    public static final Schedule NONE =
+        new Schedule(null, null, null, null, null, null, null, false, null);
+  }
+
+  /** A role that grants ranges of keys. */
+  public record CustomRole(String name, List<KeyGrant> grants) {
+    public CustomRole {
+      grants = Lists.copyOrEmpty(grants);
+    }
+  }
+
+  /** A user. A new one has no usable password or API key until one is issued. */
+  public record User(
+      String name,
+      List<String> roles,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean serviceAccount,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean disabled) {
+    public User {
+      roles = Lists.copyOrEmpty(roles);
+    }
+  }
+}

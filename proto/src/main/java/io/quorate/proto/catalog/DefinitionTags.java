@@ -1,0 +1,39 @@
+package io.quorate.proto.catalog;
+
+import com.google.protobuf.MessageLite;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.proto.bytes.Sha256;
+import io.quorate.proto.error.ErrorCode;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+
+/** Entity tags of tenants' definitions and of issuers, which are hashes of their content. Pure. */
+public final class DefinitionTags {
+  private static final int TAG_BYTES = 16;
+
+  private DefinitionTags() {}
+
+  /** The tag, with its quotes. */
+  public static String of(MessageLite content) {
+    return '"' + HexFormat.of().formatHex(Sha256.of(content.toByteArray()), 0, TAG_BYTES) + '"';
+  }
+
+  /**
+   * Checks the conditions of a change. Call it only if the change has an effect, so that a retry
+   * after a lost response succeeds (RFC 9110, 13.1.1).
+   *
+   * @param current empty if the resource does not exist
+   */
+  public static void require(CatalogChange change, Optional<? extends MessageLite> current) {
+    String tags = change.getIfMatch();
+    boolean matches =
+        tags.isEmpty()
+            || (current.isPresent()
+                && (tags.equals("*") || List.of(tags.split(" *, *")).contains(of(current.get()))));
+    if (!matches || (change.getIfAbsent() && current.isPresent())) {
+      throw ErrorCode.PRECONDITION_FAILED.error(
+          "another request has created, changed or deleted it since it was read; read it again");
+    }
+  }
+}

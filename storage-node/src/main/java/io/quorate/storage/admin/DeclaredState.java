@@ -1,0 +1,64 @@
+package io.quorate.storage.admin;
+
+import io.quorate.internal.v1.RateQuota;
+import io.quorate.internal.v1.RoleRecord;
+import io.quorate.internal.v1.StorageQuota;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.internal.v1.TenantState;
+import io.quorate.internal.v1.UserRecord;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.EtcdTenants;
+
+/** Reduces records to what a definition declares, in a normal form that can be compared. Pure. */
+final class DeclaredState {
+  private static final int DEFAULT_WARN_PERCENT = 80;
+
+  private DeclaredState() {}
+
+  /** Reads a tenant, with the writes of the transaction. */
+  static TenantState read(TenantRecord tenant, CatalogTransaction catalog) {
+    TenantState.Builder state = TenantState.newBuilder().setTenant(of(tenant));
+    catalog
+        .listWritten(CatalogKeys.roles(tenant.getTenantId()), RoleRecord.parser())
+        .forEach(role -> state.addRoles(role.toBuilder().clearTenantId().clearCreatedAtMs()));
+    catalog
+        .listWritten(CatalogKeys.users(tenant.getTenantId()), UserRecord.parser())
+        .forEach(user -> state.addUsers(of(user)));
+    return state.build();
+  }
+
+  static TenantRecord of(TenantRecord tenant) {
+    StorageQuota.Builder quota = tenant.getStorageQuota().toBuilder();
+    if (quota.getWarnPercent() == DEFAULT_WARN_PERCENT) {
+      quota.clearWarnPercent();
+    }
+    RateQuota.Builder rates =
+        RateQuota.newBuilder()
+            .setRequestsPerSecond(0)
+            .setBytesPerSecond(0)
+            .setConnections(0)
+            .setWatches(0)
+            .setLeases(0)
+            .mergeFrom(tenant.getRates());
+    return TenantRecord.newBuilder()
+        .setName(tenant.getName())
+        .setShards(tenant.getShards())
+        .addAllAllowedGroups(tenant.getAllowedGroupsList())
+        .setEtcd(EtcdTenants.isServed(tenant))
+        .setHistoryWindowMs(tenant.getHistoryWindowMs())
+        .setStorageQuota(quota)
+        .setRates(rates)
+        .setBackupSchedule(
+            tenant.getBackupSchedule().toBuilder().clearNextAtMs().clearLastAtMs().clearFailed())
+        .build();
+  }
+
+  static UserRecord of(UserRecord user) {
+    return UserRecord.newBuilder()
+        .setUsername(user.getUsername())
+        .addAllRoles(user.getRolesList().stream().sorted().toList())
+        .setDisabled(user.getDisabled())
+        .setPasswordHash(user.getPasswordHash().isEmpty() ? "" : "*")
+        .build();
+  }
+}

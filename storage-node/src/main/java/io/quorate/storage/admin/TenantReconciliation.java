@@ -1,0 +1,255 @@
+package io.quorate.storage.admin;
+
+import static io.quorate.storage.admin.AdminErrors.conflict;
+
+import io.quorate.internal.v1.ApplyTenantRequest;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CreateTenantRequest;
+import io.quorate.internal.v1.DeleteRoleRequest;
+import io.quorate.internal.v1.PutRoleRequest;
+import io.quorate.internal.v1.RoleRecord;
+import io.quorate.internal.v1.TenantApplied;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.internal.v1.TenantState;
+import io.quorate.internal.v1.UserRecord;
+import io.quorate.proto.auth.Role;
+import io.quorate.proto.catalog.DefinitionTags;
+import io.quorate.proto.error.ErrorCode;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a tenant match a definition. Each difference becomes an ordinary change, with that change's
+ * rules and audit line, and all of them commit in one transaction. An error begins with the part
+ * that it concerns, such as {@code user ada: }, by which the CLI finds the line of its file. Pure.
+ */
+final class TenantReconciliation {
+  /** Bounds the size of the log entry, and the time for which other changes wait. */
+  private static final int MAX_CHANGES = 500;
+
+  private final CatalogChange change;
+  private final ApplyTenantRequest wanted;
+  private final String name;
+  private final CatalogTransaction catalog;
+  private final Administration rules;
+  private int changes;
+
+  TenantReconciliation(CatalogChange change, CatalogTransaction catalog, Administration rules) {
+    this.change = change;
+    this.wanted = change.getApplyTenant();
+    this.name = wanted.getTenant().getName();
+    this.catalog = catalog;
+    this.rules = rules;
+  }
+
+  TenantApplied run() {
+    catalog.describe("tenant.apply", "tenant/" + name).setTenant(name);
+    Optional<TenantState> before = find().map(tenant -> DeclaredState.read(tenant, catalog));
+    if (before.isEmpty()) {
+      include("", plan().setCreateTenant(wanted.getTenant()));
+    } else {
+      updateSettings(before.get().getTenant());
+    }
+    TenantState current = before.orElse(TenantState.getDefaultInstance());
+    putRoles(current);
+    putUsers(current);
+    if (wanted.getPrune()) {
+      prune(current);
+    }
+    if (wanted.getBackups().hasSchedule() || (wanted.hasBackups() && wanted.getPrune())) {
+      includeIfChanged("backup_schedule: ", plan().setScheduleBackups(wanted.getBackups()));
+    }
+    TenantState after = DeclaredState.read(catalog.tenant(name), catalog);
+    if (changes > 0) {
+      DefinitionTags.require(change, before);
+    }
+    // New users have no password yet, so the rule that an owner must remain is not enough.
+    if (isManagedByCaller(current) && !isManagedByCaller(after)) {
+      throw conflict(
+          "users: this would delete, disable or demote your own user %s; keep it in the list, or let another user apply this"
+              .formatted(catalog.actor().getSubject()));
+    }
+    catalog.audit().setAction(AuditLog.NO_LINE);
+    TenantApplied.Builder applied = TenantApplied.newBuilder().setAfter(after);
+    before.ifPresent(applied::setBefore);
+    return applied.build();
+  }
+
+  private Optional<TenantRecord> find() {
+    int callerId = wanted.getCallerTenantId();
+    Optional<TenantRecord> found =
+        catalog
+            .findTenant(name)
+            .filter(tenant -> callerId == 0 || callerId == tenant.getTenantId());
+    if (found.isEmpty() && (callerId != 0 || wanted.getMustExist())) {
+      throw AdminErrors.notFound("there is no such tenant");
+    }
+    if (found.filter(tenant -> tenant.getRemoveAtMs() > 0).isPresent()) {
+      throw conflict("the tenant is deleted; undelete it, or remove its definition");
+    }
+    return found;
+  }
+
+  private void updateSettings(TenantRecord current) {
+    CreateTenantRequest tenant = wanted.getTenant();
+    if (tenant.getShards() != 0 && tenant.getShards() != current.getShards()) {
+      throw conflict(
+          "shards: the tenant has %s, which can't be changed".formatted(current.getShards()));
+    }
+    if (wanted.getSetsGroups()
+        && !Set.copyOf(tenant.getAllowedGroupsList())
+            .equals(Set.copyOf(current.getAllowedGroupsList()))) {
+      throw conflict(
+          "allowed_groups: the tenant has %s, which can't be changed"
+              .formatted(current.getAllowedGroupsList()));
+    }
+    includeIfChanged("", plan().setUpdateTenant(tenant.getSettings().toBuilder().setName(name)));
+    if (changes > 0 && wanted.getCallerTenantId() != 0) {
+      throw ErrorCode.PERMISSION_DENIED.error(
+          "only staff can change quota, rates, history_window and etcd; leave them out, or use their current values");
+    }
+  }
+
+  private void putRoles(TenantState current) {
+    for (RoleRecord role : wanted.getRolesList()) {
+      if (!current.getRolesList().contains(role)) {
+        include(
+            "role " + role.getName() + ": ",
+            plan()
+                .setPutRole(
+                    PutRoleRequest.newBuilder()
+                        .setTenant(name)
+                        .setTenantId(catalog.tenant(name).getTenantId())
+                        .setName(role.getName())
+                        .addAllGrants(role.getGrantsList())
+                        .setMayBeEmpty(true)
+                        .setIsNew(lacks(current.getRolesList(), role))));
+      }
+    }
+  }
+
+  private static boolean lacks(List<RoleRecord> roles, RoleRecord role) {
+    return roles.stream().noneMatch(other -> other.getName().equals(role.getName()));
+  }
+
+  /** Owners come first, so that the tenant has one after every step. */
+  private void putUsers(TenantState current) {
+    Map<String, UserRecord> existing = byName(current.getUsersList());
+    wanted.getUsersList().stream()
+        .sorted(Comparator.comparing(user -> !managesUsers(user)))
+        .forEach(user -> putUser(user, existing.get(user.getUsername())));
+  }
+
+  private void putUser(UserRecord user, @Nullable UserRecord current) {
+    String part = "user " + user.getUsername() + ": ";
+    if (current == null) {
+      CatalogChange.Builder create = plan();
+      create
+          .getIdentityBuilder()
+          .setTenant(name)
+          .getCreateUserBuilder()
+          .setUsername(user.getUsername())
+          .addAllRoles(user.getRolesList())
+          .setPasswordHash(user.getPasswordHash())
+          .setOneTime(true);
+      include(part, create);
+    } else if (current.getPasswordHash().isEmpty() != user.getPasswordHash().isEmpty()) {
+      throw conflict(
+          part
+              + "service_account is %s, which can't be changed; correct it, or delete the user first"
+                  .formatted(current.getPasswordHash().isEmpty()));
+    }
+    if (current == null ? user.getDisabled() : !current.equals(DeclaredState.of(user))) {
+      CatalogChange.Builder update = plan();
+      update
+          .getIdentityBuilder()
+          .setTenant(name)
+          .getUpdateUserBuilder()
+          .setUsername(user.getUsername())
+          .setDisabled(user.getDisabled())
+          .getRolesBuilder()
+          .addAllNames(user.getRolesList());
+      include(part, update);
+    }
+  }
+
+  private void prune(TenantState current) {
+    Map<String, UserRecord> listed = byName(wanted.getUsersList());
+    for (UserRecord user : current.getUsersList()) {
+      if (wanted.getSetsUsers() && !listed.containsKey(user.getUsername())) {
+        CatalogChange.Builder delete = plan();
+        delete
+            .getIdentityBuilder()
+            .setTenant(name)
+            .getDeleteUserBuilder()
+            .setUsername(user.getUsername());
+        include("users: can't delete " + user.getUsername() + ": ", delete);
+      }
+    }
+    for (RoleRecord role : current.getRolesList()) {
+      if (wanted.getSetsRoles() && lacks(wanted.getRolesList(), role)) {
+        include(
+            "roles: can't delete " + role.getName() + ": ",
+            plan()
+                .setDeleteRole(
+                    DeleteRoleRequest.newBuilder()
+                        .setTenant(name)
+                        .setTenantId(catalog.tenant(name).getTenantId())
+                        .setName(role.getName())));
+      }
+    }
+  }
+
+  private static Map<String, UserRecord> byName(List<UserRecord> users) {
+    return users.stream().collect(Collectors.toMap(UserRecord::getUsername, user -> user));
+  }
+
+  private boolean isManagedByCaller(TenantState state) {
+    return catalog.actor().getTenant().equals(name)
+        && state.getUsersList().stream()
+            .anyMatch(
+                user ->
+                    user.getUsername().equals(catalog.actor().getSubject()) && managesUsers(user));
+  }
+
+  private static boolean managesUsers(UserRecord user) {
+    return !user.getDisabled()
+        && (user.getRolesList().contains(Role.OWNER.id())
+            || user.getRolesList().contains(Role.ADMIN.id()));
+  }
+
+  private CatalogChange.Builder plan() {
+    return CatalogChange.newBuilder().setActor(change.getActor());
+  }
+
+  private void includeIfChanged(String part, CatalogChange.Builder step) {
+    if (!DeclaredState.of(decide(part, step).answer().getTenant())
+        .equals(DeclaredState.of(catalog.tenant(name)))) {
+      include(part, step);
+    }
+  }
+
+  private void include(String part, CatalogChange.Builder step) {
+    AdminErrors.checkArgument(
+        ++changes <= MAX_CHANGES,
+        "the definition needs more than " + MAX_CHANGES + " changes; apply it in several steps");
+    catalog.include(decide(part, step).transaction());
+  }
+
+  private Administration.Decision decide(String part, CatalogChange.Builder step) {
+    Administration.Decision decision =
+        rules.decide(catalog.result(), step.build(), catalog.nowMs());
+    decision
+        .refusal()
+        .ifPresent(
+            refusal -> {
+              throw refusal.code().error(part + refusal.detail(), refusal);
+            });
+    return decision;
+  }
+}
