@@ -97,6 +97,23 @@ public final class Admin {
     return (Class<? extends AdminRequest<R>>) request.getClass();
   }
 
+  /** A record clears a setting with 0 or an empty string, and JSON does so with null. */
+  private static JsonNode withNulls(Member member, JsonNode value) {
+    if (!member.schema().clearable()) {
+      return value;
+    }
+    if (value instanceof ObjectNode object) {
+      Member.of(member.rawType()).stream()
+          .filter(setting -> object.has(setting.name()))
+          .forEach(
+              setting ->
+                  object.set(setting.name(), withNulls(setting, object.get(setting.name()))));
+    }
+    return "".equals(value.textValue()) || (value.isNumber() && value.asLong() == 0)
+        ? NullNode.instance
+        : value;
+  }
+
   private static HttpCall callOf(AdminAction<?> action, AdminRequest<?> request) {
     ObjectNode members = ApiJson.MAPPER.valueToTree(request);
     ObjectNode body = ApiJson.MAPPER.createObjectNode();
@@ -117,10 +134,7 @@ public final class Admin {
           }
         }
         case HEADER -> headers.addAll(List.of(AdminAction.nameOf(member), value.asText()));
-        case BODY -> {
-          boolean isCleared = member.schema().clearable() && "".equals(value.textValue());
-          body.set(name, isCleared ? NullNode.instance : value);
-        }
+        case BODY -> body.set(name, withNulls(member, value));
       }
     }
     String method = action.method();

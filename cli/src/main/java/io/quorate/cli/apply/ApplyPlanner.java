@@ -129,8 +129,14 @@ final class ApplyPlanner {
   }
 
   private void planIssuer(Declared<IssuerDefinition> declared, @Nullable IssuerInfo current) {
-    IssuerDefinition wanted = declared.definition();
-    wanted.grants().forEach(this::checkPlanned);
+    declared.definition().grants().forEach(this::checkPlanned);
+    IssuerDefinition wanted =
+        prunes || current == null
+            ? declared.definition()
+            : declared.definition().keeping(current.grants());
+    if (wanted.grants().size() > declared.definition().grants().size()) {
+      noteKept("further grants of " + declared.label());
+    }
     // The cluster can't check the grants of tenants and roles that don't exist yet.
     List<IssuerInfo.Grant> checkable =
         wanted.grants().stream().filter(grant -> !isPending(grant, current)).toList();

@@ -3,8 +3,10 @@ package io.quorate.cli.apply;
 import io.quorate.client.admin.IssuerInfo;
 import io.quorate.client.admin.IssuerRequests.PutIssuer;
 import io.quorate.client.admin.Schema;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** An issuer in a file. Its members are those of {@link PutIssuer}. */
@@ -51,5 +53,28 @@ record IssuerDefinition(
   PutIssuer dryRun(List<IssuerInfo.Grant> checked) {
     return new PutIssuer(
         name, url, audience, usernameClaim, checked, singleSignOn, scopes, true, null, null);
+  }
+
+  /** Adds the current grants for claims and tenants that this definition does not mention. */
+  IssuerDefinition keeping(List<IssuerInfo.Grant> current) {
+    List<IssuerInfo.Grant> all = new ArrayList<>(grants);
+    current.stream()
+        .filter(
+            old ->
+                grants.stream()
+                    .noneMatch(
+                        own ->
+                            own.claim().equals(old.claim())
+                                && own.value().equals(old.value())
+                                && own.tenant().equals(old.tenant())))
+        .forEach(all::add);
+    return new IssuerDefinition(
+        name,
+        url,
+        audience,
+        usernameClaim,
+        singleSignOn,
+        scopes,
+        Set.copyOf(all).equals(Set.copyOf(current)) ? current : all);
   }
 }

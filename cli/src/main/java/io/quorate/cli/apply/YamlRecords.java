@@ -115,6 +115,10 @@ record YamlRecords(String file) {
       NodeTuple given = written.get(member.name());
       if (given != null) {
         json.set(member.name(), value(given.getValueNode(), member));
+      } else if (member.rawType() == byte[].class
+          && merged(node, key, 0).containsKey(member.name())) {
+        // An unset variable of a template must not widen a grant.
+        throw error(node, "'" + member.name() + "' has no value");
       } else if (!member.isOptional()) {
         throw error(node, "'%s' is missing in %s".formatted(member.name(), key));
       }

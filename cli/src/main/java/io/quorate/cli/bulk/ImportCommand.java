@@ -99,7 +99,8 @@ public final class ImportCommand extends ResultCommand {
 
   @Option(
       names = "--json-values",
-      description = "Store objects, arrays, numbers, booleans and null as their JSON text.")
+      description =
+          "Store objects, arrays, numbers, booleans and null as their JSON text. {\"base64\":…} still means bytes.")
   boolean jsonValues;
 
   @Mixin ConversionOptions conversionOptions = new ConversionOptions();
@@ -132,6 +133,9 @@ public final class ImportCommand extends ResultCommand {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    UsageChecks.check(
+        !(isMap || jsonValues) || !(keepGoing || conversionOptions.skipOversized),
+        "--map and --json-values check the whole file, so they can't be combined with --keep-going or --skip-oversized");
     UsageChecks.check("--connections", connections, 1, 64);
     UsageChecks.check("--retry-for", retryForSeconds, 0, Integer.MAX_VALUE);
     try (BulkInput in = BulkInput.open(input, shell)) {

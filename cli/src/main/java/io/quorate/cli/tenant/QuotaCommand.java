@@ -5,6 +5,8 @@ import io.quorate.cli.UsageChecks;
 import io.quorate.cli.context.ResultOptions;
 import io.quorate.client.Admin;
 import io.quorate.client.admin.StorageQuota;
+import io.quorate.client.admin.TenantRequests.UpdateTenant;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -14,7 +16,7 @@ import picocli.CommandLine.Parameters;
 /** {@code quorate quota}: shows and sets storage quotas. */
 @Command(
     name = "quota",
-    header = "Show and set tenants' storage quotas, as staff (tenant \"system\").",
+    header = "Show and set tenants' quotas and rate limits, as staff (tenant \"system\").",
     footer = {
       "  quorate quota show acme",
       "  quorate quota set acme --max-bytes 10GiB --max-keys 1000000"
@@ -32,34 +34,49 @@ public final class QuotaCommand extends CommandGroup {
 
   @Command(
       name = "set",
-      header = "Set the quota of a tenant; limits that are not given stay.",
+      header = "Set the quota and rate limits of a tenant; limits that are not given stay.",
       description = {
         "Keys and current values count toward the quota; history does not. A tenant that has",
         "reached its quota can still read, delete, and write values that are no larger than the",
         "current ones."
       },
       footer = {
-        "  quorate quota set acme --max-bytes 10GiB",
+        "  quorate quota set acme --max-bytes 10GiB --requests-per-second 2000",
         "  quorate quota set acme --max-keys none"
       })
   void set(
       @Mixin ResultOptions options,
       @Parameters(paramLabel = "TENANT", description = "Its name.") String tenant,
       @Mixin QuotaOptions quota,
+      @Mixin RateOptions rates,
       @Option(
               names = "--warn-percent",
               paramLabel = "N",
               description = "Usage in percent at which a warning is raised.")
           @Nullable Integer warnPercent) {
     UsageChecks.check(
-        quota.maxBytes != null || quota.maxKeys != null || warnPercent != null,
-        "nothing to set: give --max-bytes, --max-keys or --warn-percent");
+        quota.maxBytes != null
+            || quota.maxKeys != null
+            || warnPercent != null
+            || rates.changes() != null,
+        "nothing to set: give --max-bytes, --max-keys, --warn-percent or a rate limit");
     Admin admin = options.admin();
     StorageQuota next = quota.over(admin.tenant(tenant).quota(), warnPercent);
     shell.warnIfIgnored(
         next == null && warnPercent != null, "--warn-percent", "the tenant has no storage quota");
     options.print(
-        admin.setQuota(tenant, next),
-        info -> info.name() + " may store: " + Quantities.text(info.quota()));
+        rates.changes() == null
+            ? admin.setQuota(tenant, next)
+            : admin.call(
+                new UpdateTenant(
+                    tenant,
+                    null,
+                    Objects.requireNonNullElse(next, new StorageQuota(null, null, null)),
+                    rates.changes())),
+        info ->
+            info.name()
+                + " may store: "
+                + Quantities.text(info.quota())
+                + RateOptions.text(info.rates()));
   }
 }

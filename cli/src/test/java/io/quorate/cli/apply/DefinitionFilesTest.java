@@ -49,7 +49,8 @@ final class DefinitionFilesTest {
     users: [ann]                                             | 'key: value' in 'users'
     users: [{roles: owner}]                                  | 'name' is missing
     users: [{name: a, password: b}]                          | unknown key 'password'
-    roles: [{name: r, grants: [{verbs: read, prefix: }]}]    | a grant needs a 'prefix'
+    roles: [{name: r, grants: [{verbs: read, prefix: }]}]    | 'prefix' has no value
+    roles: {name: r, grants: {verbs: read, start: a, end: }} | 'end' has no value
     roles: [{name: r, grants: [{verbs: read, prefix: !a }]}] | 'prefix' must be a single value
     roles: [{name: r, grants: [{verbs: read, prefix: ! }]}]  | 'prefix'
     roles: [{name: r, grants: [{verbs: all, prefix: a}]}]    | one of read, write

@@ -4,7 +4,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 
 /** Rejects a sign-in after too many wrong passwords, with the delay before a retry. */
-final class ThrottledException extends QuorateException {
+public final class ThrottledException extends QuorateException {
   private final long seconds;
 
   ThrottledException(long seconds) {
@@ -12,7 +12,7 @@ final class ThrottledException extends QuorateException {
     this.seconds = seconds;
   }
 
-  long seconds() {
+  public long seconds() {
     return seconds;
   }
 }

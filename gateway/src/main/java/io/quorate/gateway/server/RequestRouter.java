@@ -2,6 +2,7 @@ package io.quorate.gateway.server;
 
 import io.opentelemetry.api.trace.Span;
 import io.quorate.gateway.auth.Authenticator;
+import io.quorate.gateway.auth.ThrottledException;
 import io.quorate.gateway.catalog.RequestOrigin;
 import io.quorate.gateway.http.BufferBudget;
 import io.quorate.gateway.http.Exchange;
@@ -117,6 +118,9 @@ final class RequestRouter implements Handler<HttpServerRequest> {
     request.pause();
     caller.onComplete(
         known -> {
+          if (known.cause() instanceof ThrottledException throttled) {
+            response.putHeader(HttpHeaders.RETRY_AFTER, Long.toString(throttled.seconds()));
+          }
           if (known.failed() && isCall) {
             exchange.refuseCall(Problems.errorOf(known.cause()));
           } else if (known.failed()) {

@@ -141,6 +141,8 @@ final class Sessions {
     }
     if (!ExternalSessions.isUser(username)) {
       var unused = identity.user(username);
+    } else if (of(identity, username).isEmpty()) {
+      throw notFound("that user has no session; `quorate session list` shows the names");
     }
     if (sessionId.isEmpty()) {
       return endAll(identity, username);

@@ -12,9 +12,14 @@ import io.quorate.internal.v1.TenantApplied;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TenantState;
 import io.quorate.internal.v1.UserRecord;
+import io.quorate.proto.auth.Principal;
 import io.quorate.proto.auth.Role;
+import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.DefinitionTags;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.storage.catalog.CatalogRecord;
+import io.quorate.storage.command.Command.CatalogUpdate;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -29,8 +34,10 @@ import org.jspecify.annotations.Nullable;
  * that it concerns, such as {@code user ada: }, by which the CLI finds the line of its file. Pure.
  */
 final class TenantReconciliation {
-  /** Bounds the size of the log entry, and the time for which other changes wait. */
+  // These bound the size of the log entry, and the time for which other changes wait.
   private static final int MAX_CHANGES = 500;
+  private static final int MAX_WRITES = 10_000;
+  private static final int MAX_LISTED = 200_000;
 
   private final CatalogChange change;
   private final ApplyTenantRequest wanted;
@@ -38,6 +45,8 @@ final class TenantReconciliation {
   private final CatalogTransaction catalog;
   private final Administration rules;
   private int changes;
+  private int writes;
+  private int listed;
 
   TenantReconciliation(CatalogChange change, CatalogTransaction catalog, Administration rules) {
     this.change = change;
@@ -73,6 +82,12 @@ final class TenantReconciliation {
       throw conflict(
           "users: this would delete, disable or demote your own user %s; keep it in the list, or let another user apply this"
               .formatted(catalog.actor().getSubject()));
+    }
+    if (name.equals(Principal.SYSTEM_TENANT)
+        && !admins(current).isEmpty()
+        && Collections.disjoint(admins(current), admins(after))) {
+      throw conflict(
+          "users: one of the current administrators must remain until a new one has a password");
     }
     catalog.audit().setAction(AuditLog.NO_LINE);
     TenantApplied.Builder applied = TenantApplied.newBuilder().setAfter(after);
@@ -217,6 +232,13 @@ final class TenantReconciliation {
                     user.getUsername().equals(catalog.actor().getSubject()) && managesUsers(user));
   }
 
+  private static List<String> admins(TenantState state) {
+    return state.getUsersList().stream()
+        .filter(user -> managesUsers(user) && !user.getPasswordHash().isEmpty())
+        .map(UserRecord::getUsername)
+        .toList();
+  }
+
   private static boolean managesUsers(UserRecord user) {
     return !user.getDisabled()
         && (user.getRolesList().contains(Role.OWNER.id())
@@ -238,12 +260,17 @@ final class TenantReconciliation {
     AdminErrors.checkArgument(
         ++changes <= MAX_CHANGES,
         "the definition needs more than " + MAX_CHANGES + " changes; apply it in several steps");
-    catalog.include(decide(part, step).transaction());
+    CatalogUpdate planned = decide(part, step).transaction();
+    writes += planned.mutations().size();
+    AdminErrors.checkArgument(
+        writes <= MAX_WRITES && listed <= MAX_LISTED,
+        "the changes affect too many users and sessions; apply them in several steps");
+    catalog.include(planned);
   }
 
   private Administration.Decision decide(String part, CatalogChange.Builder step) {
     Administration.Decision decision =
-        rules.decide(catalog.result(), step.build(), catalog.nowMs());
+        rules.decide(new StepReader(), step.build(), catalog.nowMs());
     decision
         .refusal()
         .ifPresent(
@@ -251,5 +278,26 @@ final class TenantReconciliation {
               throw refusal.code().error(part + refusal.detail(), refusal);
             });
     return decision;
+  }
+
+  /**
+   * Counts what the steps read. They list revocations only to evict old ones, which the next
+   * sign-in does.
+   */
+  private final class StepReader implements CatalogReader {
+    @Override
+    public Optional<CatalogRecord> get(String key) {
+      return catalog.result().get(key);
+    }
+
+    @Override
+    public List<CatalogRecord> list(String prefix, String after, int limit) {
+      List<CatalogRecord> records =
+          prefix.equals(CatalogKeys.REVOCATIONS)
+              ? List.of()
+              : catalog.result().list(prefix, after, limit);
+      listed += records.size();
+      return records;
+    }
   }
 }

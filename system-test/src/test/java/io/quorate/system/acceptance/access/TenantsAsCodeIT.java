@@ -22,6 +22,7 @@ import io.quorate.testreport.SlowTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
@@ -113,6 +114,10 @@ final class TenantsAsCodeIT {
       Cli second = new Cli(other, other.signIn("system"));
       apply(second, exported, "--yes").orFail();
       assertThat(second.runInProcess("export").out()).isEqualTo(exported);
+      apply(second, ISSUER.replace("team-29", "team-28"), "--yes").orFail();
+      assertThat(apply(second, ISSUER, "").orFail().out())
+          .as("the other team's grant stays")
+          .startsWith("No changes");
       assertThat(apply(second, "issuers: []", "--prune --yes").orFail().err())
           .contains("deleted issuer corp")
           .doesNotContain("tenant");
@@ -233,6 +238,8 @@ final class TenantsAsCodeIT {
     assertThat(apply(staff, file.apply(500), "--yes").err()).contains("more than 500 changes");
     apply(staff, file.apply(499), "--yes").orFail();
     assertThat(export("large")).contains("user498");
+    assertThat(apply(staff, file.apply(990), "--dry-run").err())
+        .contains("too many users and sessions");
   }
 
   @Test
@@ -241,5 +248,35 @@ final class TenantsAsCodeIT {
         Runbook runbook = new Runbook(own, "docs/ONBOARDING.md")) {
       assertThat(runbook.run("With commands", "With files")).contains("No changes");
     }
+  }
+
+  @Test
+  void rateLimitsAreSetAndRemovedByCommand() throws IOException {
+    staff.runInProcess("tenant", "create", "rated").orFail();
+    staff
+        .runInProcess(
+            "quota set rated --max-keys 7 --max-watches 5 --bytes-per-second 1MiB".split(" "))
+        .orFail();
+    staff.runInProcess("quota set rated --max-watches none".split(" ")).orFail();
+    assertThat(export("rated"))
+        .contains("max_keys: 7", "bytes_per_second: 1MiB")
+        .doesNotContain("watches");
+  }
+
+  @Test
+  void aPipelineCannotReplaceAllAdministratorsByNewOnes() throws IOException {
+    var unused = client.identities().createServiceAccount("ci", List.of("admin"));
+    Map<String, String> environment = new HashMap<>(staff.environment());
+    environment.put(
+        "QUORATE_TOKEN", client.identities().createApiKey("ci", "ci", List.of(), "1d").apiKey());
+    String file =
+        "tenants: {name: system, users: [{name: new, roles: admin}, {name: ci, roles: admin, service_account: true}]}";
+    assertThat(
+            Cli.runInProcess(
+                    environment,
+                    file.getBytes(UTF_8),
+                    List.of("apply", "-f", "-", "--prune", "--yes"))
+                .err())
+        .contains("current administrators must remain");
   }
 }

@@ -2,6 +2,7 @@ package io.quorate.system.acceptance.ui;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.microsoft.playwright.options.ColorScheme;
 import io.quorate.cli.ExitCode;
@@ -251,6 +252,8 @@ final class SingleSignOnIT {
     assertThat(cli.apply("whoami").out()).contains("partner:di of tenant shop (reader)");
     try (QuorateClient staff = cluster.client("system")) {
       assertThat(staff.admin().call(new EndSessions("partner:di", null, "shop")).ended()).isOne();
+      assertThatThrownBy(() -> staff.admin().call(new EndSessions("partner:typo", null, "shop")))
+          .hasMessageContaining("has no session");
     }
     Await.until(
         "the revocation",
