@@ -259,9 +259,7 @@ record BackupActions(CatalogSource catalogs, CatalogClient client) {
   }
 
   private Stream<BackupSchedule> current(String tenant) {
-    return catalogs.current().getTenantsList().stream()
-        .filter(known -> known.getName().equals(tenant))
-        .map(TenantRecord::getBackupSchedule);
+    return catalogs.tenants().find(tenant).stream().map(TenantRecord::getBackupSchedule);
   }
 
   /** Whether the tenant already has these retention rules, which staff may have set. */

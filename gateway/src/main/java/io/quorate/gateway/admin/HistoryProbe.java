@@ -7,7 +7,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.MeasureHistoryRequest;
 import io.quorate.internal.v1.MeasureHistoryResponse;
 import io.quorate.internal.v1.MeasureHistoryResponse.GroupHistory;
-import io.quorate.internal.v1.ShardRangeRecord;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Future;
 import java.util.Collection;
@@ -19,13 +19,9 @@ import java.util.Optional;
 /** Has the leaders of a tenant's groups measure its history. One per event loop. */
 record HistoryProbe(NodeClient nodes) {
   /** The sum over all groups; empty unless every leader replies in time. */
-  Future<Optional<RetainedHistory>> measure(CatalogView catalog, int tenantId) {
-    List<String> groups =
-        catalog.getRoutesList().stream()
-            .filter(route -> route.getTenantId() == tenantId)
-            .map(ShardRangeRecord::getGroupId)
-            .distinct()
-            .toList();
+  Future<Optional<RetainedHistory>> measure(TenantDirectory tenants, int tenantId) {
+    CatalogView catalog = tenants.view();
+    List<String> groups = tenants.groups(tenantId);
     List<String> members =
         catalog.getGroupsList().stream()
             .filter(group -> groups.contains(group.getGroupId()))

@@ -30,7 +30,6 @@ import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CreateTenantRequest;
 import io.quorate.internal.v1.DeleteTenantRequest;
 import io.quorate.internal.v1.RateQuota;
-import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.SuspendTenantRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TrafficCounts;
@@ -46,12 +45,8 @@ import io.quorate.proto.time.TimeSpan;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -81,14 +76,12 @@ record TenantActions(
   void mount(ActionRoutes routes) {
     routes.serve(
         ListTenants.class,
-        call -> {
-          Map<Integer, Set<String>> groups = groupsByTenant();
-          return Future.succeededFuture(
-              catalogs.current().getTenantsList().stream()
-                  .filter(tenant -> maySee(call.caller(), tenant))
-                  .map(tenant -> info(tenant, groups))
-                  .toList());
-        });
+        call ->
+            Future.succeededFuture(
+                catalogs.current().getTenantsList().stream()
+                    .filter(tenant -> maySee(call.caller(), tenant))
+                    .map(this::info)
+                    .toList()));
     routes.serve(GetTenant.class, call -> tenant(call, call.request().tenant()).map(this::info));
     RecentReports<TenantUsage> usages = new RecentReports<>();
     routes.serve(
@@ -133,7 +126,7 @@ record TenantActions(
   }
 
   private Future<TenantUsage> usage(TenantRecord tenant) {
-    var measured = history.measure(catalogs.current(), tenant.getTenantId());
+    var measured = history.measure(catalogs.tenants(), tenant.getTenantId());
     return client
         .usage(tenant.getTenantId())
         .compose(totals -> measured.map(kept -> usage(tenant, totals, kept.orElse(null))));
@@ -271,20 +264,7 @@ record TenantActions(
   }
 
   private TenantInfo info(TenantRecord tenant) {
-    return info(tenant, groupsByTenant());
-  }
 
-  private Map<Integer, Set<String>> groupsByTenant() {
-    Map<Integer, Set<String>> groups = new HashMap<>();
-    for (ShardRangeRecord range : catalogs.current().getRoutesList()) {
-      groups
-          .computeIfAbsent(range.getTenantId(), tenant -> new TreeSet<>())
-          .add(range.getGroupId());
-    }
-    return groups;
-  }
-
-  private static TenantInfo info(TenantRecord tenant, Map<Integer, Set<String>> groups) {
     long windowMs = tenant.getHistoryWindowMs();
     long removeAtMs = tenant.getRemoveAtMs();
     return new TenantInfo(
@@ -299,7 +279,7 @@ record TenantActions(
         tenant.getAllowedGroupsList(),
         Timestamps.orNull(removeAtMs),
         Timestamps.orNull(tenant.getExpiresAtMs()),
-        List.copyOf(groups.getOrDefault(tenant.getTenantId(), Set.of())),
+        catalogs.tenants().groups(tenant.getTenantId()),
         EtcdTenants.isServed(tenant));
   }
 

@@ -123,10 +123,7 @@ public final class SignInJournal {
   }
 
   private String known(String tenant) {
-    return catalogs.current().getTenantsList().stream()
-            .anyMatch(record -> record.getName().equals(tenant))
-        ? tenant
-        : "";
+    return catalogs.tenants().find(tenant).isPresent() ? tenant : "";
   }
 
   /**

@@ -241,7 +241,7 @@ public final class AuthRoutes implements RouteModule {
 
   private void whoami(RoutingContext context) {
     Principal caller = access.caller(context.request());
-    String dataId = new DataLineage(catalogs.current(), caller.tenantId()).id();
+    String dataId = new DataLineage(catalogs.tenants(), caller.tenantId()).id();
     JsonObject identity = describe(caller).put("data_id", dataId);
     if (!caller.customRoles().isEmpty()) {
       JsonArray grants = new JsonArray();

@@ -30,7 +30,7 @@ public record RoutingRoute(Access access, CatalogSource catalogs, boolean isAllo
     Principal caller = access.require(context.request(), Permission.DATA_USE);
     JsonObject answer =
         isAllowed && caller.data().isSameForAllKeys()
-            ? TenantRouting.of(catalogs.current(), caller.tenantId()).put("tls", isTls)
+            ? TenantRouting.of(catalogs.tenants(), caller.tenantId()).put("tls", isTls)
             : new JsonObject().put("direct", false);
     Buffer body = answer.toBuffer();
     JsonResponse.send(context, "private, no-cache", JsonResponse.etag(body), body);

@@ -5,6 +5,7 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.vertx.core.json.JsonArray;
@@ -21,26 +22,25 @@ final class TenantRouting {
    *
    * @throws QuorateException UNAVAILABLE for a tenant that this catalog does not have (yet)
    */
-  static JsonObject of(CatalogView view, int tenantId) {
+  static JsonObject of(TenantDirectory tenants, int tenantId) {
+    CatalogView view = tenants.view();
     TenantRecord tenant =
-        view.getTenantsList().stream()
-            .filter(known -> known.getTenantId() == tenantId && known.getShards() > 0)
-            .findFirst()
+        tenants
+            .find(tenantId)
+            .filter(known -> known.getShards() > 0)
             .orElseThrow(
                 () ->
                     ErrorCode.UNAVAILABLE.error(
                         "the routing table has no entry for this tenant; retry in a few seconds"));
     JsonArray ranges = new JsonArray();
     Set<String> groupIds = new TreeSet<>();
-    for (ShardRangeRecord range : view.getRoutesList()) {
-      if (range.getTenantId() == tenantId) {
-        groupIds.add(range.getGroupId());
-        ranges.add(
-            new JsonObject()
-                .put("first_shard", range.getFirstShard())
-                .put("last_shard", range.getLastShard())
-                .put("group_id", range.getGroupId()));
-      }
+    for (ShardRangeRecord range : tenants.routes(tenantId)) {
+      groupIds.add(range.getGroupId());
+      ranges.add(
+          new JsonObject()
+              .put("first_shard", range.getFirstShard())
+              .put("last_shard", range.getLastShard())
+              .put("group_id", range.getGroupId()));
     }
     JsonArray groups = new JsonArray();
     Set<String> nodeIds = new TreeSet<>();

@@ -20,7 +20,7 @@ import java.util.Optional;
 record RenumberedKeys(Ranges ranges, CatalogSource catalogs) {
   /** Returns the key with its new revision; empty if it is gone or was not renumbered. */
   Future<Optional<LeaderKey>> find(EtcdCall call, LeaderKey old) {
-    long floor = new DataLineage(catalogs.current(), call.tenantId()).revisionFloor();
+    long floor = new DataLineage(catalogs.tenants(), call.tenantId()).revisionFloor();
     if (old.getRev() <= 0 || old.getRev() > floor) {
       return Future.succeededFuture(Optional.empty());
     }

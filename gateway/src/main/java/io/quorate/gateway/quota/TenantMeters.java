@@ -4,12 +4,11 @@ import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ShareReply;
 import io.quorate.internal.v1.TenantDemand;
-import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.TenantShare;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,7 +24,7 @@ public final class TenantMeters {
   private final CatalogSource catalogs;
   private final RateLimits defaults;
   private final Map<Integer, TenantMeter> meters = new ConcurrentHashMap<>();
-  private volatile Map<Integer, RateLimits> ownLimits = Map.of();
+  private volatile TenantDirectory tenants = TenantDirectory.EMPTY;
   private volatile int gateways = 1;
   private long learnedRevision = -1;
   private long toldAtNanos = System.nanoTime();
@@ -47,7 +46,7 @@ public final class TenantMeters {
 
   private TenantMeter made(int tenantId) {
     TenantMeter meter = new TenantMeter(tenantId, 1.0 / gateways, System.nanoTime());
-    meter.limit(ownLimits.getOrDefault(tenantId, defaults));
+    meter.limit(limitsOf(tenantId));
     return meter;
   }
 
@@ -116,14 +115,12 @@ public final class TenantMeters {
       return;
     }
     learnedRevision = view.getRevision();
-    Map<Integer, RateLimits> limits = new HashMap<>();
-    for (TenantRecord tenant : view.getTenantsList()) {
-      if (tenant.hasRates()) {
-        limits.put(tenant.getTenantId(), defaults.with(tenant.getRates()));
-      }
-    }
-    ownLimits = Map.copyOf(limits);
-    meters.forEach((tenantId, meter) -> meter.limit(limits.getOrDefault(tenantId, defaults)));
+    tenants = catalogs.tenants();
+    meters.forEach((tenantId, meter) -> meter.limit(limitsOf(tenantId)));
+  }
+
+  private RateLimits limitsOf(int tenantId) {
+    return tenants.find(tenantId).map(tenant -> defaults.with(tenant.getRates())).orElse(defaults);
   }
 
   /** Applies the shares in a reply, which are in the order of the reported demands. */

@@ -3,6 +3,7 @@ package io.quorate.gateway.routing;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.auth.Principal;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.util.Optional;
@@ -18,6 +19,11 @@ public interface CatalogSource {
    */
   CatalogView current();
 
+  /** The tenants of the current catalog. */
+  default TenantDirectory tenants() {
+    return TenantDirectory.of(current());
+  }
+
   /**
    * The tenant that a caller names, or else its own.
    *
@@ -26,18 +32,15 @@ public interface CatalogSource {
    */
   default TenantRecord tenantOf(Principal caller, @Nullable String named) {
     String name = named == null ? caller.tenant() : named;
-    return current().getTenantsList().stream()
-        .filter(tenant -> tenant.getName().equals(name))
+    return tenants()
+        .find(name)
         .filter(tenant -> caller.isStaff() || tenant.getTenantId() == caller.tenantId())
-        .findFirst()
         .orElseThrow(() -> ErrorCode.NOT_FOUND.error("there is no such tenant"));
   }
 
   /** Finds a tenant by its id, even if it is deleted. */
   default Optional<TenantRecord> tenant(int tenantId) {
-    return current().getTenantsList().stream()
-        .filter(tenant -> tenant.getTenantId() == tenantId)
-        .findFirst();
+    return tenants().find(tenantId);
   }
 
   /** Reports a stale epoch or an unknown leader, which triggers a catalog refresh. */

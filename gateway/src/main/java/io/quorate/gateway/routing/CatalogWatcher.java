@@ -4,7 +4,9 @@ import io.quorate.gateway.upstream.ConnectionProbe;
 import io.quorate.gateway.upstream.UpstreamOptions;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.WatchCatalogRequest;
+import io.quorate.proto.catalog.CatalogDeltas;
 import io.quorate.proto.catalog.CatalogOrder;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.routing.RoutingTable;
@@ -53,7 +55,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
 
   private static final long MAX_CATALOG_BYTES = 64L << 20;
 
-  private record Published(CatalogView view, RoutingTable table) {}
+  private record Published(CatalogView view, TenantDirectory tenants, RoutingTable table) {}
 
   private final List<HostPort> seeds;
   private final ServiceRecords services;
@@ -70,6 +72,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
   private int next;
   private long suspectedAtNanos;
   private boolean closed;
+  private boolean needsWholeView;
 
   /** Binds to the caller's event loop, or to a new one. */
   public CatalogWatcher(Vertx vertx, UpstreamOptions options, List<HostPort> seeds) {
@@ -89,6 +92,11 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
   @Override
   public CatalogView current() {
     return require().view();
+  }
+
+  @Override
+  public TenantDirectory tenants() {
+    return require().tenants();
   }
 
   @Override
@@ -171,10 +179,13 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
   /** One stream from one node, until it ends or is superseded. */
   private final class Attempt {
     private final HostPort address;
+    private final CatalogDeltas deltas;
     private @Nullable GrpcClientRequest<WatchCatalogRequest, CatalogView> stream;
 
     Attempt(HostPort address) {
       this.address = address;
+      Published known = published;
+      this.deltas = new CatalogDeltas(known == null || needsWholeView ? null : known.view());
     }
 
     void open(int timeoutMs) {
@@ -204,11 +215,7 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
       streaming = true;
       request.headers().set(UpstreamOptions.CLUSTER_KEY_HEADER, options.clusterKey());
       ConnectionProbe.start(context.owner(), request.connection(), options.pingIntervalMs());
-      Published known = published;
-      return request.send(
-          WatchCatalogRequest.newBuilder()
-              .setKnownRevision(known == null ? 0 : known.view().getRevision())
-              .build());
+      return request.send(deltas.request());
     }
 
     private void receive(GrpcClientResponse<WatchCatalogRequest, CatalogView> response) {
@@ -216,13 +223,24 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
       response.exceptionHandler(failure -> lost(failure.getMessage()));
       response.endHandler(
           ignored -> lost("ended with " + response.status() + " " + response.statusMessage()));
-      response.handler(
-          view -> {
-            if (attempt == this) {
-              failures = 0;
-              publish(view, address);
-            }
-          });
+      response.handler(this::receive);
+    }
+
+    private void receive(CatalogView message) {
+      if (attempt != this) {
+        return;
+      }
+      CatalogView view;
+      try {
+        view = deltas.decode(message);
+      } catch (IllegalArgumentException e) {
+        needsWholeView = true;
+        lost(e.getMessage());
+        return;
+      }
+      needsWholeView = false;
+      failures = 0;
+      publish(view, address);
     }
 
     private void lost(@Nullable String reason) {
@@ -251,7 +269,9 @@ public final class CatalogWatcher implements CatalogSource, CurrentRouting {
       }
     }
     try {
-      published = new Published(view, RoutingTable.of(view));
+      TenantDirectory tenants =
+          (before == null ? TenantDirectory.EMPTY : before.tenants()).next(view);
+      published = new Published(view, tenants, RoutingTable.of(tenants));
     } catch (IllegalArgumentException e) {
       log.error("node {} sent a catalog that can't be used; the old one stays", from, e);
       return;

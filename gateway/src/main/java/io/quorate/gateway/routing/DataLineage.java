@@ -1,25 +1,24 @@
 package io.quorate.gateway.routing;
 
-import io.quorate.internal.v1.CatalogView;
-import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.auth.Principal;
 import io.quorate.proto.bytes.ByteWriter;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.key.XxHash64;
 import java.util.HexFormat;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.List;
 import java.util.stream.LongStream;
 
 /** What the catalog records about the events in which a tenant's data can have gone back. Pure. */
-public record DataLineage(CatalogView view, int tenantId) {
+public record DataLineage(TenantDirectory tenants, int tenantId) {
   /**
    * Returns an opaque id of the tenant's data. Writes don't change it. It differs for another
    * cluster or tenant, and after a revert, a restore in place or a recovery. Clients save it, so
    * its inputs must stay the same in later versions.
    */
   public String id() {
-    ByteWriter facts = new ByteWriter(128).string(view.getCluster().getClusterId()).i64(tenantId);
+    ByteWriter facts =
+        new ByteWriter(128).string(tenants.view().getCluster().getClusterId()).i64(tenantId);
     facts
         .i64(lastInPlaceJob(tenantId))
         .i64(lastInPlaceJob(Principal.SYSTEM_TENANT_ID))
@@ -33,20 +32,12 @@ public record DataLineage(CatalogView view, int tenantId) {
   }
 
   private long lastInPlaceJob(int id) {
-    return view.getTenantsList().stream()
-        .filter(tenant -> tenant.getTenantId() == id)
-        .mapToLong(TenantRecord::getLastInPlaceJob)
-        .findFirst()
-        .orElse(0);
+    return tenants.find(id).map(TenantRecord::getLastInPlaceJob).orElse(0L);
   }
 
   private LongStream floors() {
-    Set<String> groupIds =
-        view.getRoutesList().stream()
-            .filter(route -> route.getTenantId() == tenantId)
-            .map(ShardRangeRecord::getGroupId)
-            .collect(Collectors.toSet());
-    return view.getGroupsList().stream()
+    List<String> groupIds = tenants.groups(tenantId);
+    return tenants.view().getGroupsList().stream()
         .filter(group -> groupIds.contains(group.getGroupId()))
         .mapToLong(
             group -> Math.max(group.getRevisionFloor(), group.getChange().getRevisionFloor()));

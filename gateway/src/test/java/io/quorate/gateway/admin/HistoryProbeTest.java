@@ -6,6 +6,7 @@ import io.quorate.client.admin.RetainedHistory;
 import io.quorate.gateway.json.Timestamps;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ShardRangeRecord;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.vertx.core.Future;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ final class HistoryProbeTest {
         cluster.catalog().toBuilder()
             .addRoutes(ShardRangeRecord.newBuilder().setTenantId(2).setGroupId("meta"))
             .build();
-    return new HistoryProbe(nodes).measure(catalog, 2);
+    return new HistoryProbe(nodes).measure(TenantDirectory.of(catalog), 2);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.auth.Principal;
+import io.quorate.proto.catalog.TenantDirectory;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,7 @@ final class DataLineageTest {
     assertThat(
             List.of(
                 id(view -> {}),
-                new DataLineage(catalog().build(), TENANT + 1).id(),
+                new DataLineage(TenantDirectory.of(catalog().build()), TENANT + 1).id(),
                 id(view -> view.getClusterBuilder().setClusterId("another")),
                 id(view -> view.getTenantsBuilder(0).setLastInPlaceJob(3)),
                 id(view -> view.getTenantsBuilder(1).setLastInPlaceJob(3)),
@@ -38,7 +39,7 @@ final class DataLineageTest {
   private static String id(Consumer<CatalogView.Builder> change) {
     CatalogView.Builder view = catalog();
     change.accept(view);
-    return new DataLineage(view.build(), TENANT).id();
+    return new DataLineage(TenantDirectory.of(view.build()), TENANT).id();
   }
 
   private static CatalogView.Builder catalog() {

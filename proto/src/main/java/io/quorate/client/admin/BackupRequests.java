@@ -106,7 +106,7 @@ public interface BackupRequests {
       value = "PUT /admin/v1/backup-schedules/{tenant}",
       summary = "Set a tenant's backup schedule",
       description =
-          "Backups run one at a time. A backup missed while the cluster was down runs once"
+          "A few backups run at a time. A backup missed while the cluster was down runs once"
               + " it is up. Scheduled backups are deleted by the retention rules.")
   record ScheduleBackups(
       @Schema(example = "default") String tenant,

@@ -6,6 +6,7 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.config.HostPort;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
@@ -14,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,12 +34,15 @@ public final class RoutingTable {
   private final boolean hasContinuedReads;
   private final Map<String, HostPort> nodes = new HashMap<>();
   private final Map<String, GroupRoute> groups = new HashMap<>();
-  private final Map<Integer, TenantRoute> tenants = new HashMap<>();
+  private final TenantDirectory directory;
+  private final Set<Integer> removed = new HashSet<>();
 
-  /** Tenants that are not served: suspended, scheduled for removal or removed. */
-  private final Set<Integer> suspended = new HashSet<>();
+  /** Built on first use, since most tenants send no request before the next table. */
+  private final Map<Integer, TenantRoute> tenants = new ConcurrentHashMap<>();
 
-  private RoutingTable(CatalogView view) {
+  private RoutingTable(TenantDirectory directory) {
+    CatalogView view = directory.view();
+    this.directory = directory;
     this.epoch = view.getEpoch();
     this.hasCutsAndTimes = FormatLevel.RECOVERY.isActiveIn(view);
     this.hasVersionReads = FormatLevel.UNDO.isActiveIn(view);
@@ -52,7 +57,15 @@ public final class RoutingTable {
    * @throws IllegalArgumentException if the catalog is inconsistent
    */
   public static RoutingTable of(CatalogView view) {
-    RoutingTable table = new RoutingTable(view);
+    return of(TenantDirectory.of(view));
+  }
+
+  /**
+   * As {@link #of(CatalogView)}, but checks only the tenants that have changed in the directory.
+   */
+  public static RoutingTable of(TenantDirectory directory) {
+    CatalogView view = directory.view();
+    RoutingTable table = new RoutingTable(directory);
     for (NodeRecord node : view.getNodesList()) {
       table.nodes.put(node.getNodeId(), HostPort.parse(node.getAddress()));
     }
@@ -60,32 +73,31 @@ public final class RoutingTable {
       table.groups.put(
           group.getGroupId(), new GroupRoute(group.getGroupId(), group.getReplicasList()));
     }
-    Map<Integer, GroupRoute[]> shards = new HashMap<>();
-    Map<Integer, Long> epochs = new HashMap<>();
-    for (TenantRecord tenant : view.getTenantsList()) {
-      int count = tenant.getShards();
-      if (count < 0 || count > Shards.MAX_SHARDS || Integer.bitCount(count) > 1) {
-        throw new IllegalArgumentException(
-            "tenant " + tenant.getName() + " has " + count + " shards");
-      }
-      shards.put(tenant.getTenantId(), new GroupRoute[count]);
-      if (tenant.getSuspended() || tenant.getRemoveAtMs() > 0) {
-        table.suspended.add(tenant.getTenantId());
-      }
+    view.getRemovedTenantsList().forEach(gone -> table.removed.add(gone.getTenantId()));
+    if (!table.groups.keySet().containsAll(directory.shardsByGroup().keySet())) {
+      throw new IllegalArgumentException("invalid route in the catalog: its group is unknown");
     }
-    view.getRemovedTenantsList().forEach(gone -> table.suspended.add(gone.getTenantId()));
-    for (ShardRangeRecord range : view.getRoutesList()) {
-      table.assign(range, shards.get(range.getTenantId()));
-      epochs.merge(range.getTenantId(), range.getEpoch(), Math::max);
-    }
-    shards.forEach(
-        (tenantId, groupOfShard) -> {
-          if (groupOfShard.length > 0) {
-            long tenantEpoch = epochs.getOrDefault(tenantId, 0L);
-            table.tenants.put(tenantId, new TenantRoute(tenantId, tenantEpoch, groupOfShard));
-          }
-        });
+    directory.changed().forEach(table::groupsByShard);
     return table;
+  }
+
+  private GroupRoute[] groupsByShard(int tenantId) {
+    TenantRecord tenant = directory.find(tenantId).orElse(TenantRecord.getDefaultInstance());
+    int count = tenant.getShards();
+    if (count < 0 || count > Shards.MAX_SHARDS || Integer.bitCount(count) > 1) {
+      throw new IllegalArgumentException(
+          "tenant " + tenant.getName() + " has " + count + " shards");
+    }
+    GroupRoute[] groupOfShard = new GroupRoute[count];
+    directory.routes(tenantId).forEach(range -> assign(range, groupOfShard));
+    return groupOfShard;
+  }
+
+  private @Nullable TenantRoute build(int tenantId) {
+    GroupRoute[] groupOfShard = groupsByShard(tenantId);
+    long tenantEpoch =
+        directory.routes(tenantId).stream().mapToLong(ShardRangeRecord::getEpoch).max().orElse(0);
+    return groupOfShard.length == 0 ? null : new TenantRoute(tenantId, tenantEpoch, groupOfShard);
   }
 
   /** Whether all nodes can take consistent cuts and find the revision of a past time. */
@@ -136,7 +148,8 @@ public final class RoutingTable {
 
   /** Returns a tenant's routes even if it is suspended; null if it is unknown or has no shards. */
   public @Nullable TenantRoute find(int tenantId) {
-    return tenants.get(tenantId);
+    TenantRoute known = tenants.get(tenantId);
+    return known != null ? known : tenants.computeIfAbsent(tenantId, this::build);
   }
 
   /**
@@ -145,7 +158,8 @@ public final class RoutingTable {
    * @throws QuorateException TENANT_SUSPENDED
    */
   public void requireServed(int tenantId) {
-    if (suspended.contains(tenantId)) {
+    TenantRecord tenant = directory.find(tenantId).orElse(TenantRecord.getDefaultInstance());
+    if (tenant.getSuspended() || tenant.getRemoveAtMs() > 0 || removed.contains(tenantId)) {
       throw ErrorCode.TENANT_SUSPENDED.error(
           "the tenant is suspended; ask the cluster's staff to resume it");
     }
@@ -160,15 +174,12 @@ public final class RoutingTable {
     return Map.copyOf(nodes);
   }
 
-  private void assign(ShardRangeRecord range, GroupRoute @Nullable [] groupOfShard) {
+  private void assign(ShardRangeRecord range, GroupRoute[] groupOfShard) {
     GroupRoute group = groups.get(range.getGroupId());
     int first = range.getFirstShard();
     int last = range.getLastShard();
-    if (group == null
-        || groupOfShard == null
-        || first < 0
-        || first > last
-        || last >= groupOfShard.length) {
+    if (group == null || first < 0 || first > last || last >= groupOfShard.length) {
+
       throw new IllegalArgumentException("invalid route in the catalog: " + range);
     }
     for (int shard = first; shard <= last; shard++) {

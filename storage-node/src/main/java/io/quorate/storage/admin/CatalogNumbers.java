@@ -1,9 +1,9 @@
 package io.quorate.storage.admin;
 
-import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.ByteWriter;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.storage.catalog.CounterFloors;
 import java.util.List;
 
@@ -52,12 +52,10 @@ final class CatalogNumbers {
   }
 
   /** The highest tenant id that is or may have been in use, here or in a lost history. */
-  static int highestTenantId(CatalogTransaction catalog) {
+  static int highestTenantId(TenantDirectory tenants, CatalogTransaction catalog) {
     // The counter does not include the bootstrap tenants.
     int floor = Math.toIntExact(counter(CatalogKeys.TENANT_ID_FLOOR, catalog));
-    return catalog.tenants().stream()
-        .mapToInt(TenantRecord::getTenantId)
-        .reduce(Math.max(floor, lastTenantId(catalog)), Math::max);
+    return Math.max(tenants.highestId(), Math.max(floor, lastTenantId(catalog)));
   }
 
   /** Raises the epoch, job ids and tenant ids above those of any lost history. */
@@ -66,7 +64,8 @@ final class CatalogNumbers {
       catalog.putBytes(
           name, write(CounterFloors.epochOrJobId(counter(name, catalog), catalog.nowMs())));
     }
-    int tenantId = CounterFloors.tenantId(highestTenantId(catalog), catalog.nowMs());
+    int tenantId =
+        CounterFloors.tenantId(highestTenantId(catalog.placement(), catalog), catalog.nowMs());
     catalog.putBytes(CatalogKeys.TENANT_ID_FLOOR, write(tenantId));
   }
 

@@ -1,5 +1,6 @@
 package io.quorate.storage.admin;
 
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.storage.catalog.CatalogRecord;
 import java.util.List;
 import java.util.Optional;
@@ -15,4 +16,9 @@ public interface CatalogReader {
    * @param after exclusive lower bound of the names; empty: from the first
    */
   List<CatalogRecord> list(String prefix, String after, int limit);
+
+  /** An index of the tenants at about this revision, if one is at hand. */
+  default Optional<TenantDirectory> directory() {
+    return Optional.empty();
+  }
 }

@@ -8,7 +8,10 @@ import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.error.ErrorCode;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -24,10 +27,11 @@ final class CatalogRestore {
   static JobRecord apply(RestoreCatalogRequest request, CatalogTransaction catalog) {
     catalog.describe("backup.restore_catalog", "job/" + request.getJobId());
     JobRecord.Builder job = Jobs.requireRunning(request.getJobId(), catalog).toBuilder();
+    Map<String, Integer> shardsByGroup = new HashMap<>(catalog.placement().shardsByGroup());
     LostHistory.raiseAllGroups(request.getHighestRevision(), job, catalog);
     for (ListCatalogResponse.Row row : request.getRowsList()) {
       if (row.getName().startsWith(CatalogKeys.TENANTS)) {
-        tenant(row, job, catalog);
+        tenant(row, job, shardsByGroup, catalog);
       } else {
         catalog.putBytes(row.getName(), row.getRecord().toByteArray());
       }
@@ -36,7 +40,10 @@ final class CatalogRestore {
   }
 
   private static void tenant(
-      ListCatalogResponse.Row row, JobRecord.Builder job, CatalogTransaction catalog) {
+      ListCatalogResponse.Row row,
+      JobRecord.Builder job,
+      Map<String, Integer> shardsByGroup,
+      CatalogTransaction catalog) {
     TenantRecord tenant;
     try {
       tenant = TenantRecord.parseFrom(row.getRecord());
@@ -71,8 +78,10 @@ final class CatalogRestore {
       // Drop the routes of the bootstrap tenant, whose shard count may differ.
       for (ShardRangeRecord one : routes) {
         catalog.delete(CatalogKeys.route(one.getTenantId(), one.getFirstShard()));
+        shardsByGroup.merge(
+            one.getGroupId(), one.getFirstShard() - one.getLastShard() - 1, Integer::sum);
       }
-      TenantCreation.place(restored, catalog);
+      TenantCreation.place(restored, Set.of(), shardsByGroup, catalog);
     }
   }
 }

@@ -7,11 +7,14 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.AuditRecord;
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.NodeRecord;
+import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.catalog.CatalogRecord;
 import io.quorate.storage.command.Command.CatalogUpdate;
@@ -105,6 +108,24 @@ final class CatalogTransaction {
 
   List<TenantRecord> tenants() {
     return list(CatalogKeys.TENANTS, TenantCreation.MAX_TENANTS, TenantRecord.parser());
+  }
+
+  /**
+   * Which tenants exist, and where their shards are, with this transaction's writes. Only that is
+   * current, because it changes only with the epoch; the tenants' settings may not be.
+   */
+  TenantDirectory placement() {
+    long epoch = CatalogNumbers.epoch(this);
+    return reader
+        .directory()
+        .filter(directory -> directory.view().getEpoch() == epoch)
+        .orElseGet(
+            () ->
+                TenantDirectory.of(
+                    CatalogView.newBuilder()
+                        .addAllTenants(listWritten(CatalogKeys.TENANTS, TenantRecord.parser()))
+                        .addAllRoutes(listWritten(CatalogKeys.ROUTES, ShardRangeRecord.parser()))
+                        .build()));
   }
 
   void put(String name, MessageLite record) {
@@ -229,6 +250,11 @@ final class CatalogTransaction {
   /** The catalog with this transaction's writes, on which a further change can be planned. */
   CatalogReader result() {
     return new CatalogReader() {
+      @Override
+      public Optional<TenantDirectory> directory() {
+        return reader.directory();
+      }
+
       @Override
       public Optional<CatalogRecord> get(String name) {
         return getBytes(name).map(value -> new CatalogRecord(name, value, 0));

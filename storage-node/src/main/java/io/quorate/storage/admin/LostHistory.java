@@ -130,7 +130,8 @@ final class LostHistory {
     long knownEpoch = CatalogNumbers.epoch(catalog);
     CatalogNumbers.skipLost(catalog);
     // The lost catalog may have purged tenants, so no cluster can be restored into this one.
-    CatalogNumbers.noteTenantId(CatalogNumbers.highestTenantId(catalog), catalog);
+    CatalogNumbers.noteTenantId(
+        CatalogNumbers.highestTenantId(catalog.placement(), catalog), catalog);
     for (GroupRecord group : groups(catalog)) {
       GroupRecord.Builder next = group.toBuilder();
       if (group.getKnownEpoch() == 0) {

@@ -10,9 +10,13 @@ import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UserRecord;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.key.Shards;
 import io.quorate.storage.controller.placement.Placement;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
@@ -21,7 +25,7 @@ import java.util.regex.Pattern;
  * never reused, so it can't see data that another tenant has left. Pure.
  */
 final class TenantCreation {
-  /** Bounded, since every node and gateway holds all tenants and receives them on each change. */
+  /** Bounded, since every node and gateway holds all tenants in memory. */
   static final int MAX_TENANTS = 10_000;
 
   static final int DEFAULT_SHARDS = 16;
@@ -37,9 +41,12 @@ final class TenantCreation {
     checkArgument(
         NAME.matcher(name).matches(),
         "a tenant name must be 1 to 63 characters of a-z, 0-9 and -, and not begin with -");
-    List<TenantRecord> others = catalog.tenants();
-    if (others.size() >= MAX_TENANTS) {
-      throw conflict("the cluster has reached its limit of " + MAX_TENANTS + " tenants");
+    TenantDirectory others = catalog.placement();
+    if (others.view().getTenantsCount() >= MAX_TENANTS) {
+      throw conflict(
+          "the cluster has reached its limit of "
+              + MAX_TENANTS
+              + " tenants; deleted ones count until they are purged. Delete some, or use another cluster");
     }
     if (catalog.findTenant(name).isPresent()) {
       throw conflict("a tenant with this name exists");
@@ -50,7 +57,7 @@ final class TenantCreation {
     }
     TenantRecord.Builder tenant =
         TenantRecord.newBuilder()
-            .setTenantId(nextId(catalog))
+            .setTenantId(nextId(others, catalog))
             .setName(name)
             .setShards(shards)
             .setEtcd(shards == 1)
@@ -59,29 +66,31 @@ final class TenantCreation {
     TenantRecord made =
         TenantUpdate.applied(tenant.build(), request.getSettings(), clusterWindowMs);
     catalog.put(made);
-    place(made, catalog);
+    place(made, others.reservedGroups(), new HashMap<>(others.shardsByGroup()), catalog);
     if (request.hasOwner()) {
       owner(made, request.getOwner(), catalog);
     }
     return made;
   }
 
-  private static int nextId(CatalogTransaction catalog) {
-    int next = CatalogNumbers.highestTenantId(catalog) + 1;
+  private static int nextId(TenantDirectory others, CatalogTransaction catalog) {
+    int next = CatalogNumbers.highestTenantId(others, catalog) + 1;
     CatalogNumbers.noteTenantId(next, catalog);
     return next;
   }
 
-  static void place(TenantRecord tenant, CatalogTransaction catalog) {
-    List<TenantRecord> others =
-        catalog.listWritten(CatalogKeys.TENANTS, TenantRecord.parser()).stream()
-            .filter(other -> other.getTenantId() != tenant.getTenantId())
-            .toList();
+  /** Writes a tenant's routes, and counts its shards in {@code shardsByGroup}. */
+  static void place(
+      TenantRecord tenant,
+      Set<String> reserved,
+      Map<String, Integer> shardsByGroup,
+      CatalogTransaction catalog) {
     List<String> groups = catalog.dataGroupIds();
-    List<ShardRangeRecord> routes =
-        catalog.listWritten(CatalogKeys.ROUTES, ShardRangeRecord.parser());
+
     long epoch = CatalogNumbers.nextEpoch(catalog);
-    for (ShardRangeRecord route : Placement.place(tenant, groups, others, routes, epoch)) {
+    for (ShardRangeRecord route : Placement.place(tenant, groups, reserved, shardsByGroup, epoch)) {
+      shardsByGroup.merge(
+          route.getGroupId(), route.getLastShard() - route.getFirstShard() + 1, Integer::sum);
       catalog.put(CatalogKeys.route(route.getTenantId(), route.getFirstShard()), route);
     }
   }

@@ -16,6 +16,7 @@ import io.quorate.proto.auth.Principal;
 import io.quorate.proto.auth.Role;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.DefinitionTags;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.storage.catalog.CatalogRecord;
 import io.quorate.storage.command.Command.CatalogUpdate;
@@ -285,6 +286,11 @@ final class TenantReconciliation {
    * sign-in does.
    */
   private final class StepReader implements CatalogReader {
+    @Override
+    public Optional<TenantDirectory> directory() {
+      return catalog.result().directory();
+    }
+
     @Override
     public Optional<CatalogRecord> get(String key) {
       return catalog.result().get(key);

@@ -1,8 +1,9 @@
 package io.quorate.storage.apply;
 
+import io.quorate.proto.catalog.SharedMap;
 import io.quorate.storage.command.Command.AssignShards;
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -46,9 +47,7 @@ public record Ownership(Map<Integer, long[]> epochs) {
         after[shard] = signedEpoch(assign);
       }
     }
-    Map<Integer, long[]> changed = new HashMap<>(epochs);
-    changed.put(assign.tenantId(), after);
-    return new Ownership(changed);
+    return replace(assign.tenantId(), after);
   }
 
   public Removal removal(int tenantId) {
@@ -58,9 +57,11 @@ public record Ownership(Map<Integer, long[]> epochs) {
 
   /** A copy in which the tenant is permanently removed and has no shards. */
   Ownership without(int tenantId, boolean done) {
-    Map<Integer, long[]> changed = new HashMap<>(epochs);
-    changed.put(tenantId, removed(done));
-    return new Ownership(changed);
+    return replace(tenantId, removed(done));
+  }
+
+  private Ownership replace(int tenantId, long[] shards) {
+    return new Ownership(SharedMap.copyOf(epochs).with(List.of(), Map.of(tenantId, shards)));
   }
 
   /** The element of {@link #epochs} for a shard after that assignment. */

@@ -2,6 +2,7 @@ package io.quorate.storage.apply;
 
 import io.quorate.storage.mvcc.MvccStore;
 import io.quorate.storage.mvcc.Version;
+import java.util.Collections;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,6 +26,11 @@ final class UsageCounts {
 
   /** Caches the last changed tenant, since the next change is most likely for the same one. */
   private @Nullable Count latest;
+
+  private volatile boolean hasChanged;
+
+  // Guarded by this.
+  private SortedMap<Integer, Usage> listed = Collections.emptySortedMap();
 
   private static final class Count {
     final int tenantId;
@@ -79,6 +85,9 @@ final class UsageCounts {
       counts.remove(tenantId);
       latest = null;
     }
+    if (!hasChanged) {
+      hasChanged = true;
+    }
   }
 
   Usage of(int tenantId) {
@@ -86,10 +95,14 @@ final class UsageCounts {
     return count == null ? Usage.NONE : count.usage;
   }
 
-  /** The usage of every tenant that has keys in this group. */
-  SortedMap<Integer, Usage> byTenant() {
-    SortedMap<Integer, Usage> usages = new TreeMap<>();
-    counts.forEach((tenantId, count) -> usages.put(tenantId, count.usage));
-    return usages;
+  /** The usage of every tenant that has keys in this group, as the same object until it changes. */
+  synchronized SortedMap<Integer, Usage> byTenant() {
+    if (hasChanged) {
+      hasChanged = false;
+      SortedMap<Integer, Usage> usages = new TreeMap<>();
+      counts.forEach((tenantId, count) -> usages.put(tenantId, count.usage));
+      listed = Collections.unmodifiableSortedMap(usages);
+    }
+    return listed;
   }
 }

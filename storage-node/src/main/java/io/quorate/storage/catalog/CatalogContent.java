@@ -1,85 +1,186 @@
 package io.quorate.storage.catalog;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ClusterRecord;
-import io.quorate.internal.v1.GroupRecord;
-import io.quorate.internal.v1.IssuerRecord;
-import io.quorate.internal.v1.JobRecord;
-import io.quorate.internal.v1.NodeRecord;
-import io.quorate.internal.v1.RemovedTenant;
-import io.quorate.internal.v1.RevocationRecord;
-import io.quorate.internal.v1.RoleRecord;
-import io.quorate.internal.v1.ShardRangeRecord;
-import io.quorate.internal.v1.SigningKeyRecord;
-import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.bytes.ByteReader;
 import io.quorate.proto.bytes.MalformedException;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.CatalogList;
+import io.quorate.proto.catalog.SharedMap;
+import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.storage.apply.StoreKeys;
+import io.quorate.storage.group.OwnKeys;
+import io.quorate.storage.mvcc.MvccStore.Change;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The catalog as of one revision of group {@code meta}: the view that is pushed to nodes and
- * gateways, and each record's mod revision for guarded changes. Immutable.
+ * gateways, and each record's mod revision for guarded changes. It advances by the group's history,
+ * and keeps the records that have not changed. Immutable.
  */
-public record CatalogContent(CatalogView view, Map<String, Long> modRevisions) {
-  /**
-   * Parses all records. A parse failure is a broken invariant: only this version or an older one
-   * has written them.
-   */
-  public static CatalogContent of(long revision, List<CatalogRecord> records) {
-    CatalogView.Builder view = CatalogView.newBuilder().setRevision(revision);
-    Map<String, Long> modRevisions = new HashMap<>();
-    for (CatalogRecord record : records) {
-      modRevisions.put(record.key(), record.modRevision());
-      try {
-        add(record, view);
-      } catch (InvalidProtocolBufferException | MalformedException e) {
-        throw new IllegalStateException("catalog record " + record.key() + " is damaged", e);
-      }
-    }
-    return new CatalogContent(view.build(), Map.copyOf(modRevisions));
+public final class CatalogContent {
+  public static final CatalogContent EMPTY =
+      new CatalogContent(TenantDirectory.EMPTY, Map.of(), SharedMap.copyOf(Map.of()), -1);
+
+  private static final byte[] START = CatalogKeys.bytes(CatalogKeys.VIEW_START);
+  private static final byte[] END = CatalogKeys.bytes(CatalogKeys.VIEW_END);
+
+  private final TenantDirectory tenants;
+
+  /** By prefix, the sorted names of the records of the view's list. */
+  private final Map<String, List<String>> names;
+
+  private final SharedMap<String, Long> modRevisions;
+
+  /** The view has all changes up to this revision. Its own revision is that of the last of them. */
+  private final long checkedRevision;
+
+  private CatalogContent(
+      TenantDirectory tenants,
+      Map<String, List<String>> names,
+      SharedMap<String, Long> modRevisions,
+      long checkedRevision) {
+    this.tenants = tenants;
+    this.names = names;
+    this.modRevisions = modRevisions;
+    this.checkedRevision = checkedRevision;
   }
 
-  private static void add(CatalogRecord record, CatalogView.Builder view)
-      throws InvalidProtocolBufferException {
-    String key = record.key();
-    byte[] value = record.value();
-    if (key.equals(CatalogKeys.CLUSTER)) {
-      view.setCluster(ClusterRecord.parseFrom(value));
-    } else if (key.equals(CatalogKeys.EPOCH)) {
-      ByteReader epoch = new ByteReader(value);
-      view.setEpoch(epoch.i64());
-      epoch.end();
-    } else if (key.startsWith(CatalogKeys.NODES)) {
-      view.addNodes(NodeRecord.parseFrom(value));
-    } else if (key.startsWith(CatalogKeys.GROUPS)) {
-      view.addGroups(GroupRecord.parseFrom(value));
-    } else if (key.startsWith(CatalogKeys.TENANTS)) {
-      view.addTenants(TenantRecord.parseFrom(value));
-    } else if (key.startsWith(CatalogKeys.ROUTES)) {
-      view.addRoutes(ShardRangeRecord.parseFrom(value));
-    } else if (key.startsWith(CatalogKeys.ROLES)) {
-      view.addRoles(RoleRecord.parseFrom(value));
-    } else if (key.startsWith(CatalogKeys.REMOVED_TENANTS)) {
-      view.addRemovedTenants(RemovedTenant.parseFrom(value));
-    } else if (key.startsWith(CatalogKeys.SIGNING_KEYS)) {
-      view.addSigningKeys(SigningKeyRecord.parseFrom(value));
-    } else if (key.startsWith(CatalogKeys.ISSUERS)) {
-      view.addIssuers(IssuerRecord.parseFrom(value));
-    } else if (key.startsWith(CatalogKeys.RUNNING_JOBS)) {
-      view.addJobs(JobRecord.parseFrom(value));
-    } else if (key.startsWith(CatalogKeys.REVOCATIONS)) {
-      view.addRevocations(RevocationRecord.parseFrom(value));
+  public static CatalogContent of(long revision, List<CatalogRecord> records) {
+    NavigableMap<String, Optional<CatalogRecord>> all = new TreeMap<>();
+    records.forEach(record -> all.put(record.key(), Optional.of(record)));
+    return EMPTY.with(all, revision, revision);
+  }
+
+  /**
+   * The content at the revision of a read. All records are read only if the history lacks the
+   * changes.
+   */
+  public CatalogContent advancedTo(OwnKeys keys) {
+    Optional<List<Change>> history =
+        checkedRevision < 0 ? Optional.empty() : keys.changes(START, END, checkedRevision);
+    if (history.isEmpty()) {
+      return of(
+          keys.revision(),
+          keys.list(START, END, Integer.MAX_VALUE).stream().map(CatalogRecord::of).toList());
     }
-    // Users are left out on purpose: password hashes only leave meta on a lookup.
+    if (history.get().isEmpty()) {
+      return new CatalogContent(tenants, names, modRevisions, keys.revision());
+    }
+    NavigableMap<String, Optional<CatalogRecord>> changes = new TreeMap<>();
+    long lastRevision = 0;
+    for (Change change : history.get()) {
+      byte[] key = StoreKeys.keyOf(change.key());
+      changes.put(
+          new String(key, StandardCharsets.UTF_8),
+          Optional.ofNullable(change.next())
+              .map(version -> CatalogRecord.of(version.entry(key, 0))));
+      lastRevision = change.revision();
+    }
+    return with(changes, lastRevision, keys.revision());
+  }
+
+  private CatalogContent with(
+      NavigableMap<String, Optional<CatalogRecord>> changes, long revision, long checked) {
+    CatalogView.Builder view = view().toBuilder().setRevision(revision);
+    changes
+        .getOrDefault(CatalogKeys.CLUSTER, Optional.empty())
+        .ifPresent(record -> view.setCluster(parse(record, ClusterRecord.parser())));
+    changes
+        .getOrDefault(CatalogKeys.EPOCH, Optional.empty())
+        .ifPresent(record -> view.setEpoch(epoch(record)));
+    Map<String, List<String>> nextNames = new HashMap<>(names);
+    for (CatalogList<?> list : CatalogList.ALL) {
+      Map<String, Optional<CatalogRecord>> ofList =
+          changes.subMap(list.prefix(), list.prefix() + Character.MAX_VALUE);
+      if (!ofList.isEmpty()) {
+        nextNames.put(list.prefix(), update(list, ofList, view));
+      }
+    }
+
+    Map<String, Long> revisions =
+        changes.values().stream()
+            .flatMap(Optional::stream)
+            .collect(Collectors.toMap(CatalogRecord::key, CatalogRecord::modRevision));
+    return new CatalogContent(
+        tenants.next(view.build()),
+        nextNames,
+        modRevisions.with(changes.keySet(), revisions),
+        checked);
+  }
+
+  /** Changes a list of the view, and returns the names of its records. */
+  private <T> List<String> update(
+      CatalogList<T> list, Map<String, Optional<CatalogRecord>> changes, CatalogView.Builder view) {
+    List<String> sorted = new ArrayList<>(names.getOrDefault(list.prefix(), List.of()));
+    List<T> records = new ArrayList<>(list.of(view()));
+    changes.forEach(
+        (name, record) -> {
+          int index = Collections.binarySearch(sorted, name);
+          if (index >= 0 && record.isPresent()) {
+            records.set(index, parse(record.get(), list.parser()));
+          } else if (index >= 0) {
+            sorted.remove(index);
+            records.remove(index);
+          } else if (record.isPresent()) {
+            sorted.add(-index - 1, name);
+            records.add(-index - 1, parse(record.get(), list.parser()));
+          }
+        });
+    list.setter().accept(view, records);
+    return sorted;
+  }
+
+  /** A failure is a broken invariant: only this version or an older one has written the record. */
+  private static <T> T parse(CatalogRecord record, Parser<T> parser) {
+    try {
+      return parser.parseFrom(record.value());
+    } catch (InvalidProtocolBufferException e) {
+      throw damaged(record, e);
+    }
+  }
+
+  private static long epoch(CatalogRecord record) {
+    try {
+      ByteReader in = new ByteReader(record.value());
+      long epoch = in.i64();
+      in.end();
+      return epoch;
+    } catch (MalformedException e) {
+      throw damaged(record, e);
+    }
+  }
+
+  private static IllegalStateException damaged(CatalogRecord record, Exception cause) {
+    return new IllegalStateException("catalog record " + record.key() + " is damaged", cause);
+  }
+
+  public CatalogView view() {
+    return tenants.view();
+  }
+
+  public TenantDirectory tenants() {
+    return tenants;
+  }
+
+  public long checkedRevision() {
+    return checkedRevision;
   }
 
   /** Whether the cluster has not been bootstrapped yet. */
   public boolean isEmpty() {
-    return !view.hasCluster();
+    return !view().hasCluster();
   }
 
   /** The mod revision of a record, 0 when it is absent: what a guard compares. */

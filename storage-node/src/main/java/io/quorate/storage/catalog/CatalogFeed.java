@@ -2,6 +2,7 @@ package io.quorate.storage.catalog;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.catalog.CatalogOrder;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import java.util.List;
@@ -18,6 +19,25 @@ import org.jspecify.annotations.Nullable;
 public final class CatalogFeed {
   private final List<Consumer<CatalogView>> listeners = new CopyOnWriteArrayList<>();
   private volatile @Nullable CatalogView current;
+  private volatile TenantDirectory tenants = TenantDirectory.EMPTY;
+  private volatile CatalogContent local = CatalogContent.EMPTY;
+
+  /** The tenants of the current view; none before the first view. */
+  public TenantDirectory tenants() {
+    return tenants;
+  }
+
+  /**
+   * What was last read from this node's replica of {@code meta}, which may be older than the
+   * current view.
+   */
+  public CatalogContent local() {
+    return local;
+  }
+
+  public void setLocal(CatalogContent content) {
+    local = content;
+  }
 
   public Optional<CatalogView> current() {
     return Optional.ofNullable(current);
@@ -42,10 +62,17 @@ public final class CatalogFeed {
    * to {@code meta}, such as sign-ins, leave the view unchanged.
    */
   public synchronized void publish(CatalogView view) {
+    publish(tenants.next(view));
+  }
+
+  /** As {@link #publish(CatalogView)}, for a view that is indexed. */
+  public synchronized void publish(TenantDirectory indexed) {
+    CatalogView view = indexed.view();
     CatalogView known = current;
     if (!view.hasCluster() || (known != null && !isUpdate(view, known))) {
       return;
     }
+    tenants = indexed;
     current = view;
     for (Consumer<CatalogView> listener : listeners) {
       listener.accept(view);

@@ -37,6 +37,7 @@ public record NodeConfig(
     boolean plaintext,
     BackupConfig backup,
     Integrity integrity,
+    Controller controller,
     Map<String, String> settings) {
 
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,31}");
@@ -147,6 +148,9 @@ public record NodeConfig(
    * @param repairsPerDay automatic repairs of each replica; 0: none
    */
   public record Integrity(long scrubIntervalMs, long scrubBytesPerSecond, int repairsPerDay) {}
+
+  /** The settings that apply while this node leads {@code meta}. */
+  public record Controller(int parallelBackups) {}
 
   public NodeConfig {
     peers = new TreeMap<>(peers);

@@ -113,6 +113,8 @@ public final class NodeConfigFile {
               .means("How often changes are archived for point-in-time restores; 0: never"),
           Setting.number("backup.owner_restores", 3, 0, 1_000)
               .means("Restored tenants that a tenant's owners can have at a time"),
+          Setting.number("backup.parallel_jobs", 4, 1, 64)
+              .means("Scheduled backups start while fewer backups and restores than this run"),
           Setting.text(
               "tls.ca",
               "PEM file that certificates of gateways and other nodes are verified with. Read again"
@@ -192,6 +194,7 @@ public final class NodeConfigFile {
             settings.number("scrub.interval_ms"),
             settings.number("scrub.bytes_per_second"),
             settings.integer("repair.max_per_day")),
+        new NodeConfig.Controller(settings.integer("backup.parallel_jobs")),
         settings.inForce());
   }
 

@@ -8,11 +8,12 @@ import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.RecordArchiveGapRequest;
-import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.BackupWorks;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.storage.health.NodeStates;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -42,12 +43,14 @@ public final class JobSteps {
   }
 
   /**
-   * The next scheduled backup that is due, by the wall clock; one at a time. A gap in the archive
-   * also triggers one, since point-in-time restores after the gap need a new backup. The gap is
-   * recorded first, because only the leader that found it reports it.
+   * The next scheduled backup that is due, by the wall clock, while fewer than {@code parallel}
+   * backups and restores run. A gap in the archive also triggers one, since point-in-time restores
+   * after the gap need a new backup. The gap is recorded first, because only the leader that found
+   * it reports it.
    */
   public static Optional<CatalogChange.Builder> nextBackup(
-      CatalogView view, NodeStates states, long nowMs, long monotonicMs) {
+      TenantDirectory tenants, NodeStates states, int parallel, long nowMs, long monotonicMs) {
+    CatalogView view = tenants.view();
     long gapAtMs = view.getCluster().getBackupStore().getArchiveGapAtMs();
     if (states.archiveGapAtMs() > gapAtMs) {
       return Optional.of(
@@ -55,26 +58,35 @@ public final class JobSteps {
               .setRecordArchiveGap(
                   RecordArchiveGapRequest.newBuilder().setAtMs(states.archiveGapAtMs())));
     }
-    if (view.getJobsList().stream().anyMatch(JobRecord::hasBackup)) {
+    List<JobRecord> running = view.getJobsList().stream().filter(JobRecord::hasBackup).toList();
+    if (running.size() >= parallel) {
       return Optional.empty();
     }
     return view.getTenantsList().stream()
         .filter(tenant -> tenant.hasBackupSchedule() && tenant.getRemoveAtMs() == 0)
         .filter(tenant -> isDue(tenant.getBackupSchedule(), gapAtMs, nowMs))
-        // A tenant with an unavailable group can't be backed up, and must not block the others.
-        .filter(tenant -> groupsOf(tenant, view).allMatch(id -> states.isLed(id, monotonicMs)))
         // A schedule of every minute must not starve the others.
-        .min(Comparator.comparingLong(tenant -> tenant.getBackupSchedule().getLastAtMs()))
+        .sorted(Comparator.comparingLong(tenant -> tenant.getBackupSchedule().getLastAtMs()))
+        .filter(
+            tenant ->
+                running.stream()
+                    .noneMatch(
+                        job ->
+                            BackupWorks.copies(job, tenant)
+                                || BackupWorks.last(job).getSource().equals(tenant.getName())))
+        // A tenant with an unavailable group can't be backed up, and must not block the others.
+        .filter(tenant -> groupsOf(tenant, tenants).allMatch(id -> states.isLed(id, monotonicMs)))
+        .findFirst()
+        // The cluster's backup runs alone, and keeps its turn while it waits.
+        .filter(tenant -> tenant.getShards() > 0 || running.isEmpty())
         .map(tenant -> CreateBackupRequest.newBuilder().setTenant(tenant.getName()))
         .map(backup -> CatalogChange.newBuilder().setCreateBackup(backup.setScheduled(true)));
   }
 
-  private static Stream<String> groupsOf(TenantRecord tenant, CatalogView view) {
+  private static Stream<String> groupsOf(TenantRecord tenant, TenantDirectory tenants) {
     return tenant.getShards() == 0
-        ? view.getGroupsList().stream().map(GroupRecord::getGroupId)
-        : view.getRoutesList().stream()
-            .filter(route -> route.getTenantId() == tenant.getTenantId())
-            .map(ShardRangeRecord::getGroupId);
+        ? tenants.view().getGroupsList().stream().map(GroupRecord::getGroupId)
+        : tenants.groups(tenant.getTenantId()).stream();
   }
 
   private static boolean isDue(BackupSchedule schedule, long gapAtMs, long nowMs) {

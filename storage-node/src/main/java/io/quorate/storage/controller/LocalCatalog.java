@@ -2,12 +2,11 @@ package io.quorate.storage.controller;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.storage.catalog.CatalogContent;
 import io.quorate.storage.catalog.CatalogFeed;
-import io.quorate.storage.catalog.CatalogRecord;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.replica.Replicas;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the catalog from this node's replica of {@code meta}. Nothing is published until the
@@ -19,9 +18,6 @@ final class LocalCatalog {
   private final CatalogFeed feed;
   private boolean caughtUp;
   private long publishedRevision = -1;
-  private @Nullable CatalogContent latest;
-  // The latest content has all changes up to this revision.
-  private long checkedRevision;
 
   LocalCatalog(Replicas replicas, CatalogFeed feed) {
     this.replicas = replicas;
@@ -38,42 +34,19 @@ final class LocalCatalog {
       caughtUp = meta.replica().status().isCaughtUp();
     }
     if (caughtUp) {
-      CatalogView view = read(meta).view();
+      TenantDirectory tenants = read(meta).tenants();
+      CatalogView view = tenants.view();
       if (view.getRevision() != publishedRevision) {
         publishedRevision = view.getRevision();
-        feed.publish(view);
+        feed.publish(tenants);
       }
     }
   }
 
-  /**
-   * Reads the local catalog, without users and other bulk records. Cached until the group's next
-   * write, since it is read several times a second and may be large. The frequent writes of the
-   * periodic cut do not count.
-   */
+  /** Reads the local catalog, without users and other bulk records. */
   CatalogContent read(Group meta) {
-    CatalogContent known = latest;
-    long revision = meta.machine().position().revision();
-    if (known == null || (revision != checkedRevision && hasChanged(meta))) {
-      known = load(meta);
-      latest = known;
-    }
-    checkedRevision = revision;
-    return known;
-  }
-
-  private boolean hasChanged(Group meta) {
-    byte[] cut = CatalogKeys.bytes(CatalogKeys.CUT);
-    return meta.readOwnLocally(keys -> keys.mayHaveChangedBesides(cut, checkedRevision));
-  }
-
-  private static CatalogContent load(Group meta) {
-    byte[] start = CatalogKeys.bytes(CatalogKeys.VIEW_START);
-    byte[] end = CatalogKeys.bytes(CatalogKeys.VIEW_END);
-    return meta.readOwnLocally(
-        keys ->
-            CatalogContent.of(
-                keys.revision(),
-                keys.list(start, end, Integer.MAX_VALUE).stream().map(CatalogRecord::of).toList()));
+    CatalogContent content = meta.readOwnLocally(feed.local()::advancedTo);
+    feed.setLocal(content);
+    return content;
   }
 }

@@ -36,6 +36,8 @@ import org.slf4j.LoggerFactory;
 public final class MetaLeader {
   private static final Logger LOG = LoggerFactory.getLogger(MetaLeader.class);
 
+  private static final long TENANT_CHECK_MS = 1_000;
+
   private final NodeConfig config;
   private final PeerIdentities peers;
   private final Replicas replicas;
@@ -47,6 +49,8 @@ public final class MetaLeader {
   // Any writer can start reverts, so their steps must not delay repairs and backups.
   private final PendingStep revertStep = new PendingStep();
   private long migratedRevision = -1;
+  private long nextTenantCheckMs = Long.MIN_VALUE;
+  private int checkedJobs;
 
   /**
    * @param states the reports that nodes send while this one leads
@@ -83,7 +87,7 @@ public final class MetaLeader {
       return;
     }
     long nowMs = System.currentTimeMillis();
-    Optional<CatalogUpdate> migration = migration(meta, catalog.view().getRevision(), nowMs);
+    Optional<CatalogUpdate> migration = migration(meta, catalog.checkedRevision(), nowMs);
     if (migration.isPresent()) {
       step.begin(meta.propose(migration.get()), "migrating names with digits that are not ASCII");
     } else {
@@ -93,11 +97,10 @@ public final class MetaLeader {
       if (step.isDone()) {
         long monotonicMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
         FormatLevels.next(catalog.view(), states.nodes())
-            .or(() -> TenantPurger.next(catalog.view(), states, nowMs))
             .or(() -> JobSteps.next(catalog.view(), states, monotonicMs))
             .or(() -> MemberAdoption.next(catalog.view(), states, monotonicMs))
             .or(() -> AutomaticRepair.next(catalog.view(), states, monotonicMs))
-            .or(() -> JobSteps.nextBackup(catalog.view(), states, nowMs, monotonicMs))
+            .or(() -> nextOfTenants(catalog, nowMs, monotonicMs))
             .ifPresent(
                 change ->
                     step.begin(
@@ -115,9 +118,37 @@ public final class MetaLeader {
     }
   }
 
-  /** Checks once per catalog revision: the previous leader may have run an earlier version. */
+  /**
+   * The next purge or scheduled backup. This visits all tenants, so it pauses when nothing is due.
+   */
+  private Optional<CatalogChange.Builder> nextOfTenants(
+      CatalogContent catalog, long nowMs, long monotonicMs) {
+    if (monotonicMs < nextTenantCheckMs && catalog.view().getJobsCount() == checkedJobs) {
+      return Optional.empty();
+    }
+    Optional<CatalogChange.Builder> next =
+        TenantPurger.next(catalog.view(), states, nowMs)
+            .or(
+                () ->
+                    JobSteps.nextBackup(
+                        catalog.tenants(),
+                        states,
+                        config.controller().parallelBackups(),
+                        nowMs,
+                        monotonicMs));
+    checkedJobs = catalog.view().getJobsCount();
+    nextTenantCheckMs = monotonicMs + (next.isEmpty() ? TENANT_CHECK_MS : 0);
+    return next;
+  }
+
+  /**
+   * Checks after each change of the catalog: the previous leader may have run an earlier version.
+   */
   private Optional<CatalogUpdate> migration(Group meta, long revision, long nowMs) {
-    if (revision == migratedRevision) {
+    byte[] cut = CatalogKeys.bytes(CatalogKeys.CUT);
+    if (migratedRevision >= 0
+        && !meta.readOwnLocally(keys -> keys.mayHaveChangedBesides(cut, migratedRevision))) {
+      migratedRevision = revision;
       return Optional.empty();
     }
     Optional<CatalogUpdate> step =

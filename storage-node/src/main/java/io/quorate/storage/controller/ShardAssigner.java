@@ -2,6 +2,7 @@ package io.quorate.storage.controller;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ShardRangeRecord;
+import io.quorate.proto.catalog.ListDiff;
 import io.quorate.storage.apply.Ownership;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.command.Command.AssignShards;
@@ -10,18 +11,30 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Writes the catalog's shard assignments into the logs of the groups that this node leads. An
- * assignment is idempotent, so none is tracked. On the reconciler thread.
+ * assignment is idempotent, so a new leader checks all routes, and after that only new ones. On the
+ * reconciler thread.
  */
 public final class ShardAssigner {
   private static final Logger LOG = LoggerFactory.getLogger(ShardAssigner.class);
 
+  private static final int MAX_IN_FLIGHT = 1_000;
+
   private final LeaderSpreader spreader;
   private final Map<String, CompletableFuture<Void>> inFlight = new HashMap<>();
+
+  private final Map<String, Owned> owned = new HashMap<>();
+
+  /** The last difference, which the next group usually needs too. */
+  private ListDiff<ShardRangeRecord> diff = ListDiff.of(List.of(), List.of());
+
+  /** The routes of a view, of which a group was found to own all its own in a term. */
+  private record Owned(long term, List<ShardRangeRecord> routes) {}
 
   ShardAssigner(LeaderSpreader spreader) {
     this.spreader = spreader;
@@ -29,16 +42,22 @@ public final class ShardAssigner {
 
   /** Whether a replica has applied the assignments of all shards routed to its group. */
   public static boolean ownsItsShards(Group group, CatalogView view) {
-    return missing(group, view).isEmpty();
+    return missing(group, view.getRoutesList()).isEmpty();
   }
 
   void tick(Group group, CatalogView view) {
     CompletableFuture<Void> before = inFlight.get(group.groupId());
-    if (!group.replica().isLeader() || (before != null && !before.isDone())) {
+    if (!group.replica().isLeader()) {
+      owned.remove(group.groupId());
       return;
     }
-    List<AssignShards> missing = missing(group, view);
+    if (before != null && !before.isDone()) {
+      return;
+    }
+    Owned wanted = new Owned(group.replica().status().term(), view.getRoutesList());
+    List<AssignShards> missing = missing(group, unchecked(owned.get(group.groupId()), wanted));
     if (missing.isEmpty()) {
+      owned.put(group.groupId(), wanted);
       return;
     }
     boolean first = group.machine().position().revision() == 0;
@@ -62,12 +81,27 @@ public final class ShardAssigner {
                 }));
   }
 
-  private static List<AssignShards> missing(Group group, CatalogView view) {
+  @SuppressWarnings("ReferenceEquality") // a list is the same object until it changes
+  private List<ShardRangeRecord> unchecked(@Nullable Owned known, Owned wanted) {
+    if (known == null || known.term() != wanted.term()) {
+      return wanted.routes();
+    }
+    if (known.routes() == wanted.routes()) {
+      return List.of();
+    }
+    if (diff.before() != known.routes() || diff.after() != wanted.routes()) {
+      diff = ListDiff.of(known.routes(), wanted.routes());
+    }
+    return diff.added();
+  }
+
+  private static List<AssignShards> missing(Group group, List<ShardRangeRecord> routes) {
     try (StateView state = group.machine().view()) {
       Ownership ownership = state.ownership();
-      return view.getRoutesList().stream()
+      return routes.stream()
           .filter(route -> route.getGroupId().equals(group.groupId()))
           .filter(route -> !ownsAll(ownership, route))
+          .limit(MAX_IN_FLIGHT)
           .map(
               route ->
                   new AssignShards(

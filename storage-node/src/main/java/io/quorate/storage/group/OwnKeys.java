@@ -4,9 +4,13 @@ import io.quorate.proto.key.KeyPrefix;
 import io.quorate.proto.op.Entry;
 import io.quorate.storage.apply.StateView;
 import io.quorate.storage.apply.StoreKeys;
+import io.quorate.storage.mvcc.MvccStore.Change;
+import io.quorate.storage.mvcc.MvccStore.ChangeBudget;
+import io.quorate.storage.mvcc.MvccStore.ChangePage;
 import io.quorate.storage.mvcc.MvccStore.KeyRange;
 import io.quorate.storage.mvcc.MvccStore.KeyVersion;
 import io.quorate.storage.mvcc.MvccStore.ScanBudget;
+import io.quorate.storage.mvcc.RevisionException;
 import io.quorate.storage.mvcc.Version;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,6 +23,8 @@ import java.util.Optional;
  */
 public record OwnKeys(StateView view) {
   private static final ScanBudget CHUNK = new ScanBudget(1_000, 1 << 20, false, false);
+
+  private static final ChangeBudget CHANGES = new ChangeBudget(50_000, 16 << 20, 0);
 
   public long revision() {
     return view.position().revision();
@@ -38,6 +44,29 @@ public record OwnKeys(StateView view) {
             new KeyRange(first, ignored),
             new KeyRange(Arrays.copyOf(ignored, ignored.length + 1), KeyPrefix.end(first))),
         after);
+  }
+
+  /**
+   * The changes of a range after a revision, up to this view; empty if the history lacks them or
+   * they are too many.
+   */
+  public Optional<List<Change>> changes(byte[] start, byte[] end, long after) {
+    if (after >= revision()) {
+      return after == revision() ? Optional.of(List.of()) : Optional.empty();
+    }
+    try {
+      ChangePage page =
+          view.changes(
+              List.of(new KeyRange(StoreKeys.ownKey(start), StoreKeys.ownKey(end))),
+              after,
+              CHANGES);
+      return page.upTo() < revision()
+          ? Optional.empty()
+          : Optional.of(
+              page.changes().stream().filter(change -> change.revision() <= revision()).toList());
+    } catch (RevisionException compacted) {
+      return Optional.empty();
+    }
   }
 
   /**

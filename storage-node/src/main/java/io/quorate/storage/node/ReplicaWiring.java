@@ -139,7 +139,7 @@ final class ReplicaWiring implements ReplicaFactory {
             damage,
             integrity.scrubIntervalMs(),
             this::isRestoring);
-    var unused = process.feed.subscribe(tenantRules::learn);
+    var unused = process.feed.subscribe(view -> tenantRules.learn(process.feed.tenants()));
     disk.refresh();
     scheduleIncrements();
     process.everySecond("checking free disk space", 1, disk::refresh);

@@ -9,10 +9,14 @@ import io.quorate.internal.v1.UsageReport;
 import io.quorate.internal.v1.UsageReport.GroupUsage;
 import io.quorate.internal.v1.UsageTotals;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.storage.apply.Usage;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Tenants' storage usage over all groups, as their leaders report it to the leader of {@code meta}:
@@ -30,6 +34,12 @@ public final class ClusterUsage {
   private final Map<Integer, Usage> totals = new HashMap<>();
   private long term;
   private long sinceMs;
+  private TenantDirectory tenants = TenantDirectory.EMPTY;
+
+  /** The tenants whose usage or quota has changed since {@link #near} was updated. */
+  private final Set<Integer> changed = new HashSet<>();
+
+  private final SortedMap<Integer, TenantUsage> near = new TreeMap<>();
 
   private record Told(String nodeId, Map<Integer, Usage> tenants) {}
 
@@ -48,14 +58,17 @@ public final class ClusterUsage {
         answer.addUnknownGroups(group.getGroupId());
       }
     }
-    return answer
-        .setSettled(isSettled(view, nowMs))
-        .addAllTenants(
-            view.getTenantsList().stream()
-                .filter(this::isNearQuota)
-                .map(tenant -> message(tenant.getTenantId()))
-                .toList())
-        .build();
+    tenants = tenants.next(view);
+    changed.addAll(tenants.changed());
+    for (int tenantId : changed) {
+      if (tenants.find(tenantId).filter(this::isNearQuota).isPresent()) {
+        near.put(tenantId, message(tenantId));
+      } else {
+        near.remove(tenantId);
+      }
+    }
+    changed.clear();
+    return answer.setSettled(isSettled(view, nowMs)).addAllTenants(near.values()).build();
   }
 
   private void begin(long leaderTerm, long nowMs) {
@@ -64,6 +77,7 @@ public final class ClusterUsage {
       sinceMs = nowMs;
       groups.clear();
       totals.clear();
+      changed.addAll(near.keySet());
     }
   }
 
@@ -91,6 +105,7 @@ public final class ClusterUsage {
   }
 
   private void add(int tenantId, Usage before, Usage after) {
+    changed.add(tenantId);
     Usage sum =
         totals
             .getOrDefault(tenantId, Usage.NONE)

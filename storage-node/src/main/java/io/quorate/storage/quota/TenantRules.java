@@ -1,9 +1,9 @@
 package io.quorate.storage.quota;
 
-import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.FormatLevel;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Operation;
 import io.quorate.proto.op.OperationLevel;
@@ -13,8 +13,6 @@ import io.quorate.storage.apply.StoreKeys;
 import io.quorate.storage.apply.Usage;
 import io.quorate.storage.group.Admission;
 import io.quorate.storage.mvcc.Version;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -35,22 +33,20 @@ public final class TenantRules implements Admission {
   private static final int GROWTH_PERCENT = 5;
 
   private final UsageLedger ledger;
-  private volatile Map<Integer, TenantRecord> tenants = Map.of();
+  private volatile TenantDirectory tenants = TenantDirectory.EMPTY;
   private volatile boolean hasEtcdApi;
 
   public TenantRules(UsageLedger ledger) {
     this.ledger = ledger;
   }
 
-  public void learn(CatalogView view) {
-    Map<Integer, TenantRecord> learned = new HashMap<>();
-    view.getTenantsList().forEach(tenant -> learned.put(tenant.getTenantId(), tenant));
+  public void learn(TenantDirectory learned) {
     tenants = learned;
-    hasEtcdApi = FormatLevel.ETCD_API.isActiveIn(view);
+    hasEtcdApi = FormatLevel.ETCD_API.isActiveIn(learned.view());
   }
 
   private TenantRecord tenant(int tenantId) {
-    return tenants.getOrDefault(tenantId, TenantRecord.getDefaultInstance());
+    return tenants.find(tenantId).orElse(TenantRecord.getDefaultInstance());
   }
 
   /** How far back a tenant may read; 0: as far as the cluster keeps history. */

@@ -59,9 +59,13 @@ public final class UsageLedger {
     return report.build();
   }
 
+  @SuppressWarnings("ReferenceEquality") // usage is the same object until it changes
   private GroupUsage changes(String groupId, SortedMap<Integer, Usage> present) {
     SortedMap<Integer, Usage> before = told.get(groupId);
     GroupUsage.Builder group = GroupUsage.newBuilder().setGroupId(groupId).setWhole(before == null);
+    if (before == present) {
+      return group.build();
+    }
     SortedMap<Integer, Usage> known = before == null ? new TreeMap<>() : before;
     present.forEach(
         (tenantId, usage) -> {

@@ -148,7 +148,7 @@ public final class NodeReadiness {
     if (group.isPresent()) {
       return group.get().replica().leaderId() == null
           || !group.get().replica().replay().isDone()
-          || !ShardAssigner.ownsItsShards(group.get(), view);
+          || (!started && !ShardAssigner.ownsItsShards(group.get(), view));
     }
     Optional<Replica> replica = replicas.find(groupId);
     return replica.isEmpty() || replica.get().state() instanceof ReplicaState.Starting;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.internal.v1.UpdateTenantRequest;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.quota.TenantRules;
@@ -51,9 +52,10 @@ class TenantUpdateTest {
   void windowsAreFoundByTenant() {
     TenantRules rules = new TenantRules(new UsageLedger());
     assertThat(rules.historyWindowMs(2)).isZero();
-    rules.learn(CatalogView.newBuilder().addTenants(applied(TENANT, 60_000)).build());
+    rules.learn(
+        TenantDirectory.of(CatalogView.newBuilder().addTenants(applied(TENANT, 60_000)).build()));
     assertThat(rules.historyWindowMs(2)).isEqualTo(60_000);
-    rules.learn(CatalogView.newBuilder().addTenants(TENANT).build());
+    rules.learn(TenantDirectory.of(CatalogView.newBuilder().addTenants(TENANT).build()));
     assertThat(rules.historyWindowMs(2)).isZero();
   }
 }

@@ -9,6 +9,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.RateQuota;
 import io.quorate.internal.v1.StorageQuota;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.op.Condition;
 import io.quorate.proto.op.Operation;
@@ -57,7 +58,9 @@ class TenantRulesTest {
   }
 
   private void learn(TenantRecord.Builder tenant) {
-    rules.learn(CatalogView.newBuilder().addTenants(tenant.setTenantId(TENANT)).build());
+    rules.learn(
+        TenantDirectory.of(
+            CatalogView.newBuilder().addTenants(tenant.setTenantId(TENANT)).build()));
   }
 
   private @Nullable ErrorCode refusal(Operation operation) {

@@ -22,6 +22,7 @@ import picocli.CommandLine;
       ReplacementBench.class,
       RestartBench.class,
       CliBench.class,
+      TenantsBench.class,
     })
 public final class Benchmarks extends CommandGroup {
   public static void main(String[] arguments) {

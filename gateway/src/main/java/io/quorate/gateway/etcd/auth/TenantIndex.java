@@ -14,9 +14,7 @@ import java.util.Optional;
 /** The tenants of the newest catalog, by id, name and client CA. One per event loop. */
 public final class TenantIndex {
   private final CatalogSource catalogs;
-  private CatalogView view = CatalogView.getDefaultInstance();
-  private Map<Integer, TenantRecord> byId = Map.of();
-  private Map<String, TenantRecord> byName = Map.of();
+  private List<TenantRecord> indexed = List.of();
   private Map<ByteString, Authority> authorities = Map.of();
 
   /** A client CA, and the tenant that its certificates sign in to. */
@@ -27,26 +25,20 @@ public final class TenantIndex {
   }
 
   /** The newest catalog, as the same object until it changes. */
-  @SuppressWarnings("ReferenceEquality") // a view is the same object until it changes
   public CatalogView view() {
-    CatalogView newest = catalogs.current();
-    if (newest != view) {
-      if (!newest.getTenantsList().equals(view.getTenantsList())) {
-        index(newest.getTenantsList());
-      }
-      view = newest;
-    }
-    return view;
+    return catalogs.current();
   }
 
   private void index(List<TenantRecord> tenants) {
+    if (tenants.equals(indexed)) {
+      return;
+    }
+    indexed = tenants;
     Map<ByteString, Authority> parsed = authorities;
-    byId = new HashMap<>();
-    byName = new HashMap<>();
+
     authorities = new HashMap<>();
     for (TenantRecord tenant : tenants) {
-      byId.put(tenant.getTenantId(), tenant);
-      byName.put(tenant.getName(), tenant);
+
       for (ByteString der : tenant.getClientCasList()) {
         Authority known = parsed.get(der);
 
@@ -58,18 +50,16 @@ public final class TenantIndex {
   }
 
   public Optional<TenantRecord> find(int tenantId) {
-    var unused = view();
-    return Optional.ofNullable(byId.get(tenantId));
+    return catalogs.tenant(tenantId);
   }
 
   Optional<TenantRecord> find(String name) {
-    var unused = view();
-    return Optional.ofNullable(byName.get(name));
+    return catalogs.tenants().find(name);
   }
 
   /** The authorities with the name of a certificate's issuer. Many tenants may use one name. */
   List<Authority> named(X509Certificate client) {
-    var unused = view();
+    index(view().getTenantsList());
     return authorities.values().stream()
         .filter(
             authority ->

@@ -80,23 +80,18 @@ public final class Placement {
    * without allowed groups avoids those reserved for other tenants.
    *
    * @param groups all data groups
-   * @param others the existing tenants
-   * @param existing the existing routes
+   * @param reserved the groups that other tenants name as their own
    * @throws QuorateException if an allowed group does not exist, or no group is available
    */
   public static List<ShardRangeRecord> place(
       TenantRecord tenant,
       List<String> groups,
-      List<TenantRecord> others,
-      List<ShardRangeRecord> existing,
+      Set<String> reserved,
+      Map<String, Integer> shardsByGroup,
       long epoch) {
     Map<String, Integer> shardsOf = new HashMap<>();
-    for (String group : allowed(tenant, groups, others)) {
-      shardsOf.put(group, 0);
-    }
-    for (ShardRangeRecord range : existing) {
-      int count = range.getLastShard() - range.getFirstShard() + 1;
-      shardsOf.computeIfPresent(range.getGroupId(), (group, before) -> before + count);
+    for (String group : allowed(tenant, groups, reserved)) {
+      shardsOf.put(group, shardsByGroup.getOrDefault(group, 0));
     }
     List<String> chosen =
         shardsOf.entrySet().stream()
@@ -109,7 +104,7 @@ public final class Placement {
   }
 
   private static Collection<String> allowed(
-      TenantRecord tenant, List<String> groups, List<TenantRecord> others) {
+      TenantRecord tenant, List<String> groups, Set<String> reserved) {
     List<String> own = tenant.getAllowedGroupsList();
     for (String group : own) {
       if (!groups.contains(group)) {
@@ -118,7 +113,7 @@ public final class Placement {
     }
     Set<String> free = new TreeSet<>(own.isEmpty() ? groups : own);
     if (own.isEmpty()) {
-      others.forEach(other -> other.getAllowedGroupsList().forEach(free::remove));
+      free.removeAll(reserved);
     }
     if (free.isEmpty()) {
       throw ErrorCode.CONFLICT.error(

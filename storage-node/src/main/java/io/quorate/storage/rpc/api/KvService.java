@@ -178,7 +178,7 @@ public final class KvService implements Service {
       CatalogView view = feed.require();
       RoutingTable table = routing;
       if (table == null || routedRevision != view.getRevision()) {
-        table = RoutingTable.of(view);
+        table = RoutingTable.of(feed.tenants());
         routing = table;
         routedRevision = view.getRevision();
       }

@@ -2,6 +2,7 @@ package io.quorate.storage.rpc.client;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.WatchCatalogRequest;
+import io.quorate.proto.catalog.CatalogDeltas;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.vertx.core.Context;
@@ -41,6 +42,9 @@ public final class CatalogFollower {
   private int missedPings;
   private int idlePings;
   private boolean closed;
+
+  /** The last view that any stream has sent. */
+  private @Nullable CatalogView received;
 
   /**
    * @param isNeeded false while the catalog is read from a replica of this node
@@ -112,17 +116,26 @@ public final class CatalogFollower {
             lost(address, why);
           }
         };
-    request.response().onSuccess(response -> receive(response, ended));
+    CatalogDeltas deltas = new CatalogDeltas(received);
+    request.response().onSuccess(response -> receive(response, deltas, ended));
     request.response().onFailure(error -> ended.accept(String.valueOf(error.getMessage())));
-    long known = feed.current().map(CatalogView::getRevision).orElse(0L);
-    request.end(WatchCatalogRequest.newBuilder().setKnownRevision(known).build());
+    request.end(deltas.request());
   }
 
-  private void receive(GrpcClientResponse<?, CatalogView> response, Consumer<String> ended) {
+  private void receive(
+      GrpcClientResponse<?, CatalogView> response, CatalogDeltas deltas, Consumer<String> ended) {
     response.handler(
-        view -> {
+        message -> {
           idlePings = 0;
-          feed.publish(view);
+          try {
+            received = deltas.decode(message);
+          } catch (IllegalArgumentException e) {
+            LOG.warn("reading the whole catalog again error={}", e.getMessage());
+            received = null;
+            idlePings = MAX_IDLE_PINGS; // The next ping replaces the stream.
+            return;
+          }
+          feed.publish(received);
         });
     response.errorHandler(error -> ended.accept(error.toString()));
     response.exceptionHandler(error -> ended.accept(String.valueOf(error.getMessage())));

@@ -6,6 +6,7 @@ import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
 import io.quorate.storage.admin.Administration;
 import io.quorate.storage.admin.Administration.Decision;
+import io.quorate.storage.catalog.CatalogContent;
 import io.quorate.storage.command.Command;
 import io.quorate.storage.command.CommandResult;
 import io.quorate.storage.group.Group;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Changes the catalog at the leader of {@code meta}: reads, plans, and writes under guards on what
@@ -30,13 +32,15 @@ final class CatalogChanges {
   private static final int MAX_ATTEMPTS = 5;
 
   private final Administration administration;
+  private final Supplier<CatalogContent> recent;
   private final AtomicInteger pending = new AtomicInteger();
 
   /** Completes when the newest change has ended, successfully or not. */
   private final AtomicReference<CompletionStage<?>> last =
       new AtomicReference<>(CompletableFuture.completedStage(true));
 
-  CatalogChanges(Administration administration) {
+  CatalogChanges(Administration administration, Supplier<CatalogContent> recent) {
+    this.recent = recent;
     this.administration = administration;
   }
 
@@ -105,6 +109,7 @@ final class CatalogChanges {
   }
 
   private Decision decide(OwnKeys keys, CatalogChange request) {
-    return administration.decide(new StoredCatalog(keys), request, System.currentTimeMillis());
+    return administration.decide(
+        new StoredCatalog(keys, recent.get()), request, System.currentTimeMillis());
   }
 }

@@ -67,7 +67,7 @@ public final class CatalogService implements Service {
     this.feed = feed;
     this.groups = groups;
     this.watchers = new CatalogWatchers(feed);
-    this.changes = new CatalogChanges(administration);
+    this.changes = new CatalogChanges(administration, feed::local);
   }
 
   @Override
@@ -87,13 +87,12 @@ public final class CatalogService implements Service {
   private CompletionStage<UserRecord> lookupUser(LookupUserRequest request) {
     Leaders leaders = leaders();
     Optional<Integer> tenantId =
-        leaders.view().getTenantsList().stream()
-            .filter(tenant -> tenant.getName().equals(request.getTenant()))
+        feed.tenants()
+            .find(request.getTenant())
             // Users of a deleted tenant can't sign in; those of a suspended one can, and see why
             // their requests fail.
             .filter(tenant -> tenant.getRemoveAtMs() == 0)
-            .map(TenantRecord::getTenantId)
-            .findFirst();
+            .map(TenantRecord::getTenantId);
     return atLeader(
         leaders,
         meta -> {

@@ -2,6 +2,7 @@ package io.quorate.storage.rpc.internal;
 
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.WatchCatalogRequest;
+import io.quorate.proto.catalog.CatalogDeltas;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.rpc.Methods;
 import io.quorate.storage.catalog.CatalogFeed;
@@ -14,8 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code Catalog/Watch}: sends the whole catalog, and again to notify watchers of each change. A
- * slow watcher has at most one pending view, always the newest. Thread-safe.
+ * {@code Catalog/Watch}: sends the whole catalog, and then its changes. A slow watcher has at most
+ * one pending view, always the newest. Thread-safe.
  */
 final class CatalogWatchers {
   private final CatalogFeed feed;
@@ -39,6 +40,8 @@ final class CatalogWatchers {
     private @Nullable Runnable unsubscribe;
     private @Nullable CatalogView pending;
     private long sentRevision;
+    private WatchCatalogRequest known = WatchCatalogRequest.getDefaultInstance();
+    private CatalogDeltas deltas = new CatalogDeltas(null);
 
     Watcher(GrpcServerRequest<WatchCatalogRequest, CatalogView> call) {
       super(call);
@@ -47,6 +50,7 @@ final class CatalogWatchers {
     @Override
     protected void start(WatchCatalogRequest request) {
       watchers.add(this);
+      known = request;
       sentRevision = request.getKnownRevision();
       // Send the headers now, so that the caller sees the stream open before the first update.
       grpc.response().writeHead();
@@ -68,7 +72,10 @@ final class CatalogWatchers {
       // After a recovery of "meta", a newer view may have a lower revision.
       if (view.getRevision() != sentRevision) {
         sentRevision = view.getRevision();
-        grpc.response().write(view);
+        grpc.response().write(known.getAcceptsDeltas() ? deltas.encode(view) : view);
+      } else if (view.getRevision() == known.getKnownRevision()
+          && view.getCluster().getRecoveredAtMs() == known.getKnownRecoveredAtMs()) {
+        deltas = new CatalogDeltas(view);
       }
     }
 

@@ -7,6 +7,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.TenantDirectory;
 import io.quorate.storage.backup.Archiver;
 import io.quorate.storage.controller.JobSteps;
 import io.quorate.storage.health.NodeStates;
@@ -85,15 +86,17 @@ class BackupFindingsTest {
   @Test
   void aGapCausesABackupAlsoUnderTheNextLeaders() {
     schedule("acme", 3, "g1").setNextAtMs(NOW + MINUTE).setLastAtMs(NOW - 5 * MINUTE);
-    assertThat(JobSteps.nextBackup(view.build(), leading("g1", 0), NOW, 0)).isEmpty();
+    assertThat(JobSteps.nextBackup(TenantDirectory.of(view.build()), leading("g1", 0), 1, NOW, 0))
+        .isEmpty();
     long recordedMs =
-        JobSteps.nextBackup(view.build(), leading("g1", NOW - MINUTE), NOW, 0)
+        JobSteps.nextBackup(
+                TenantDirectory.of(view.build()), leading("g1", NOW - MINUTE), 1, NOW, 0)
             .orElseThrow()
             .getRecordArchiveGap()
             .getAtMs();
     view.getClusterBuilder().getBackupStoreBuilder().setArchiveGapAtMs(recordedMs);
     assertThat(
-            JobSteps.nextBackup(view.build(), leading("g1", 0), NOW, 0)
+            JobSteps.nextBackup(TenantDirectory.of(view.build()), leading("g1", 0), 1, NOW, 0)
                 .orElseThrow()
                 .getCreateBackup()
                 .getTenant())
@@ -105,7 +108,7 @@ class BackupFindingsTest {
     schedule("stuck", 3, "g2").setLastAtMs(1);
     schedule("acme", 4, "g1").setLastAtMs(2);
     assertThat(
-            JobSteps.nextBackup(view.build(), leading("g1", 0), NOW, 0)
+            JobSteps.nextBackup(TenantDirectory.of(view.build()), leading("g1", 0), 1, NOW, 0)
                 .orElseThrow()
                 .getCreateBackup()
                 .getTenant())

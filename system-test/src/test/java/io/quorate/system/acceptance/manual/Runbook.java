@@ -187,7 +187,8 @@ public final class Runbook implements AutoCloseable {
         }
         level = level == 0 && found.group(2).equals(heading) ? found.group(1).length() : level;
       } else if (level > 0 && fence.equals("```sh") && !text.isEmpty()) {
-        pending += text;
+        // The indentation of a here-document can matter.
+        pending += pending.contains("<<") && !text.equals("EOF") ? line : text;
         if (continues(pending)) {
           pending += "\n";
         } else {

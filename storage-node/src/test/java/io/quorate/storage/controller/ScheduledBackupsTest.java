@@ -1,0 +1,59 @@
+package io.quorate.storage.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.internal.v1.BackupSchedule;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.catalog.TenantDirectory;
+import io.quorate.storage.health.NodeStates;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Which of the due backups starts beside those that run. */
+final class ScheduledBackupsTest {
+  private final CatalogView.Builder view = CatalogView.newBuilder();
+
+  private TenantRecord due(String name, int shards) {
+    int turn = view.getTenantsCount() + 1;
+    return view.addTenantsBuilder()
+        .setName(name)
+        .setTenantId(turn)
+        .setShards(shards)
+        .setBackupSchedule(BackupSchedule.newBuilder().setLastAtMs(turn))
+        .build();
+  }
+
+  private void running(TenantRecord tenant) {
+    view.addJobsBuilder().getBackupBuilder().setTenant(tenant);
+  }
+
+  private Optional<String> next(int parallel) {
+    return JobSteps.nextBackup(
+            TenantDirectory.of(view.build()), new NodeStates(), parallel, 1_000, 0)
+        .map(change -> change.getCreateBackup().getTenant());
+  }
+
+  @Test
+  void anotherTenantStartsWithinTheBudget() {
+    running(due("a", 1));
+    due("b", 1);
+    assertThat(next(2)).contains("b");
+    assertThat(next(1)).isEmpty();
+  }
+
+  @Test
+  void theClustersBackupWaitsWithoutLosingItsTurn() {
+    running(due("a", 1));
+    due("system", 0);
+    due("b", 1);
+    assertThat(next(4)).isEmpty();
+  }
+
+  @Test
+  void nothingStartsBesideTheClustersBackup() {
+    running(due("system", 0));
+    due("a", 1);
+    assertThat(next(4)).isEmpty();
+  }
+}
