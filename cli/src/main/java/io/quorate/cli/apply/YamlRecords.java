@@ -88,7 +88,12 @@ record YamlRecords(String file) {
     for (NodeTuple member : mapping.getValue()) {
       String name = text(member.getKeyNode(), "a key");
       if (members.put(name, member) != null) {
-        throw error(member.getKeyNode(), "'" + name + "' is repeated");
+        throw error(
+            member.getKeyNode(),
+            "'"
+                + name
+                + "' is repeated"
+                + (name.equals("000") ? "; write numbers without commas" : ""));
       }
     }
     NodeTuple merge = members.remove("<<");
@@ -188,6 +193,11 @@ record YamlRecords(String file) {
   }
 
   private String text(Node node, String key) {
+    if (node instanceof ScalarNode plain
+        && plain.isPlain()
+        && plain.getValue().matches("[“”„‘’].*[“”‘’]")) {
+      throw error(node, key + " has typographic quotes; use straight ones");
+    }
     // "prefix: !a" would be the empty prefix with a tag, and so grant all keys.
     if (node instanceof ScalarNode scalar
         && !node.getTag().isSecondary()

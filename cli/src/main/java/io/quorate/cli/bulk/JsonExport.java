@@ -165,7 +165,7 @@ final class JsonExport {
       }
       if (flags == null && requireFlags) {
         throw unknown(
-            "a record has no \"flags\", unlike the first one; use `quorate kv convert` if all values are base64");
+            "a record has no \"flags\", as Consul's have; write \"key\" and \"value\" in lower case in all records, or use `quorate kv convert` if all values are base64");
       }
       requireOneScope(partition + "/" + namespace);
     }

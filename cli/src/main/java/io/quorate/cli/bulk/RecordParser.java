@@ -49,7 +49,10 @@ final class RecordParser {
       } catch (MalformedJsonException e) {
         throw new CliException(
             ExitCode.ERROR,
-            "%s, line %s: %s; nothing was written".formatted(name, reader.line(), e.getMessage()),
+            "%s, line %s: %s; nothing was written".formatted(name, reader.line(), e.getMessage())
+                + (reader.length() <= 2
+                    ? ". For records that span several lines, add --json-values"
+                    : ""),
             e);
       }
     }

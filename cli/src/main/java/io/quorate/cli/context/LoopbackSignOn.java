@@ -10,6 +10,7 @@ import io.quorate.cli.ExitCode;
 import io.quorate.cli.Shell;
 import io.quorate.client.Auth;
 import io.quorate.client.Tokens;
+import io.quorate.proto.error.QuorateException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -38,8 +39,14 @@ record LoopbackSignOn(Shell shell, int port) implements Auth.Browser {
               ? "the cluster has no issuer with single sign-on; an operator can add one with `quorate issuer set`"
               : "choose an issuer with --issuer: " + String.join(", ", issuers));
     }
-    return auth.loginWithProvider(
-        issuers.get(0), URI.create("http://127.0.0.1:" + port + PATH), tenant, this);
+    try {
+      return auth.loginWithProvider(
+          issuers.get(0), URI.create("http://127.0.0.1:" + port + PATH), tenant, this);
+    } catch (QuorateException e) {
+      throw e.detail().startsWith("'tenant' must")
+          ? e.code().error(e.detail() + "; run the command again with --tenant", e)
+          : e;
+    }
   }
 
   @Override

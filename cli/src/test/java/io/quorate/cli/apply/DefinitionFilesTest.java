@@ -51,6 +51,7 @@ final class DefinitionFilesTest {
     users: [{name: a, password: b}]                          | unknown key 'password'
     roles: [{name: r, grants: [{verbs: read, prefix: }]}]    | 'prefix' has no value
     roles: {name: r, grants: {verbs: read, start: a, end: }} | 'end' has no value
+    roles: {name: r, grants: {verbs: read, prefix: “a”}}     | typographic quotes
     roles: [{name: r, grants: [{verbs: read, prefix: !a }]}] | 'prefix' must be a single value
     roles: [{name: r, grants: [{verbs: read, prefix: ! }]}]  | 'prefix'
     roles: [{name: r, grants: [{verbs: all, prefix: a}]}]    | one of read, write

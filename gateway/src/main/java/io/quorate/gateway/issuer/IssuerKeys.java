@@ -129,7 +129,7 @@ final class IssuerKeys {
 
   private static QuorateException unavailable() {
     return ErrorCode.ISSUER_UNAVAILABLE.error(
-        "the public keys of the token's issuer can't be fetched; retry later");
+        "the public keys of the token's issuer can't be fetched; retry later. If this stays, an operator must check auth.issuer_hosts and the gateway's log");
   }
 
   /** Parses a JSON Web Key Set. A malformed key is skipped; the others remain usable. */

@@ -107,7 +107,9 @@ final class ApiKeys {
 
   static ApiKeyRecord key(Identity identity, String keyId) {
     String name = CatalogKeys.apiKey(identity.tenantId(), keyId);
-    return identity.catalog().require(name, ApiKeyRecord.parser(), "API key");
+    return identity
+        .catalog()
+        .require(name, ApiKeyRecord.parser(), "API key; `quorate api-key list` shows the ids");
   }
 
   private static String name(ApiKeyRecord key) {
