@@ -107,7 +107,7 @@ class AddNode extends Dialog {
           <code>node.pem</code> and <code>node.key</code>.</li>` : nothing}
         <li>Run <code>systemctl enable --now quorate-node</code>, or <code>quorate node --config node.yaml</code>.</li>
       </ol>
-      <p role="status" class="notice ${hasJoined ? 'ok' : 'off'}">${hasJoined ? `${id} has joined. It has no replicas until you move some to it.` : `Waiting for ${id} to join…`}</p>`;
+      <p role="status" class="notice ${hasJoined ? 'ok' : 'off'}">${hasJoined ? `${id} has joined. It gets replicas from the autopilot, or when you move some to it.` : `Waiting for ${id} to join…`}</p>`;
   }
 
   render() {

@@ -51,6 +51,8 @@ export const ACTIONS = {
   'snapshot.create': 'Create a snapshot of %',
   'tenant.create': 'Create the tenant %',
   'tenant.delete': 'Delete the tenant %',
+  'autopilot.enable': 'Turn the autopilot on',
+  'autopilot.disable': 'Turn the autopilot off',
   'tenant.apply': 'Apply the definition of the tenant %',
   'tenant.purge': 'Purge the tenant %',
   'tenant.read': 'Read the keys of %',

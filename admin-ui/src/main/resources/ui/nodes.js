@@ -9,6 +9,7 @@ import { icon } from './icons.js';
 import { Page } from './page.js';
 import { badge, table } from './parts.js';
 import './add-node.js';
+import './autopilot.js';
 
 /**
  * @typedef {import('./live.js').Node} Node
@@ -97,7 +98,8 @@ class Nodes extends OutagePage {
   render() {
     const overview = /** @type {Overview} */ (this.overview);
     return html`<div class="section-head"><h1 id="nodes">Nodes</h1>${this.session.mayOperate() ? this.addButton() : nothing}</div>
-      ${this.outages(overview)}${this.notices()}${nodeTable(overview.nodes)}${this.dialog()}`;
+      ${this.outages(overview)}${this.notices()}${nodeTable(overview.nodes)}
+      <q-autopilot .session=${this.session} .overview=${overview}></q-autopilot>${this.dialog()}`;
   }
 }
 

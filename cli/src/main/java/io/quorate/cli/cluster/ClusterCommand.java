@@ -35,6 +35,7 @@ import picocli.CommandLine.Parameters;
     name = "cluster",
     header = "Show the cluster, change members and leaders, as staff (tenant \"system\").",
     subcommands = {
+      AutopilotCommand.class,
       TransferCommand.class,
       MembershipCommand.Add.class,
       MembershipCommand.Remove.class,

@@ -74,6 +74,7 @@ public record AdminRoutes(
     new RestoreActions(backups, ranges, client, this::view).mount(routes);
     new RestorePreview(backups, planner, client, keys, this::view).mount(routes);
     new MetricsActions(catalogs, nodes, history, clock).mount(routes);
+    new AutopilotActions(catalogs, client).mount(routes);
     new IssuerActions(catalogs, client).mount(routes);
     new SigningKeyActions(catalogs, client, clock).mount(routes);
     TenantActions tenants =

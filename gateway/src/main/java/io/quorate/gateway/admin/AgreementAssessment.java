@@ -1,8 +1,9 @@
 package io.quorate.gateway.admin;
 
 import io.quorate.client.admin.Finding;
-import io.quorate.gateway.admin.ClusterObservation.NodeAnswer.Answered;
 import io.quorate.internal.v1.NodeRecord;
+import io.quorate.proto.health.ClusterObservation;
+import io.quorate.proto.health.ClusterObservation.NodeAnswer.Answered;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

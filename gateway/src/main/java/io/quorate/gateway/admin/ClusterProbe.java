@@ -1,6 +1,5 @@
 package io.quorate.gateway.admin;
 
-import io.quorate.gateway.admin.ClusterObservation.NodeAnswer;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.CatalogView;
@@ -8,6 +7,8 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.StatusRequest;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.health.ClusterObservation;
+import io.quorate.proto.health.ClusterObservation.NodeAnswer;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;
 import io.vertx.core.Context;

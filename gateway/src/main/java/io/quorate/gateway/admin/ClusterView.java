@@ -1,5 +1,6 @@
 package io.quorate.gateway.admin;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.quorate.client.admin.ClusterInfo;
 import io.quorate.client.admin.Finding;
 import io.quorate.client.admin.GroupInfo;
@@ -9,6 +10,7 @@ import io.quorate.client.admin.NodeInfo;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.health.ClusterObservation;
 import java.lang.module.ModuleDescriptor.Version;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,7 +31,8 @@ record ClusterView(
     Health health,
     List<NodeInfo> nodes,
     List<GroupInfo> groups,
-    List<JobInfo> jobs) {
+    List<JobInfo> jobs,
+    @JsonIgnore ClusterObservation observation) {
   private static final Comparator<String> OLDEST_FIRST =
       Comparator.comparing(
               (String version) ->
@@ -77,7 +80,8 @@ record ClusterView(
         new Health(state, checkedAt, findings, RevisionAssessment.notices(catalog, groups)),
         nodes,
         groups,
-        jobs);
+        jobs,
+        observation);
   }
 
   /** The nodes that lack a format level that another node has, and the cluster does not. */

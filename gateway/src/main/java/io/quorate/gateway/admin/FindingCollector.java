@@ -42,14 +42,4 @@ final class FindingCollector {
   private static boolean stopsCatalog(Finding finding) {
     return finding.code().equals("no_quorum") && finding.subject().equals(CatalogKeys.GROUP);
   }
-
-  /** Converts a finding that a node reported about itself or one of its replicas. */
-  static Finding of(io.quorate.internal.v1.Finding finding, String subject) {
-    return new Finding(
-        finding.getSeverity().equals(WARNING) ? WARNING : ERROR,
-        finding.getCode(),
-        subject,
-        finding.getMessage(),
-        finding.getRemedy());
-  }
 }

@@ -35,6 +35,7 @@ import io.quorate.internal.v1.SnapshotRequest;
 import io.quorate.internal.v1.TransferLeaderRequest;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
+import io.quorate.proto.health.GroupMembers;
 import io.quorate.proto.op.Limits;
 import io.quorate.proto.rpc.Method;
 import io.quorate.proto.rpc.Methods;

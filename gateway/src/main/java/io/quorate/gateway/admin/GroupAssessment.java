@@ -6,6 +6,8 @@ import io.quorate.client.admin.MemberInfo;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.health.ClusterObservation;
+import io.quorate.proto.health.GroupMembers;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -36,12 +38,8 @@ final class GroupAssessment {
     this.merged = new GroupMembers(group, observation);
     this.members = merged.members();
     this.voters = members.stream().filter(member -> !member.learner()).toList();
-    this.quorum = voters.size() / 2 + 1;
-    int running = (int) voters.stream().filter(GroupMembers::isUp).count();
-    int following = (int) voters.stream().filter(GroupMembers::isFollowing).count();
-    // A new leader was elected by a quorum, but has had no response from it yet.
-    this.votersUp =
-        merged.leader().isEmpty() ? running : Math.max(following, Math.min(running, quorum));
+    this.quorum = merged.quorum();
+    this.votersUp = merged.votersUp();
   }
 
   static GroupInfo assess(GroupRecord group, ClusterObservation observation) {

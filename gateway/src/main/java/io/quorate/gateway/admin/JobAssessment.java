@@ -12,6 +12,8 @@ import io.quorate.internal.v1.RevertWork;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.JobPriorities;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.health.ClusterObservation;
+import io.quorate.proto.health.GroupMembers;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -15,6 +15,9 @@ final class JobText {
     } else if (job.hasRevert()) {
       return "Revert keys of " + job.getActor().getTenant();
     }
+    if (!job.getAutopilotReason().isEmpty()) {
+      return job.getDescription() + " (autopilot: " + job.getAutopilotReason() + ")";
+    }
     String name = job.getTarget().substring(job.getTarget().indexOf('/') + 1);
     return switch (job.getKind()) {
       case "cluster.restart" -> "Restart nodes, one at a time";

@@ -46,8 +46,10 @@ import io.quorate.proto.auth.Principal;
 import io.quorate.proto.bytes.Sha256;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.JobPriorities;
+import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.error.ErrorCode;
 import io.quorate.proto.error.QuorateException;
+import io.quorate.proto.health.ClusterObservation;
 import io.quorate.proto.time.TimeSpan;
 import io.vertx.core.Future;
 import java.util.HexFormat;
@@ -232,8 +234,27 @@ record MemberActions(
   }
 
   private Future<JobInfo> restart(Call<RestartNodes> call) {
-    var restart = RestartNodesRequest.newBuilder().addAllNodeIds(call.request().nodes());
-    return begin(call, CatalogChange.newBuilder().setRestartNodes(restart));
+    List<String> named = call.request().nodes();
+    return (named.isEmpty()
+            ? newestViews.get().map(MemberActions::restartable)
+            : Future.succeededFuture(named))
+        .compose(
+            nodeIds ->
+                begin(
+                    call,
+                    CatalogChange.newBuilder()
+                        .setRestartNodes(RestartNodesRequest.newBuilder().addAllNodeIds(nodeIds))));
+  }
+
+  /** All nodes but dead ones that were replaced, for which a rolling restart would wait forever. */
+  private static List<String> restartable(ClusterView view) {
+    ClusterObservation seen = view.observation();
+    return Memberships.nodeIds(seen.catalog()).stream()
+        .filter(
+            id ->
+                seen.statusOf(id).isPresent()
+                    || !Memberships.groupsOf(seen.catalog(), id).isEmpty())
+        .toList();
   }
 
   private Future<JobInfo> begin(Call<?> call, CatalogChange.Builder change) {

@@ -6,6 +6,7 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.health.ClusterObservation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

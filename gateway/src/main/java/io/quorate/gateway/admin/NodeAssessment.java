@@ -7,29 +7,28 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.health.ClusterObservation;
+import io.quorate.proto.health.GroupMembers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
 
 /** Health checks of one node, from its status, or from the catalog if it is unreachable. Pure. */
 final class NodeAssessment {
-  static final String UP = "up";
-  static final String UNREACHABLE = "unreachable";
-  static final String FAILED = "failed";
+  static final String UP = GroupMembers.UP;
+  static final String UNREACHABLE = GroupMembers.UNREACHABLE;
+  static final String FAILED = GroupMembers.FAILED;
 
   private static final double DISK_LOW = 0.10;
   private static final double DISK_VERY_LOW = 0.05;
-
-  private static final Set<String> REJECTED = Set.of("data_directory_replaced", "wrong_cluster");
 
   private NodeAssessment() {}
 
   /** Whether the finding means that peers reject the node, so that it can't host replicas. */
   static boolean isRejected(Finding finding) {
-    return REJECTED.contains(finding.code());
+    return ClusterObservation.REJECTIONS.contains(finding.code());
   }
 
   static NodeInfo assess(NodeRecord record, ClusterObservation observation) {
@@ -58,8 +57,10 @@ final class NodeAssessment {
   private static List<Finding> findings(
       NodeRecord record, NodeStatus status, ClusterObservation observation) {
     List<Finding> findings = new ArrayList<>();
-    status.getFindingsList().forEach(f -> findings.add(FindingCollector.of(f, record.getNodeId())));
-    if (!status.getClusterId().equals(observation.catalog().getCluster().getClusterId())) {
+    status
+        .getFindingsList()
+        .forEach(f -> findings.add(GroupMembers.finding(f, record.getNodeId())));
+    if (observation.isOfAnotherCluster(status)) {
       findings.add(
           new Finding(
               FindingCollector.ERROR,

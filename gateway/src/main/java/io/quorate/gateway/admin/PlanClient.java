@@ -2,16 +2,11 @@ package io.quorate.gateway.admin;
 
 import io.quorate.client.admin.BackupInfo;
 import io.quorate.client.admin.BackupRequests.PlanRestore;
-import io.quorate.client.admin.GroupInfo;
-import io.quorate.client.admin.MemberInfo;
-import io.quorate.client.admin.NodeInfo;
 import io.quorate.client.admin.RestorePlan;
 import io.quorate.gateway.routing.CatalogSource;
 import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.MembersPlanRequest;
-import io.quorate.internal.v1.ObservedCluster;
-import io.quorate.internal.v1.ObservedGroup;
 import io.quorate.internal.v1.PlanReply;
 import io.quorate.internal.v1.PlanRequest;
 import io.quorate.proto.admin.ApiJson;
@@ -35,7 +30,7 @@ record PlanClient(CatalogSource catalogs, NodeClient nodes) {
   Future<PlanReply> members(MembersPlanRequest.Builder members, ClusterView view) {
     CatalogView catalog = catalogs.current();
     PlanRequest.Builder request =
-        PlanRequest.newBuilder().setMembers(members.setObserved(observed(view)));
+        PlanRequest.newBuilder().setMembers(members.setObserved(view.observation().observed()));
     request
         .getCatalogBuilder()
         .addAllNodes(catalog.getNodesList())
@@ -78,40 +73,5 @@ record PlanClient(CatalogSource catalogs, NodeClient nodes) {
                   : Future.failedFuture(
                       ErrorCode.ofId(reply.getErrorId()).error(reply.getErrorDetail()));
             });
-  }
-
-  static ObservedCluster observed(ClusterView view) {
-    ObservedCluster.Builder cluster = ObservedCluster.newBuilder();
-    for (NodeInfo node : view.nodes()) {
-      if (ClusterView.isReachable(node)) {
-        cluster.addReachableNodes(node.nodeId());
-      }
-      if (node.findings().stream().anyMatch(NodeAssessment::isRejected)) {
-        cluster.addRejectedNodes(node.nodeId());
-      }
-    }
-    view.groups().forEach(group -> cluster.putGroups(group.groupId(), observed(group)));
-    return cluster.build();
-  }
-
-  private static ObservedGroup observed(GroupInfo group) {
-    ObservedGroup.Builder observed =
-        ObservedGroup.newBuilder()
-            .setWithoutQuorum(HealthState.isWithoutQuorum(group))
-            .setFailuresTolerated(group.failuresTolerated())
-            .setKeys(group.keys())
-            .setSizeBytes(group.sizeBytes())
-            .setLogLastIndex(group.logLastIndex());
-    for (MemberInfo member : group.members()) {
-      observed
-          .addMembersBuilder()
-          .setNodeId(member.nodeId())
-          .setUp(GroupMembers.isUp(member))
-          .setStarting(member.state().equals(GroupMembers.STARTING))
-          .setCutOff(member.cutOff())
-          .setLagEntries(member.lagEntries())
-          .setMissingEntries(GroupMembers.missingEntries(member));
-    }
-    return observed.build();
   }
 }

@@ -5,6 +5,8 @@ import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.health.ClusterObservation;
+import io.quorate.proto.health.GroupMembers;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -64,7 +66,7 @@ record Remedies(ClusterObservation observation) {
   private boolean isAccepted(NodeStatus status) {
     return status.getClusterId().equals(observation.catalog().getCluster().getClusterId())
         && status.getFindingsList().stream()
-            .map(finding -> FindingCollector.of(finding, status.getNodeId()))
+            .map(finding -> GroupMembers.finding(finding, status.getNodeId()))
             .noneMatch(NodeAssessment::isRejected);
   }
 

@@ -4,6 +4,8 @@ import io.quorate.client.admin.Finding;
 import io.quorate.client.admin.MemberInfo;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.health.ClusterObservation;
+import io.quorate.proto.health.GroupMembers;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -30,7 +32,7 @@ record ReplicaAssessment(
   private Optional<String> replacedDirectory(String nodeId) {
     return observation.statusOf(nodeId).stream()
         .flatMap(status -> status.getFindingsList().stream())
-        .map(finding -> FindingCollector.of(finding, nodeId))
+        .map(finding -> GroupMembers.finding(finding, nodeId))
         .filter(finding -> finding.code().equals("data_directory_replaced"))
         .map(Finding::remedy)
         .findFirst();

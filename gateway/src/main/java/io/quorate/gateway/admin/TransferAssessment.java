@@ -12,6 +12,8 @@ import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
+import io.quorate.proto.health.ClusterObservation;
+import io.quorate.proto.health.GroupMembers;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

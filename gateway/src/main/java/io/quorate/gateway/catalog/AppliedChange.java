@@ -3,6 +3,8 @@ package io.quorate.gateway.catalog;
 import io.quorate.internal.v1.CatalogChange;
 import io.quorate.internal.v1.CatalogChanged;
 import io.quorate.internal.v1.CatalogView;
+import io.quorate.proto.catalog.TenantDirectory;
+import java.util.Optional;
 
 /** An applied catalog change with its result. Pure. */
 record AppliedChange(CatalogChange request, CatalogChanged changed) {
@@ -11,15 +13,20 @@ record AppliedChange(CatalogChange request, CatalogChanged changed) {
    * Whether a view already reflects the change. Revisions alone can't decide: a no-op publishes no
    * new view, nor does a change of records that views omit.
    */
-  boolean isIn(CatalogView view) {
+  boolean isIn(TenantDirectory tenants) {
+    CatalogView view = tenants.view();
     if (view.getRevision() >= changed.getRevision()) {
       return true;
     }
     return switch (request.getChangeCase()) {
+      case SET_AUTOPILOT -> view.getCluster().getAutopilot() == request.getSetAutopilot();
       case DELETE_ISSUER, DELETE_ROLE, REMOVE_NODE, ROTATE_SIGNING_KEY -> false;
       default ->
           switch (changed.getRecordCase()) {
-            case TENANT -> view.getTenantsList().contains(changed.getTenant());
+            case TENANT ->
+                tenants
+                    .find(changed.getTenant().getTenantId())
+                    .equals(Optional.of(changed.getTenant()));
             // Views don't have users.
             case APPLIED ->
                 changed.getApplied().getBefore().toBuilder()

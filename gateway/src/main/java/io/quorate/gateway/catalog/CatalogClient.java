@@ -9,6 +9,8 @@ import io.quorate.gateway.upstream.NodeClient;
 import io.quorate.internal.v1.Actor;
 import io.quorate.internal.v1.ApiKeyRecord;
 import io.quorate.internal.v1.AuditEvent;
+import io.quorate.internal.v1.AutopilotReply;
+import io.quorate.internal.v1.AutopilotRequest;
 import io.quorate.internal.v1.BackupList;
 import io.quorate.internal.v1.BackupRequest;
 import io.quorate.internal.v1.CatalogChange;
@@ -187,6 +189,12 @@ public final class CatalogClient {
     return read(Methods.RATES_SHARE, request);
   }
 
+  /** Returns the autopilot's state, and a forecast of up to so many steps. */
+  public Future<AutopilotReply> autopilot(int maxSteps) {
+    return read(
+        Methods.NODE_AUTOPILOT, AutopilotRequest.newBuilder().setMaxSteps(maxSteps).build());
+  }
+
   /** Returns a tenant's traffic over all gateways. */
   public Future<TrafficReply> traffic(int tenantId) {
     return read(Methods.RATES_TRAFFIC, TrafficRequest.newBuilder().setTenantId(tenantId).build());
@@ -259,7 +267,10 @@ public final class CatalogClient {
   public Future<CatalogChanged> change(Actor actor, CatalogChange.Builder change) {
     CatalogChange request = change.setActor(actor).build();
     return once(request)
-        .compose(changed -> untilShown(new AppliedChange(request, changed)::isIn).map(changed));
+        .compose(
+            changed ->
+                untilShown(view -> new AppliedChange(request, changed).isIn(catalogs.tenants()))
+                    .map(changed));
   }
 
   /**

@@ -16,6 +16,7 @@ import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.MemberStatus;
 import io.quorate.internal.v1.NodeStatus;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.health.ClusterObservation;
 import io.quorate.proto.op.RevisionLimits;
 import java.util.List;
 import java.util.Map;

@@ -57,7 +57,10 @@ final class PlanClientTest {
     g1.addMembersBuilder().setNodeId("n4");
     g1.addMembersBuilder().setNodeId("n5");
 
-    ObservedCluster observed = PlanClient.observed(cluster.view());
+    g1.getMembersBuilderList().subList(1, 5).forEach(member -> member.setHeard(true));
+    g1.getMembersBuilder(1).setCaughtUp(true);
+
+    ObservedCluster observed = cluster.view().observation().observed();
 
     assertThat(observed.getReachableNodesList()).containsExactly("n1", "n2", "n3", "n4");
     assertThat(observed.getRejectedNodesList()).containsExactly("n4");

@@ -1,6 +1,5 @@
 package io.quorate.gateway.admin;
 
-import io.quorate.gateway.admin.ClusterObservation.NodeAnswer;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.ClusterRecord;
 import io.quorate.internal.v1.GroupRecord;
@@ -10,6 +9,8 @@ import io.quorate.internal.v1.NodeStatus;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.TenantRecord;
+import io.quorate.proto.health.ClusterObservation;
+import io.quorate.proto.health.ClusterObservation.NodeAnswer;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -8,6 +8,7 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.DeleteIssuerRequest;
 import io.quorate.internal.v1.IssuerRecord;
 import io.quorate.internal.v1.JoinToken;
+import io.quorate.proto.catalog.TenantDirectory;
 import org.junit.jupiter.api.Test;
 
 final class AppliedChangeTest {
@@ -21,9 +22,9 @@ final class AppliedChangeTest {
         new AppliedChange(
             CatalogChange.newBuilder().setPutIssuer(ISSUER).build(),
             CatalogChanged.newBuilder().setRevision(9).setIssuer(ISSUER).build());
-    assertThat(put.isIn(BEFORE)).isFalse();
-    assertThat(put.isIn(WITH)).isTrue();
-    assertThat(put.isIn(BEFORE.toBuilder().setRevision(9).build())).isTrue();
+    assertThat(put.isIn(TenantDirectory.of(BEFORE))).isFalse();
+    assertThat(put.isIn(TenantDirectory.of(WITH))).isTrue();
+    assertThat(put.isIn(TenantDirectory.of(BEFORE.toBuilder().setRevision(9).build()))).isTrue();
   }
 
   @Test
@@ -34,8 +35,9 @@ final class AppliedChangeTest {
                 .setDeleteIssuer(DeleteIssuerRequest.newBuilder().setName("corp"))
                 .build(),
             CatalogChanged.newBuilder().setRevision(9).setIssuer(ISSUER).build());
-    assertThat(deletion.isIn(WITH)).isFalse();
-    assertThat(deletion.isIn(BEFORE.toBuilder().setRevision(10).build())).isTrue();
+    assertThat(deletion.isIn(TenantDirectory.of(WITH))).isFalse();
+    assertThat(deletion.isIn(TenantDirectory.of(BEFORE.toBuilder().setRevision(10).build())))
+        .isTrue();
   }
 
   @Test
@@ -47,6 +49,6 @@ final class AppliedChangeTest {
                 .setRevision(9)
                 .setJoinToken(JoinToken.getDefaultInstance())
                 .build());
-    assertThat(token.isIn(BEFORE)).isTrue();
+    assertThat(token.isIn(TenantDirectory.of(BEFORE))).isTrue();
   }
 }

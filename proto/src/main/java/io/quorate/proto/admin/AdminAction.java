@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JavaType;
 import io.quorate.client.admin.AdminRequest;
 import io.quorate.client.admin.AdminRoute;
 import io.quorate.client.admin.AuditRequests;
+import io.quorate.client.admin.AutopilotRequests;
 import io.quorate.client.admin.BackupRequests;
 import io.quorate.client.admin.ClusterRequests;
 import io.quorate.client.admin.DefinitionRequests;
@@ -85,6 +86,7 @@ public record AdminAction<R>(
   public static List<AdminAction<?>> all() {
     return Stream.of(
             AuditRequests.class,
+            AutopilotRequests.class,
             BackupRequests.class,
             ClusterRequests.class,
             DefinitionRequests.class,

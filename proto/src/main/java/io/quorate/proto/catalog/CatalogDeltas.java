@@ -3,8 +3,6 @@ package io.quorate.proto.catalog;
 import io.quorate.internal.v1.CatalogDelta;
 import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.WatchCatalogRequest;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +44,11 @@ public final class CatalogDeltas {
   private static <T> void encode(
       CatalogList<T> list, CatalogView previous, CatalogView view, CatalogView.Builder message) {
     ListDiff<T> diff = ListDiff.of(list.of(previous), list.of(view));
-    list.setter().accept(message, diff.added());
+    list.clear().accept(message);
+    int index = 0;
+    for (T record : diff.added()) {
+      list.insert().at(message, index++, record);
+    }
     if (!diff.addedAt().isEmpty() || !diff.removedAt().isEmpty()) {
       message
           .getDeltaBuilder()
@@ -95,15 +97,14 @@ public final class CatalogDeltas {
       CatalogView previous,
       CatalogView message,
       CatalogView.Builder next) {
-    List<T> records = new ArrayList<>(list.of(previous));
-    requireBase(records.size() == change.getBaseSize());
+
+    requireBase(list.of(previous).size() == change.getBaseSize());
     for (int i = change.getRemovedAtCount() - 1; i >= 0; i--) {
-      records.remove(change.getRemovedAt(i));
+      list.remove().accept(next, change.getRemovedAt(i));
     }
     for (int i = 0; i < change.getAddedAtCount(); i++) {
-      records.add(change.getAddedAt(i), list.of(message).get(i));
+      list.insert().at(next, change.getAddedAt(i), list.of(message).get(i));
     }
-    list.setter().accept(next, records);
   }
 
   private static void requireBase(boolean matches) {

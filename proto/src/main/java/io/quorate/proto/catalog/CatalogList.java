@@ -13,8 +13,9 @@ import io.quorate.internal.v1.ShardRangeRecord;
 import io.quorate.internal.v1.SigningKeyRecord;
 import io.quorate.internal.v1.TenantRecord;
 import java.util.List;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
 
 /**
  * One list of a {@link CatalogView}. Users have none, because password hashes leave {@code meta}
@@ -28,7 +29,14 @@ public record CatalogList<T>(
     int field,
     Parser<T> parser,
     Function<CatalogView, List<T>> getter,
-    BiConsumer<CatalogView.Builder, List<T>> setter) {
+    Consumer<CatalogView.Builder> clear,
+    Insertion<T> insert,
+    ObjIntConsumer<CatalogView.Builder> remove) {
+  /** Inserts a record. That copies an array, while replacing the list would visit each record. */
+  public interface Insertion<T> {
+    void at(CatalogView.Builder view, int index, T record);
+  }
+
   public static final List<CatalogList<?>> ALL =
       List.of(
           new CatalogList<>(
@@ -36,61 +44,81 @@ public record CatalogList<T>(
               CatalogView.NODES_FIELD_NUMBER,
               NodeRecord.parser(),
               CatalogView::getNodesList,
-              (view, all) -> view.clearNodes().addAllNodes(all)),
+              CatalogView.Builder::clearNodes,
+              CatalogView.Builder::addNodes,
+              CatalogView.Builder::removeNodes),
           new CatalogList<>(
               CatalogKeys.GROUPS,
               CatalogView.GROUPS_FIELD_NUMBER,
               GroupRecord.parser(),
               CatalogView::getGroupsList,
-              (view, all) -> view.clearGroups().addAllGroups(all)),
+              CatalogView.Builder::clearGroups,
+              CatalogView.Builder::addGroups,
+              CatalogView.Builder::removeGroups),
           new CatalogList<>(
               CatalogKeys.TENANTS,
               CatalogView.TENANTS_FIELD_NUMBER,
               TenantRecord.parser(),
               CatalogView::getTenantsList,
-              (view, all) -> view.clearTenants().addAllTenants(all)),
+              CatalogView.Builder::clearTenants,
+              CatalogView.Builder::addTenants,
+              CatalogView.Builder::removeTenants),
           new CatalogList<>(
               CatalogKeys.ROUTES,
               CatalogView.ROUTES_FIELD_NUMBER,
               ShardRangeRecord.parser(),
               CatalogView::getRoutesList,
-              (view, all) -> view.clearRoutes().addAllRoutes(all)),
+              CatalogView.Builder::clearRoutes,
+              CatalogView.Builder::addRoutes,
+              CatalogView.Builder::removeRoutes),
           new CatalogList<>(
               CatalogKeys.ROLES,
               CatalogView.ROLES_FIELD_NUMBER,
               RoleRecord.parser(),
               CatalogView::getRolesList,
-              (view, all) -> view.clearRoles().addAllRoles(all)),
+              CatalogView.Builder::clearRoles,
+              CatalogView.Builder::addRoles,
+              CatalogView.Builder::removeRoles),
           new CatalogList<>(
               CatalogKeys.REMOVED_TENANTS,
               CatalogView.REMOVED_TENANTS_FIELD_NUMBER,
               RemovedTenant.parser(),
               CatalogView::getRemovedTenantsList,
-              (view, all) -> view.clearRemovedTenants().addAllRemovedTenants(all)),
+              CatalogView.Builder::clearRemovedTenants,
+              CatalogView.Builder::addRemovedTenants,
+              CatalogView.Builder::removeRemovedTenants),
           new CatalogList<>(
               CatalogKeys.SIGNING_KEYS,
               CatalogView.SIGNING_KEYS_FIELD_NUMBER,
               SigningKeyRecord.parser(),
               CatalogView::getSigningKeysList,
-              (view, all) -> view.clearSigningKeys().addAllSigningKeys(all)),
+              CatalogView.Builder::clearSigningKeys,
+              CatalogView.Builder::addSigningKeys,
+              CatalogView.Builder::removeSigningKeys),
           new CatalogList<>(
               CatalogKeys.ISSUERS,
               CatalogView.ISSUERS_FIELD_NUMBER,
               IssuerRecord.parser(),
               CatalogView::getIssuersList,
-              (view, all) -> view.clearIssuers().addAllIssuers(all)),
+              CatalogView.Builder::clearIssuers,
+              CatalogView.Builder::addIssuers,
+              CatalogView.Builder::removeIssuers),
           new CatalogList<>(
               CatalogKeys.RUNNING_JOBS,
               CatalogView.JOBS_FIELD_NUMBER,
               JobRecord.parser(),
               CatalogView::getJobsList,
-              (view, all) -> view.clearJobs().addAllJobs(all)),
+              CatalogView.Builder::clearJobs,
+              CatalogView.Builder::addJobs,
+              CatalogView.Builder::removeJobs),
           new CatalogList<>(
               CatalogKeys.REVOCATIONS,
               CatalogView.REVOCATIONS_FIELD_NUMBER,
               RevocationRecord.parser(),
               CatalogView::getRevocationsList,
-              (view, all) -> view.clearRevocations().addAllRevocations(all)));
+              CatalogView.Builder::clearRevocations,
+              CatalogView.Builder::addRevocations,
+              CatalogView.Builder::removeRevocations));
 
   public List<T> of(CatalogView view) {
     return getter.apply(view);

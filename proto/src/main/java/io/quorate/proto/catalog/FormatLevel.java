@@ -28,7 +28,10 @@ public enum FormatLevel {
    */
   UNDO(7),
 
-  /** Definitions of tenants, conditional changes of issuers, and sessions of single sign-on. */
+  /**
+   * Definitions of tenants, conditional changes of issuers, sessions of single sign-on, and the
+   * autopilot.
+   */
   SELF_SERVICE(8);
 
   /** The highest level that this version understands. */

@@ -89,4 +89,12 @@ public final class Memberships {
             + " there, and start it"
         : "quorate cluster recover " + groupId;
   }
+
+  /** Whether no job is changing the group's members, or is going to. */
+  public static boolean isIdle(GroupRecord group, CatalogView view) {
+    return !group.hasChange()
+        && view.getJobsList().stream()
+            .flatMap(job -> job.getStepsList().stream())
+            .noneMatch(step -> step.getGroupId().equals(group.getGroupId()));
+  }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * An immutable hash map of which a changed copy is cheap, because it shares the untouched buckets.
  */
 public final class SharedMap<K, V> extends AbstractMap<K, V> {
-  private static final int BUCKET_BITS = 7;
+  private static final int BUCKET_BITS = 10;
 
   private final List<Map<K, V>> buckets;
 

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.quorate.internal.v1.AutopilotReply;
+import io.quorate.internal.v1.AutopilotRequest;
 import io.quorate.internal.v1.BackupFilesRequest;
 import io.quorate.internal.v1.BackupList;
 import io.quorate.internal.v1.BackupRequest;
@@ -233,6 +235,8 @@ public final class Methods {
       protobuf(NODE, "FindBackupFiles", BackupFilesRequest.parser(), BackupList.parser());
   public static final Method<PlanRequest, PlanReply> NODE_PLAN =
       protobuf(NODE, "Plan", PlanRequest.parser(), PlanReply.parser());
+  public static final Method<AutopilotRequest, AutopilotReply> NODE_AUTOPILOT =
+      protobuf(NODE, "Autopilot", AutopilotRequest.parser(), AutopilotReply.parser());
 
   public static final Method<HealthCheckRequest, HealthCheckResponse> HEALTH_CHECK =
       protobuf(HEALTH, "Check", HealthCheckRequest.parser(), HealthCheckResponse.parser());

@@ -45,6 +45,7 @@ final class MemberChanges {
         NodeChanges.markLost(group(step.getGroupId(), catalog), step.getSurvivor(), catalog);
       }
     }
+    AutopilotRules.beforeMembersChange(request, catalog);
     LostHistory.beforeMembersChange(request, catalog);
     Set<String> lost =
         request.getStepsList().stream()
@@ -63,6 +64,7 @@ final class MemberChanges {
     JobRecord.Builder job =
         Jobs.create(request.getPriority(), catalog)
             .setCopyBytes(request.getCopyBytes())
+            .setAutopilotReason(request.getAutopilotReason())
             .setDescription(
                 MemberChangeText.of(
                     request.getStepsList(), groupId -> group(groupId, catalog).getReplicasList()))

@@ -157,7 +157,8 @@ final class NodeChanges {
     NodeRecord.Builder node = present.toBuilder();
     if (request.hasMaintenance()) {
       catalog.detail("maintenance", "" + request.getMaintenance());
-      node.setMaintenance(request.getMaintenance());
+      node.setMaintenance(request.getMaintenance())
+          .setDrained(present.getDrained() && request.getMaintenance());
     }
     NodeRecord updated = node.build();
     if (!present.equals(updated)) {

@@ -57,6 +57,7 @@ public record BootstrapPlan(
         ClusterRecord.newBuilder()
             .setClusterId(clusterId)
             .setName(clusterName)
+            .setAutopilot(true)
             .setCreatedAtMs(nowMs)
             .setFormatLevel(FormatLevel.SUPPORTED.number())
             .build());

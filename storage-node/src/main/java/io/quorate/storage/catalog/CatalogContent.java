@@ -124,21 +124,19 @@ public final class CatalogContent {
   private <T> List<String> update(
       CatalogList<T> list, Map<String, Optional<CatalogRecord>> changes, CatalogView.Builder view) {
     List<String> sorted = new ArrayList<>(names.getOrDefault(list.prefix(), List.of()));
-    List<T> records = new ArrayList<>(list.of(view()));
     changes.forEach(
         (name, record) -> {
-          int index = Collections.binarySearch(sorted, name);
-          if (index >= 0 && record.isPresent()) {
-            records.set(index, parse(record.get(), list.parser()));
-          } else if (index >= 0) {
+          int found = Collections.binarySearch(sorted, name);
+          int index = found < 0 ? -found - 1 : found;
+          if (found >= 0) {
             sorted.remove(index);
-            records.remove(index);
-          } else if (record.isPresent()) {
-            sorted.add(-index - 1, name);
-            records.add(-index - 1, parse(record.get(), list.parser()));
+            list.remove().accept(view, index);
+          }
+          if (record.isPresent()) {
+            sorted.add(index, name);
+            list.insert().at(view, index, parse(record.get(), list.parser()));
           }
         });
-    list.setter().accept(view, records);
     return sorted;
   }
 

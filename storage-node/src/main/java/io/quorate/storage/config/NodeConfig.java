@@ -150,7 +150,7 @@ public record NodeConfig(
   public record Integrity(long scrubIntervalMs, long scrubBytesPerSecond, int repairsPerDay) {}
 
   /** The settings that apply while this node leads {@code meta}. */
-  public record Controller(int parallelBackups) {}
+  public record Controller(int parallelBackups, long replaceAfterMs, long balanceAfterMs) {}
 
   public NodeConfig {
     peers = new TreeMap<>(peers);

@@ -85,6 +85,10 @@ public final class NodeConfigFile {
               .means("Rate limit of a node's scrubs; 0: no limit"),
           Setting.number("repair.max_per_day", 3, 0, 10_000)
               .means("Automatic repairs of each of the node's replicas within 24 hours; 0: none"),
+          Setting.number("autopilot.replace_after_ms", 900_000, 10_000, 604_800_000)
+              .means("How long a node must be silent before the autopilot replaces it"),
+          Setting.number("autopilot.balance_after_ms", 300_000, 1_000, 604_800_000)
+              .means("How long nodes and members must be unchanged before the autopilot balances"),
           Setting.text(
               "backup.directory", "Backup store of all nodes: a directory that they share"),
           Setting.text(
@@ -194,7 +198,10 @@ public final class NodeConfigFile {
             settings.number("scrub.interval_ms"),
             settings.number("scrub.bytes_per_second"),
             settings.integer("repair.max_per_day")),
-        new NodeConfig.Controller(settings.integer("backup.parallel_jobs")),
+        new NodeConfig.Controller(
+            settings.integer("backup.parallel_jobs"),
+            settings.number("autopilot.replace_after_ms"),
+            settings.number("autopilot.balance_after_ms")),
         settings.inForce());
   }
 

@@ -26,6 +26,7 @@ public final class SharedSettings {
     settings.put("raft.election_timeout_ms", Integer.toString(config.raft().electionTimeoutMs()));
     settings.put("raft.history_ms", Long.toString(config.raft().historyMs()));
     settings.put("raft.history_bytes", Long.toString(config.raft().historyBytes()));
+    settings.put("autopilot.replace_after_ms", Long.toString(config.controller().replaceAfterMs()));
     return settings;
   }
 

@@ -6,6 +6,9 @@ import io.quorate.internal.v1.ChangeMembersRequest;
 import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.ObservedCluster;
+import io.quorate.internal.v1.ObservedGroup;
+import io.quorate.internal.v1.ObservedMember;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.storage.health.NodeStates;
@@ -22,7 +25,8 @@ final class AutomaticRepair {
 
   private AutomaticRepair() {}
 
-  static Optional<CatalogChange.Builder> next(CatalogView view, NodeStates states, long nowMs) {
+  static Optional<CatalogChange.Builder> next(
+      CatalogView view, NodeStates states, ObservedCluster observed, long nowMs) {
     return view.getGroupsList().stream()
         // A recovered catalog may not know the group's members.
         .filter(group -> group.getKnownEpoch() == 0)
@@ -30,14 +34,20 @@ final class AutomaticRepair {
             group ->
                 group.getReplicasList().stream()
                     .filter(nodeId -> states.isDamaged(nodeId, group, nowMs))
-                    .flatMap(nodeId -> repair(nodeId, group, view, states, nowMs).stream()))
+                    .flatMap(
+                        nodeId -> repair(nodeId, group, view, states, observed, nowMs).stream()))
         .findFirst()
         .map(job -> CatalogChange.newBuilder().setChangeMembers(job));
   }
 
   private static Optional<ChangeMembersRequest.Builder> repair(
-      String nodeId, GroupRecord group, CatalogView view, NodeStates states, long nowMs) {
-    boolean isIdle = MemberAdoption.isIdle(group, view);
+      String nodeId,
+      GroupRecord group,
+      CatalogView view,
+      NodeStates states,
+      ObservedCluster observed,
+      long nowMs) {
+    boolean isIdle = Memberships.isIdle(group, view);
     if (!isIdle && !isCopyOfRepair(nodeId, group.getChange(), view)) {
       return Optional.empty();
     }
@@ -49,8 +59,16 @@ final class AutomaticRepair {
             .addAllLearners(without(members.getLearnersList(), nodeId))
             .build();
     long healthy =
-        others.getVotersList().stream()
-            .filter(voter -> states.isHealthyVoter(voter, group, nowMs))
+        observed
+            .getGroupsOrDefault(group.getGroupId(), ObservedGroup.getDefaultInstance())
+            .getMembersList()
+            .stream()
+            .filter(member -> member.getCaughtUp() && !member.getLearner())
+            .map(ObservedMember::getNodeId)
+            .filter(
+                voter ->
+                    others.getVotersList().contains(voter)
+                        && !states.isDamaged(voter, group, nowMs))
             .count();
     if (2 * healthy <= members.getVotersCount()) {
       return Optional.empty();

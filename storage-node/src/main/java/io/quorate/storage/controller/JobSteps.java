@@ -7,6 +7,9 @@ import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.CreateBackupRequest;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
+import io.quorate.internal.v1.ObservedCluster;
+import io.quorate.internal.v1.ObservedMember;
+import io.quorate.internal.v1.ObservedNode;
 import io.quorate.internal.v1.RecordArchiveGapRequest;
 import io.quorate.internal.v1.TenantRecord;
 import io.quorate.proto.catalog.BackupWorks;
@@ -24,7 +27,8 @@ import java.util.stream.Stream;
 public final class JobSteps {
   private JobSteps() {}
 
-  static Optional<CatalogChange.Builder> next(CatalogView view, NodeStates states, long nowMs) {
+  static Optional<CatalogChange.Builder> next(
+      CatalogView view, NodeStates states, ObservedCluster observed) {
     return view.getGroupsList().stream()
         .filter(GroupRecord::hasChange)
         .filter(group -> states.isDone(group.getGroupId(), group.getChange()))
@@ -34,7 +38,7 @@ public final class JobSteps {
             () ->
                 view.getJobsList().stream()
                     .filter(job -> job.getRestartsCount() > 0)
-                    .filter(job -> isNextNode(job, view, states, nowMs))
+                    .filter(job -> isNextNode(job, view, states, observed))
                     .findFirst()
                     .map(job -> restarted(job, states)))
         .or(() -> view.getJobsList().stream().flatMap(job -> copied(job, states)).findFirst())
@@ -131,11 +135,22 @@ public final class JobSteps {
 
   /** Whether a rolling restart can advance. Not while any member lags: that could cost a quorum. */
   private static boolean isNextNode(
-      JobRecord job, CatalogView view, NodeStates states, long nowMs) {
+      JobRecord job, CatalogView view, NodeStates states, ObservedCluster observed) {
     long started = states.nodeStartedAtMs(job.getRestarts(0));
     return started != 0
         && started != job.getNodeStartedAtMs()
-        && states.isEveryMemberCaughtUp(view, nowMs);
+        // An observation from before the restart would show all members as caught up.
+        && started
+            == observed
+                .getNodesOrDefault(job.getRestarts(0), ObservedNode.getDefaultInstance())
+                .getStartedAtMs()
+        && view.getGroupsList().stream()
+            .map(GroupRecord::getGroupId)
+            .allMatch(
+                id ->
+                    observed.containsGroups(id)
+                        && observed.getGroupsOrThrow(id).getMembersList().stream()
+                            .allMatch(ObservedMember::getCaughtUp));
   }
 
   private static AdvanceJobRequest restarted(JobRecord job, NodeStates states) {

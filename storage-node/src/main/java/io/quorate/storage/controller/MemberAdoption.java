@@ -24,7 +24,7 @@ final class MemberAdoption {
       return Optional.empty(); // The catalog may reject members of an earlier version.
     }
     return view.getGroupsList().stream()
-        .filter(group -> group.getKnownEpoch() != 0 && isIdle(group, view))
+        .filter(group -> group.getKnownEpoch() != 0 && Memberships.isIdle(group, view))
         .flatMap(
             group ->
                 states
@@ -34,14 +34,6 @@ final class MemberAdoption {
                     .map(actual -> job(group, actual))
                     .stream())
         .findFirst();
-  }
-
-  /** Whether no job is changing the group's members, or is going to. */
-  static boolean isIdle(GroupRecord group, CatalogView view) {
-    return !group.hasChange()
-        && view.getJobsList().stream()
-            .flatMap(job -> job.getStepsList().stream())
-            .noneMatch(step -> step.getGroupId().equals(group.getGroupId()));
   }
 
   private static boolean areListed(WantedMembers members, CatalogView view) {

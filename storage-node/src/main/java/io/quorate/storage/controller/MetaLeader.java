@@ -1,7 +1,9 @@
 package io.quorate.storage.controller;
 
 import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.NodeRecord;
+import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.config.HostPort;
 import io.quorate.storage.admin.DigitMigration;
@@ -12,6 +14,7 @@ import io.quorate.storage.catalog.NodeRecordPlan;
 import io.quorate.storage.catalog.SigningKeys;
 import io.quorate.storage.command.Command.CatalogUpdate;
 import io.quorate.storage.config.NodeConfig;
+import io.quorate.storage.controller.autopilot.Autopilot;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.health.NodeStates;
 import io.quorate.storage.identity.PeerIdentities;
@@ -30,8 +33,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The cluster controller, at the leader of {@code meta}: bootstraps the catalog, records what nodes
- * report, advances jobs, and purges deleted tenants. Every write is guarded in the log, so a stale
- * leader does no harm. On the reconciler thread.
+ * report, advances jobs, runs the autopilot, and purges deleted tenants. Every write is guarded in
+ * the log, so a stale leader does no harm. On the reconciler thread.
  */
 public final class MetaLeader {
   private static final Logger LOG = LoggerFactory.getLogger(MetaLeader.class);
@@ -43,6 +46,8 @@ public final class MetaLeader {
   private final Replicas replicas;
   private final CatalogService catalogService;
   private final NodeStates states;
+  private final ClusterObserver observer;
+  private final Autopilot autopilot;
   private final MetaRecovery recovery;
   private final SigningKeyRotator signingKeys;
   private final PendingStep step = new PendingStep();
@@ -51,6 +56,7 @@ public final class MetaLeader {
   private long migratedRevision = -1;
   private long nextTenantCheckMs = Long.MIN_VALUE;
   private int checkedJobs;
+  private boolean hasNewObservation;
 
   /**
    * @param states the reports that nodes send while this one leads
@@ -59,11 +65,15 @@ public final class MetaLeader {
       NodeConfig config,
       MetaRecovery recovery,
       NodeStates states,
+      ClusterObserver observer,
+      Autopilot autopilot,
       PeerIdentities peers,
       Replicas replicas,
       CatalogService catalogService) {
     this.catalogService = catalogService;
     this.states = states;
+    this.observer = observer;
+    this.autopilot = autopilot;
     this.recovery = recovery;
     this.signingKeys = new SigningKeyRotator(catalogService, config.cluster().masterKeys());
     this.config = config;
@@ -96,10 +106,13 @@ public final class MetaLeader {
           .ifPresent(change -> step.begin(meta.propose(change), "recording nodes"));
       if (step.isDone()) {
         long monotonicMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        hasNewObservation |= observer.tick(catalog.view(), meta.replica().status().term());
+        ObservedCluster observed = observer.current().orElse(ObservedCluster.getDefaultInstance());
         FormatLevels.next(catalog.view(), states.nodes())
-            .or(() -> JobSteps.next(catalog.view(), states, monotonicMs))
+            .or(() -> JobSteps.next(catalog.view(), states, observed))
             .or(() -> MemberAdoption.next(catalog.view(), states, monotonicMs))
-            .or(() -> AutomaticRepair.next(catalog.view(), states, monotonicMs))
+            .or(() -> AutomaticRepair.next(catalog.view(), states, observed, monotonicMs))
+            .or(() -> nextOfAutopilot(catalog.view()))
             .or(() -> nextOfTenants(catalog, nowMs, monotonicMs))
             .ifPresent(
                 change ->
@@ -116,6 +129,21 @@ public final class MetaLeader {
       }
       signingKeys.tick(meta, catalog, nowMs);
     }
+  }
+
+  /** Decides once for each observation. */
+  private Optional<CatalogChange.Builder> nextOfAutopilot(CatalogView view) {
+    if (!hasNewObservation || !view.getCluster().getAutopilot()) {
+      return Optional.empty();
+    }
+    hasNewObservation = false;
+    Optional<Autopilot.Verdict> verdict =
+        observer
+            .current()
+            .map(observed -> autopilot.next(view, observed))
+            .filter(next -> next.change().isPresent());
+    verdict.ifPresent(next -> LOG.info("autopilot changes members reason=\"{}\"", next.reason()));
+    return verdict.flatMap(Autopilot.Verdict::change).map(CatalogChange::toBuilder);
   }
 
   /**

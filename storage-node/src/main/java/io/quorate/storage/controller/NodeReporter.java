@@ -6,6 +6,7 @@ import io.quorate.internal.v1.NodeState.LedGroup;
 import io.quorate.internal.v1.UsageTotals;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.health.GroupMembers;
 import io.quorate.storage.apply.Usage;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.controller.backup.NodeBackups;
@@ -26,9 +27,6 @@ import java.util.function.Supplier;
  * that it leads. Also finds that leader's address. Thread-safe.
  */
 public final class NodeReporter implements UsageReporter.Node {
-
-  /** The lag up to which a follower counts as caught up, and can take over without a pause. */
-  private static final long SMALL_LAG_ENTRIES = 1_000;
 
   private final Supplier<NodeState.Builder> process;
   private final Replicas replicas;
@@ -108,13 +106,14 @@ public final class NodeReporter implements UsageReporter.Node {
     return state.build();
   }
 
+  /** Only a leader of {@code meta} with an earlier version reads this. */
   private static List<String> behind(RaftReplica.Status status) {
     return status.members().stream()
         .filter(
             member ->
                 !member.alive()
                     || !member.hasApplied()
-                    || status.logLastIndex() - member.matchIndex() > SMALL_LAG_ENTRIES)
+                    || status.logLastIndex() - member.matchIndex() > GroupMembers.SMALL_LAG_ENTRIES)
         .map(RaftReplica.Member::nodeId)
         .toList();
   }

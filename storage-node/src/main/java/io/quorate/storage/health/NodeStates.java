@@ -14,7 +14,6 @@ import io.quorate.proto.catalog.BackupWorks;
 import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.Memberships;
 import io.quorate.proto.catalog.RevertWorks;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -154,23 +153,6 @@ public final class NodeStates {
         .isPresent();
   }
 
-  /** Whether a node runs, and the group's current leader reports it as a caught-up voter. */
-  public synchronized boolean isHealthyVoter(String nodeId, GroupRecord group, long nowMs) {
-    // Only the latest report of each node counts: a leader that has failed lists no group.
-    Optional<LedGroup> leader =
-        nodes.keySet().stream()
-            .flatMap(any -> recentNode(any, nowMs).stream())
-            .flatMap(state -> state.getGroupsList().stream())
-            .filter(led -> led.getGroupId().equals(group.getGroupId()))
-            .max(Comparator.comparingLong(LedGroup::getTerm));
-    return recentNode(nodeId, nowMs).isPresent()
-        && !isDamaged(nodeId, group, nowMs)
-        && leader
-            .filter(led -> led.getMembers().getVotersList().contains(nodeId))
-            .filter(led -> !led.getBehindList().contains(nodeId))
-            .isPresent();
-  }
-
   private Optional<NodeState> recentNode(String nodeId, long nowMs) {
     Long atMs = reportedAtMs.get(nodeId);
     return Optional.ofNullable(atMs != null && nowMs - atMs < FRESH_MS ? nodes.get(nodeId) : null);
@@ -206,13 +188,6 @@ public final class NodeStates {
                 led(group.getGroupId())
                     .filter(led -> led.group().getRevision() >= revision)
                     .isPresent());
-  }
-
-  /** Whether every group has a leader, and no member lags behind it. */
-  public synchronized boolean isEveryMemberCaughtUp(CatalogView view, long nowMs) {
-    return view.getGroupsList().stream()
-        .map(group -> recent(group.getGroupId(), nowMs))
-        .allMatch(report -> report.isPresent() && report.get().getBehindCount() == 0);
   }
 
   private Optional<LedGroup> recent(String groupId, long nowMs) {

@@ -8,6 +8,7 @@ import io.quorate.storage.admin.Administration;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.config.BackupConfig;
 import io.quorate.storage.config.NodeConfig;
+import io.quorate.storage.controller.ClusterObserver;
 import io.quorate.storage.controller.LeaderSpreader;
 import io.quorate.storage.controller.MembershipSteps;
 import io.quorate.storage.controller.MetaLeader;
@@ -15,6 +16,7 @@ import io.quorate.storage.controller.MetaRecovery;
 import io.quorate.storage.controller.NodeReporter;
 import io.quorate.storage.controller.Reconciler;
 import io.quorate.storage.controller.RevisionFloors;
+import io.quorate.storage.controller.autopilot.Autopilot;
 import io.quorate.storage.controller.backup.NodeBackups;
 import io.quorate.storage.cut.CutCoordinator;
 import io.quorate.storage.cut.CutParticipant;
@@ -32,6 +34,7 @@ import io.quorate.storage.rpc.client.CatalogFollower;
 import io.quorate.storage.rpc.client.ClusterJoin;
 import io.quorate.storage.rpc.client.PeerCalls;
 import io.quorate.storage.rpc.client.UsageReporter;
+import io.quorate.storage.rpc.internal.AutopilotService;
 import io.quorate.storage.rpc.internal.CatalogService;
 import java.util.Comparator;
 import java.util.List;
@@ -44,6 +47,7 @@ final class ControllerWiring {
   final NodeStates states = new NodeStates();
   final CatalogService catalog;
   final CutService cuts;
+  final AutopilotService autopilot;
   final NodeBackups backups;
   final RangeDeletionJournal deletions;
 
@@ -89,13 +93,18 @@ final class ControllerWiring {
     LeaderSpreader spreader = new LeaderSpreader(process.nodeId);
     MetaRecovery recovery =
         new MetaRecovery(process.directory, floors, catalog, config.raft().electionTimeoutMs());
+    ClusterObserver observer = new ClusterObserver(peerCalls);
+    Autopilot rules =
+        new Autopilot(config.controller().replaceAfterMs(), config.controller().balanceAfterMs());
+    this.autopilot = new AutopilotService(feed, replicas, rules, observer::current);
     this.reconciler =
         new Reconciler(
             process.directory,
             network.peers,
             replicas,
             feed,
-            new MetaLeader(config, recovery, states, network.peers, replicas, catalog),
+            new MetaLeader(
+                config, recovery, states, observer, rules, network.peers, replicas, catalog),
             floors,
             members,
             spreader,

@@ -145,6 +145,7 @@ public final class StorageNode {
         new ScrubService(replicas, local.scrubber),
         new BackupService(controller.backups.store(), feed),
         new PlanService(),
+        controller.autopilot,
         local.raft.transport()::bind);
   }
 

@@ -4,6 +4,7 @@ import io.quorate.internal.v1.Finding;
 import io.quorate.internal.v1.MemberStatus;
 import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.storage.apply.Checkpoint;
+import io.quorate.storage.apply.Usage;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.health.Findings;
 import io.quorate.storage.mvcc.Position;
@@ -55,6 +56,8 @@ final class ReplicaStatuses {
         .setRevision(position.revision())
         .setCompactRevision(position.compactRevision())
         .setKeys(position.keys())
+        .setDataBytes(
+            group.machine().usageByTenant().values().stream().mapToLong(Usage::bytes).sum())
         .setChecksum(position.checksum())
         .setVerifiedRevision(verifiedRevision(group.machine().lastCheckpoint()))
         .setSizeBytes(group.machine().upkeep().sizeBytes());
@@ -69,7 +72,8 @@ final class ReplicaStatuses {
                   member.matchIndex() == 0
                       ? 0
                       : Math.max(0, raft.logLastIndex() - member.matchIndex()))
-              .setAlive(member.alive());
+              .setAlive(member.alive())
+              .setHasApplied(member.hasApplied());
       if (member.silentMs() >= 0) {
         status.setSilentMs(member.silentMs());
       }

@@ -8,9 +8,16 @@ import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.JobRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeState;
+import io.quorate.internal.v1.NodeStatus;
+import io.quorate.internal.v1.ReplicaStatus;
 import io.quorate.internal.v1.WantedMembers;
+import io.quorate.proto.health.ClusterObservation;
+import io.quorate.proto.health.ClusterObservation.NodeAnswer;
 import io.quorate.storage.health.NodeStates;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,6 +28,7 @@ class AutomaticRepairTest {
   private static final List<String> THREE = List.of("n1", "n2", "n3");
 
   private final NodeStates states = new NodeStates();
+  private final Map<String, NodeAnswer> statuses = new HashMap<>();
   private final CatalogView.Builder view = CatalogView.newBuilder();
   private final GroupRecord.Builder group =
       view.addGroupsBuilder().setGroupId("g1").addAllReplicas(THREE);
@@ -41,17 +49,32 @@ class AutomaticRepairTest {
   }
 
   private void reportLeader(String... behind) {
-    NodeState.Builder leader = node("n1");
-    leader
-        .addGroupsBuilder()
-        .setGroupId("g1")
-        .setMembers(voters(THREE))
-        .addAllBehind(List.of(behind));
-    states.report(1, leader.build(), 0);
+    ReplicaStatus.Builder replica = ReplicaStatus.newBuilder().setGroupId("g1").setLeaderId("n1");
+    THREE.forEach(
+        id ->
+            replica
+                .addMembersBuilder()
+                .setNodeId(id)
+                .setAlive(true)
+                .setLagEntries(List.of(behind).contains(id) ? 5_000 : 0));
+    THREE.forEach(
+        id ->
+            statuses.put(
+                id,
+                new NodeAnswer.Answered(
+                    NodeStatus.newBuilder()
+                        .addReplicas(replica.setRole(id.equals("n1") ? "leader" : "follower"))
+                        .build(),
+                    0,
+                    0)));
   }
 
   private Optional<ChangeMembersRequest> next(long nowMs) {
-    return AutomaticRepair.next(view.build(), states, nowMs)
+    return AutomaticRepair.next(
+            view.build(),
+            states,
+            new ClusterObservation(Instant.EPOCH, view.build(), statuses).observed(),
+            nowMs)
         .map(change -> change.getChangeMembers());
   }
 
@@ -82,7 +105,7 @@ class AutomaticRepairTest {
 
   @Test
   void notWithoutALeader() {
-    states.report(1, node("n1").build(), 0);
+    statuses.put("n1", statuses.get("n2"));
     assertThat(next(0)).isEmpty();
   }
 
@@ -115,5 +138,14 @@ class AutomaticRepairTest {
     ChangeMembersRequest job = next(0).orElseThrow();
     assertThat(job.getReplacesJobId()).isEqualTo(4);
     assertThat(job.getStepsList()).containsExactly(voters(TWO), voters(THREE));
+  }
+
+  @Test
+  void notWhileAnotherVoterDoesNotApplyItsLog() {
+    NodeStatus.Builder leader = ((NodeAnswer.Answered) statuses.get("n1")).status().toBuilder();
+    leader.getReplicasBuilder(0).getMembersBuilder(1).setHasApplied(false);
+    statuses.put("n1", new NodeAnswer.Answered(leader.build(), 0, 0));
+
+    assertThat(next(0)).isEmpty();
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.internal.v1.GroupChange;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.NodeState;
 import io.quorate.internal.v1.NodeState.LedGroup;
+import io.quorate.internal.v1.ObservedCluster;
 import io.quorate.internal.v1.WantedMembers;
 import io.quorate.storage.health.NodeStates;
 import io.quorate.storage.raft.RaftReplica;
@@ -195,7 +196,11 @@ class MembershipStepsTest {
   private boolean advances(LedGroup.Builder led) {
     NodeStates states = new NodeStates();
     states.report(1, NodeState.newBuilder().addGroups(led).build(), 0);
-    return JobSteps.next(CatalogView.newBuilder().addGroups(group).build(), states, 0).isPresent();
+    return JobSteps.next(
+            CatalogView.newBuilder().addGroups(group).build(),
+            states,
+            ObservedCluster.getDefaultInstance())
+        .isPresent();
   }
 
   @Test

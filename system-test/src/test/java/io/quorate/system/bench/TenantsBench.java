@@ -1,8 +1,6 @@
 package io.quorate.system.bench;
 
 import static io.quorate.system.harness.ResultTable.cell;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.client.QuorateClient;
 import io.quorate.client.admin.DefinitionRequests.PutDefinition;
@@ -151,7 +149,9 @@ final class TenantsBench extends Benchmark {
                     .build();
             HttpResponse<String> response =
                 http.sendAsync(put, HttpResponse.BodyHandlers.ofString()).join();
-            assertThat(response.statusCode()).as(response.body()).isEqualTo(201);
+            if (response.statusCode() != 201) {
+              throw new IllegalStateException("a new tenant's put failed: " + response.body());
+            }
             if (i % 1_000 == 0) {
               System.out.println(
                   cell("%,d tenants after %.0f s", i, (System.nanoTime() - startNanos) / 1e9));
@@ -229,14 +229,13 @@ final class TenantsBench extends Benchmark {
 
   private static void checkLimit(Side side) throws IOException {
     create(side);
-    assertThatThrownBy(() -> create(side, "one-more"))
-        .hasMessageContaining("limit of " + LIMIT + " tenants");
-    System.out.println("One more tenant than 10,000 was rejected.");
-    long ms =
-        new Cli(side.cluster(), side.cluster().signIn("system"))
-            .runInProcess("backup", "create", "--cluster")
-            .orFail()
-            .millis();
+    Cli cli = new Cli(side.cluster(), side.cluster().signIn("system"));
+    String error = cli.runInProcess("tenant", "create", "one-more").err();
+    if (!error.contains("limit of " + LIMIT + " tenants")) {
+      throw new IllegalStateException("the limit was not enforced: " + error);
+    }
+    System.out.print("One more tenant: " + error);
+    long ms = cli.runInProcess("backup", "create", "--cluster").orFail().millis();
     System.out.println(cell("A backup of the cluster took %.0f s.", ms / 1e3));
   }
 

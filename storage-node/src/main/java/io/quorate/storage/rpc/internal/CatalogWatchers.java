@@ -40,7 +40,8 @@ final class CatalogWatchers {
     private @Nullable Runnable unsubscribe;
     private @Nullable CatalogView pending;
     private long sentRevision;
-    private WatchCatalogRequest known = WatchCatalogRequest.getDefaultInstance();
+    private long sentRecoveredAtMs;
+    private boolean acceptsDeltas;
     private CatalogDeltas deltas = new CatalogDeltas(null);
 
     Watcher(GrpcServerRequest<WatchCatalogRequest, CatalogView> call) {
@@ -50,7 +51,8 @@ final class CatalogWatchers {
     @Override
     protected void start(WatchCatalogRequest request) {
       watchers.add(this);
-      known = request;
+      acceptsDeltas = request.getAcceptsDeltas();
+      sentRecoveredAtMs = request.getKnownRecoveredAtMs();
       sentRevision = request.getKnownRevision();
       // Send the headers now, so that the caller sees the stream open before the first update.
       grpc.response().writeHead();
@@ -70,11 +72,13 @@ final class CatalogWatchers {
       }
       pending = null;
       // After a recovery of "meta", a newer view may have a lower revision.
-      if (view.getRevision() != sentRevision) {
+      long recoveredAtMs = view.getCluster().getRecoveredAtMs();
+      if (view.getRevision() != sentRevision
+          || (acceptsDeltas && recoveredAtMs != sentRecoveredAtMs)) {
+        sentRecoveredAtMs = recoveredAtMs;
         sentRevision = view.getRevision();
-        grpc.response().write(known.getAcceptsDeltas() ? deltas.encode(view) : view);
-      } else if (view.getRevision() == known.getKnownRevision()
-          && view.getCluster().getRecoveredAtMs() == known.getKnownRecoveredAtMs()) {
+        grpc.response().write(acceptsDeltas ? deltas.encode(view) : view);
+      } else {
         deltas = new CatalogDeltas(view);
       }
     }

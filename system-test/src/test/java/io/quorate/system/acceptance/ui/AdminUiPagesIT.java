@@ -562,4 +562,25 @@ final class AdminUiPagesIT {
   private static Locator.WaitForOptions hidden() {
     return new Locator.WaitForOptions().setState(WaitForSelectorState.HIDDEN);
   }
+
+  @Test
+  void theAutopilotIsSwitchedAndShowsItsReasons() {
+    open(ColorScheme.LIGHT, Screen.WIDE, "system", "/ui/nodes").button("Turn off…").click();
+    screen.button("Turn the autopilot off").click();
+    screen.waitForText("If it were on: no move would spread");
+    screen.button("Turn on…").click();
+    screen.button("Turn the autopilot on").click();
+    screen.button("Turn off…").waitFor();
+
+    String both =
+        """
+    {"enabled":true,"reason":"job 7 is running","moves":[{"group":"g2","from":"n1","to":"n4","size_bytes":9000000,"reason":"the disk of n1 is nearly full"}],
+     "jobs":[{"job_id":"7","state":"running","started_at":"2026-01-01T00:00:00Z","description":"Move g1 from n3 to n4 (autopilot: n3 has been silent for 15m)"}]}""";
+    screen.page.route(
+        url -> url.contains("/v1/autopilot"),
+        route -> route.fulfill(new Route.FulfillOptions().setBody(both)));
+    screen.waitForText("n3 has been silent for 15m");
+    screen.waitForText("g2 from n1 to n4");
+    check("autopilot");
+  }
 }

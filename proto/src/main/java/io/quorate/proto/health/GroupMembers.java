@@ -1,10 +1,12 @@
-package io.quorate.gateway.admin;
+package io.quorate.proto.health;
 
 import io.quorate.client.admin.Finding;
 import io.quorate.client.admin.MemberInfo;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.MemberStatus;
+import io.quorate.internal.v1.ObservedGroup;
 import io.quorate.internal.v1.ReplicaStatus;
+import io.quorate.proto.catalog.Memberships;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -18,9 +20,16 @@ import org.jspecify.annotations.Nullable;
  * Merges the status of a group's replicas into one member list. The leader's view of membership and
  * progress takes precedence, then the most advanced replica's, then the catalog. Pure.
  */
-final class GroupMembers {
-  static final String MISSING = "missing";
-  static final String STARTING = "starting";
+public final class GroupMembers {
+  public static final String UP = "up";
+  public static final String UNREACHABLE = "unreachable";
+  public static final String FAILED = "failed";
+  public static final String MISSING = "missing";
+  public static final String STARTING = "starting";
+
+  /** The lag up to which a member counts as caught up, and can take over without a pause. */
+  public static final long SMALL_LAG_ENTRIES = 1_000;
+
   private static final String NO_CHECKSUM = checksum(0);
   private static final ReplicaStatus UNKNOWN =
       ReplicaStatus.newBuilder().setRole("unknown").build();
@@ -31,7 +40,7 @@ final class GroupMembers {
   private final @Nullable String leader;
   private final @Nullable ReplicaStatus best;
 
-  GroupMembers(GroupRecord group, ClusterObservation observation) {
+  public GroupMembers(GroupRecord group, ClusterObservation observation) {
     this.observation = observation;
     this.group = group;
     // Not only the catalog's replicas: membership may have changed since it was written.
@@ -54,38 +63,38 @@ final class GroupMembers {
                 .orElse(null);
   }
 
-  static boolean isUp(MemberInfo member) {
-    return member.state().equals(NodeAssessment.UP);
+  public static boolean isUp(MemberInfo member) {
+    return member.state().equals(UP);
   }
 
   /**
    * Whether a replica counts for the quorum: one that runs but is cut off from the leader, or is
    * rejected by its peers, acknowledges nothing.
    */
-  static boolean isFollowing(MemberInfo member) {
+  public static boolean isFollowing(MemberInfo member) {
     return isUp(member) && !member.cutOff();
   }
 
   /** The part of its lag that it has stored and not applied. */
-  static long unappliedEntries(MemberInfo member) {
+  public static long unappliedEntries(MemberInfo member) {
     return Math.max(0, member.committedIndex() - member.appliedIndex());
   }
 
   /** The part of its lag that its log lacks. */
-  static long missingEntries(MemberInfo member) {
+  public static long missingEntries(MemberInfo member) {
     return member.lagEntries() - unappliedEntries(member);
   }
 
   /** Whether its state can be compared with that of others. */
-  static boolean hasChecksum(MemberInfo member) {
+  public static boolean hasChecksum(MemberInfo member) {
     return !member.checksum().equals(NO_CHECKSUM);
   }
 
-  static String checksum(long checksum) {
+  public static String checksum(long checksum) {
     return HexFormat.of().toHexDigits(checksum);
   }
 
-  Optional<String> leader() {
+  public Optional<String> leader() {
     return Optional.ofNullable(leader);
   }
 
@@ -99,15 +108,15 @@ final class GroupMembers {
   }
 
   /** The leader's status, else the most advanced replica's; empty when no replica replied. */
-  Optional<ReplicaStatus> best() {
+  public Optional<ReplicaStatus> best() {
     return Optional.ofNullable(best);
   }
 
-  Map<String, ReplicaStatus> replicas() {
+  public Map<String, ReplicaStatus> replicas() {
     return replicas;
   }
 
-  List<MemberInfo> members() {
+  public List<MemberInfo> members() {
     Map<String, MemberStatus> known = new TreeMap<>();
     if (best != null) {
       best.getMembersList().forEach(member -> known.put(member.getNodeId(), member));
@@ -123,13 +132,87 @@ final class GroupMembers {
     return known.values().stream().map(this::member).toList();
   }
 
+  /** The voters that count for the quorum. */
+  public int votersUp() {
+    List<MemberInfo> voters = members().stream().filter(member -> !member.learner()).toList();
+    int running = (int) voters.stream().filter(GroupMembers::isUp).count();
+    int following = (int) voters.stream().filter(GroupMembers::isFollowing).count();
+    // A new leader was elected by a quorum, but has had no response from it yet.
+    return leader == null ? running : Math.max(following, Math.min(running, quorum()));
+  }
+
+  public int quorum() {
+    return (int) members().stream().filter(member -> !member.learner()).count() / 2 + 1;
+  }
+
+  /** The group as planners need it. */
+  ObservedGroup observed() {
+    ReplicaStatus most = best == null ? UNKNOWN : best;
+    int spareVoters = votersUp() - quorum();
+    ObservedGroup.Builder observed =
+        ObservedGroup.newBuilder()
+            .setWithoutQuorum(spareVoters < 0)
+            .setFailuresTolerated(Math.max(0, spareVoters))
+            .setKeys(most.getKeys())
+            .setSizeBytes(most.getSizeBytes())
+            .setDataBytes(most.getDataBytes())
+            .setLogLastIndex(most.getLogLastIndex());
+    for (MemberInfo member : members()) {
+      observed
+          .addMembersBuilder()
+          .setNodeId(member.nodeId())
+          .setUp(isUp(member))
+          .setStarting(member.state().equals(STARTING))
+          .setCutOff(member.cutOff())
+          .setLagEntries(member.lagEntries())
+          .setMissingEntries(missingEntries(member))
+          .setLearner(member.learner())
+          .setHeard(leader != null && !member.cutOff())
+          .setCaughtUp(isCaughtUp(member, most));
+    }
+    for (String nodeId : Memberships.added(group.getChange())) {
+      ReplicaStatus copy = replicas.getOrDefault(nodeId, UNKNOWN);
+      observed.setCopyProgress(
+          observed.getCopyProgress() + copy.getCopiedBytes() + copy.getAppliedIndex());
+    }
+    return observed.build();
+  }
+
+  /**
+   * A replica that has just restarted knows no leader and no commit index, so its lag says too
+   * little.
+   */
+  private boolean isCaughtUp(MemberInfo member, ReplicaStatus ofLeader) {
+    return isFollowing(member)
+        && replicas.getOrDefault(member.nodeId(), UNKNOWN).getLeaderId().equals(leader)
+        && member.lagEntries() <= SMALL_LAG_ENTRIES
+        && ofLeader.getMembersList().stream()
+            .noneMatch(
+                known ->
+                    known.getNodeId().equals(member.nodeId())
+                        && known.hasHasApplied()
+                        && !known.getHasApplied())
+        // The two statuses are from slightly different times.
+        && ofLeader.getAppliedIndex() - member.appliedIndex() <= Memberships.MAX_LAG_ENTRIES;
+  }
+
+  /** A node's finding, as the API shows it. */
+  public static Finding finding(io.quorate.internal.v1.Finding finding, String subject) {
+    return new Finding(
+        finding.getSeverity().equals("warning") ? "warning" : "error",
+        finding.getCode(),
+        subject,
+        finding.getMessage(),
+        finding.getRemedy());
+  }
+
   private MemberInfo member(MemberStatus member) {
     String nodeId = member.getNodeId();
     boolean isReported = replicas.containsKey(nodeId);
     ReplicaStatus replica = replicas.getOrDefault(nodeId, UNKNOWN);
     String subject = group.getGroupId() + "@" + nodeId;
     List<Finding> findings =
-        replica.getFindingsList().stream().map(f -> FindingCollector.of(f, subject)).toList();
+        replica.getFindingsList().stream().map(f -> finding(f, subject)).toList();
     long match = nodeId.equals(leader) ? replica.getLogLastIndex() : member.getMatchIndex();
     // Only a leader knows the lag of a replica that has not reported.
     long missing = isReported ? missing(member, replica) : member.getLagEntries();
@@ -215,12 +298,12 @@ final class GroupMembers {
   private String stateOf(String nodeId) {
     ReplicaStatus replica = replicas.get(nodeId);
     if (replica == null) {
-      return observation.statusOf(nodeId).isPresent() ? MISSING : NodeAssessment.UNREACHABLE;
+      return observation.statusOf(nodeId).isPresent() ? MISSING : UNREACHABLE;
     }
     return switch (replica.getRole()) {
-      case "failed" -> NodeAssessment.FAILED;
+      case "failed" -> FAILED;
       case "starting" -> STARTING;
-      default -> NodeAssessment.UP;
+      default -> UP;
     };
   }
 }

@@ -1,0 +1,74 @@
+package io.quorate.gateway.admin;
+
+import io.quorate.client.admin.AutopilotRequests.AutopilotPlan;
+import io.quorate.client.admin.AutopilotRequests.AutopilotStatus;
+import io.quorate.client.admin.AutopilotRequests.DisableAutopilot;
+import io.quorate.client.admin.AutopilotRequests.EnableAutopilot;
+import io.quorate.client.admin.AutopilotRequests.GetAutopilot;
+import io.quorate.client.admin.AutopilotRequests.GetAutopilotPlan;
+import io.quorate.gateway.admin.ActionRoutes.Call;
+import io.quorate.gateway.catalog.CatalogClient;
+import io.quorate.gateway.routing.CatalogSource;
+import io.quorate.internal.v1.CatalogChange;
+import io.quorate.internal.v1.CatalogView;
+import io.quorate.internal.v1.JobRecord;
+import io.quorate.proto.admin.ApiJson;
+import io.quorate.proto.catalog.CatalogKeys;
+import io.quorate.proto.catalog.FormatLevel;
+import io.vertx.core.Future;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Actions on the autopilot, which runs at the catalog's leader. */
+record AutopilotActions(CatalogSource catalogs, CatalogClient client) {
+  private static final int MAX_STEPS = 50;
+  private static final int MAX_JOBS = 20;
+
+  void mount(ActionRoutes routes) {
+    routes.serve(GetAutopilot.class, call -> status());
+    routes.serve(
+        GetAutopilotPlan.class,
+        call ->
+            leader()
+                .autopilot(MAX_STEPS)
+                .map(reply -> ApiJson.decode(reply.getPlan(), AutopilotPlan.class)));
+    routes.serve(EnableAutopilot.class, call -> set(call, true));
+    routes.serve(DisableAutopilot.class, call -> set(call, false));
+  }
+
+  private CatalogClient leader() {
+    FormatLevel.SELF_SERVICE.require(catalogs.current(), "the autopilot");
+    return client;
+  }
+
+  private Future<Void> set(Call<?> call, boolean isOn) {
+    return leader()
+        .change(call.actor(), CatalogChange.newBuilder().setSetAutopilot(isOn))
+        .mapEmpty();
+  }
+
+  private Future<AutopilotStatus> status() {
+    CatalogView view = catalogs.current();
+    return leader()
+        .autopilot(0)
+        .compose(
+            reply ->
+                client
+                    .all(CatalogKeys.ENDED_JOBS, JobRecord.parser())
+                    .map(
+                        ended -> {
+                          NavigableMap<Long, JobRecord> own = new TreeMap<>();
+                          Stream.concat(view.getJobsList().stream(), ended.stream())
+                              .filter(job -> !job.getAutopilotReason().isEmpty())
+                              .forEach(job -> own.put(job.getJobId(), job));
+                          return new AutopilotStatus(
+                              view.getCluster().getAutopilot(),
+                              reply.getState(),
+                              own.descendingMap().values().stream()
+                                  .limit(MAX_JOBS)
+                                  .map(JobAssessment::info)
+                                  .toList());
+                        }));
+  }
+}
