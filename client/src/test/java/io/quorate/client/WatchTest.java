@@ -146,7 +146,8 @@ class WatchTest {
 
   @Test
   void waitsNoLongerThanItWasTold() {
-    stream(progress(4));
+    // A scripted stream ends at once, so the watch may reconnect any number of times meanwhile.
+    server.at("/v1/watch", progress(4));
     try (Watch watch = client.kv().watch(WatchRequest.key("k".getBytes(UTF_8)))) {
       assertThat(watch.next(Duration.ofMillis(20))).isEmpty();
     }

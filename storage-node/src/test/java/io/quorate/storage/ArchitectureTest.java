@@ -99,7 +99,11 @@ class ArchitectureTest {
   static final ArchRule theCatalogAndPlacementArePure =
       noClasses()
           .that()
-          .resideInAnyPackage(ROOT + "catalog..", ROOT + "admin..", ROOT + "controller.placement..")
+          .resideInAnyPackage(
+              ROOT + "catalog..",
+              ROOT + "admin..",
+              ROOT + "controller.placement..",
+              ROOT + "controller.autopilot..")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.vertx..", "java.nio.file..", ROOT + "group..", ROOT + "rpc..");

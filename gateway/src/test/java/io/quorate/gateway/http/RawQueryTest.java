@@ -40,7 +40,8 @@ final class RawQueryTest {
       assertThatThrownBy(() -> query.number("limit", 1, 10, 5))
           .isInstanceOf(QuorateException.class);
     }
-    RawQuery query = RawQuery.parse("/v1/kv?flag=1", KNOWN);
+    assertThat(RawQuery.parse("/v1/kv?flag=1", KNOWN).flag("flag")).isTrue();
+    RawQuery query = RawQuery.parse("/v1/kv?flag=2", KNOWN);
     assertThatThrownBy(() -> query.flag("flag")).isInstanceOf(QuorateException.class);
   }
 

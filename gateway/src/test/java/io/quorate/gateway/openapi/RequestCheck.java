@@ -81,8 +81,10 @@ final class RequestCheck {
     JsonObject content = requestBody.getJsonObject("content");
     String type = Call.mediaType(call.requestHeaders());
     JsonObject media = content.getJsonObject(type, content.getJsonObject("*/*"));
-    if (media == null && type.isEmpty() && content.size() == 1) {
-      // Without a type it can only be that one.
+    if (media == null
+        && type.isEmpty()
+        && (content.size() == 1 || content.containsKey("application/x-www-form-urlencoded"))) {
+      // Without a type it can only be the first one, since a form needs its type.
       type = content.fieldNames().iterator().next();
       media = content.getJsonObject(type);
     }

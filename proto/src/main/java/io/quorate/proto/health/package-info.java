@@ -1,4 +1,7 @@
-/** The cluster's health as one round of status requests shows it. Gateways and the controller both judge it here. */
+/**
+ * The cluster's health as one round of status requests shows it. Gateways and the controller both
+ * judge it here.
+ */
 @NullMarked
 package io.quorate.proto.health;
 

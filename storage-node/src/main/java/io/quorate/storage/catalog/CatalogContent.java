@@ -10,10 +10,6 @@ import io.quorate.proto.catalog.CatalogKeys;
 import io.quorate.proto.catalog.CatalogList;
 import io.quorate.proto.catalog.SharedMap;
 import io.quorate.proto.catalog.TenantDirectory;
-import io.quorate.storage.apply.StoreKeys;
-import io.quorate.storage.group.OwnKeys;
-import io.quorate.storage.mvcc.MvccStore.Change;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -32,9 +28,6 @@ import java.util.stream.Collectors;
 public final class CatalogContent {
   public static final CatalogContent EMPTY =
       new CatalogContent(TenantDirectory.EMPTY, Map.of(), SharedMap.copyOf(Map.of()), -1);
-
-  private static final byte[] START = CatalogKeys.bytes(CatalogKeys.VIEW_START);
-  private static final byte[] END = CatalogKeys.bytes(CatalogKeys.VIEW_END);
 
   private final TenantDirectory tenants;
 
@@ -64,35 +57,17 @@ public final class CatalogContent {
   }
 
   /**
-   * The content at the revision of a read. All records are read only if the history lacks the
-   * changes.
+   * The content after some changes.
+   *
+   * @param changes by name; empty for a deleted record
+   * @param revision of the last of them
+   * @param checked up to which there are no others
    */
-  public CatalogContent advancedTo(OwnKeys keys) {
-    Optional<List<Change>> history =
-        checkedRevision < 0 ? Optional.empty() : keys.changes(START, END, checkedRevision);
-    if (history.isEmpty()) {
-      return of(
-          keys.revision(),
-          keys.list(START, END, Integer.MAX_VALUE).stream().map(CatalogRecord::of).toList());
-    }
-    if (history.get().isEmpty()) {
-      return new CatalogContent(tenants, names, modRevisions, keys.revision());
-    }
-    NavigableMap<String, Optional<CatalogRecord>> changes = new TreeMap<>();
-    long lastRevision = 0;
-    for (Change change : history.get()) {
-      byte[] key = StoreKeys.keyOf(change.key());
-      changes.put(
-          new String(key, StandardCharsets.UTF_8),
-          Optional.ofNullable(change.next())
-              .map(version -> CatalogRecord.of(version.entry(key, 0))));
-      lastRevision = change.revision();
-    }
-    return with(changes, lastRevision, keys.revision());
-  }
-
-  private CatalogContent with(
+  public CatalogContent with(
       NavigableMap<String, Optional<CatalogRecord>> changes, long revision, long checked) {
+    if (changes.isEmpty()) {
+      return new CatalogContent(tenants, names, modRevisions, checked);
+    }
     CatalogView.Builder view = view().toBuilder().setRevision(revision);
     changes
         .getOrDefault(CatalogKeys.CLUSTER, Optional.empty())

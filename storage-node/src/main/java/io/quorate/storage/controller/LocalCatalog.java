@@ -7,6 +7,7 @@ import io.quorate.storage.catalog.CatalogContent;
 import io.quorate.storage.catalog.CatalogFeed;
 import io.quorate.storage.group.Group;
 import io.quorate.storage.replica.Replicas;
+import io.quorate.storage.rpc.internal.StoredCatalog;
 
 /**
  * Reads the catalog from this node's replica of {@code meta}. Nothing is published until the
@@ -45,7 +46,8 @@ final class LocalCatalog {
 
   /** Reads the local catalog, without users and other bulk records. */
   CatalogContent read(Group meta) {
-    CatalogContent content = meta.readOwnLocally(feed.local()::advancedTo);
+    CatalogContent content =
+        meta.readOwnLocally(keys -> new StoredCatalog(keys, feed.local()).content());
     feed.setLocal(content);
     return content;
   }

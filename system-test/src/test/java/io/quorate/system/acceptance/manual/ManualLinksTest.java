@@ -53,7 +53,8 @@ final class ManualLinksTest {
         for (; mention.find(); mentions++) {
           String link = mention.group();
           if (!exists(Path.of("README.md"), link, any -> true)
-              && !exists(Path.of("docs/API.md"), link, any -> true)) {
+              && !exists(Path.of("docs/API.md"), link, any -> true)
+              && !exists(Path.of("cli/REFERENCE.md"), link, any -> true)) {
             dead.add(file + ": " + link);
           }
         }
