@@ -75,8 +75,11 @@ final class AutopilotCommand extends CommandGroup {
                                     move.to(),
                                     move.reason()))
                     .collect(Collectors.joining())
-                + (plan.moves().isEmpty() ? "No moves: " : "After that, ")
+                + (plan.moves().isEmpty() ? "Nothing to do: " : "After that, ")
                 + plan.end()
-                + ".");
+                + "."
+                + (plan.moves().isEmpty()
+                    ? ""
+                    : "\nWhether and when these moves start: quorate cluster autopilot status"));
   }
 }

@@ -42,6 +42,11 @@ final class ReadinessWait {
   /** The failed check of a removed node, which never becomes ready. */
   private static final String REMOVED = "removed from the cluster";
 
+  /**
+   * How a node reports its removal once the catalog has been recovered. Waiting does not change it.
+   */
+  private static final String FORGOTTEN = "not in the recovered catalog";
+
   /** How long to wait for stalled nodes once the gateway is ready. */
   private static final Duration NODES = Duration.ofSeconds(30);
 
@@ -91,7 +96,11 @@ final class ReadinessWait {
       }
       String waiting = "waiting for " + text(pending);
       boolean serves = !pending.containsKey(Topology.GATEWAY);
-      if (serves && now - progressAt > Math.min(patience.toNanos(), NODES.toNanos())) {
+      boolean areUnlisted =
+          pending.values().stream()
+              .allMatch(why -> why.equals(REMOVED) || why.startsWith(FORGOTTEN));
+      if (areUnlisted
+          || (serves && now - progressAt > Math.min(patience.toNanos(), NODES.toNanos()))) {
         progress.accept(
             "the cluster has started, and you can sign in. Not ready yet: %s. For the next step, run: quorate cluster health"
                 .formatted(text(pending)));

@@ -1,5 +1,6 @@
 package io.quorate.gateway.admin;
 
+import io.quorate.internal.v1.CatalogView;
 import io.quorate.internal.v1.GroupRecord;
 import io.quorate.internal.v1.NodeRecord;
 import io.quorate.internal.v1.NodeStatus;
@@ -25,7 +26,14 @@ record Remedies(ClusterObservation observation) {
             ? "Do not start %s with its old data: a group was recovered without it. Instead, "
                 .formatted(nodeId)
             : "Start %s, or fix its network. If it is lost, ".formatted(nodeId);
-    return advice + removal(nodeId);
+    CatalogView catalog = observation.catalog();
+    String autopilot =
+        Memberships.groupsOf(catalog, nodeId).isEmpty()
+            ? "No group depends on it any more. "
+            : "The autopilot may replace it (quorate cluster autopilot status). ";
+    return (catalog.getCluster().getAutopilot() && !isGivenUp(nodeId) ? autopilot : "")
+        + advice
+        + removal(nodeId);
   }
 
   /** For a group that needs so many more of its voters that are down. */

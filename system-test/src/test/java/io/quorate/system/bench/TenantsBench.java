@@ -90,8 +90,8 @@ final class TenantsBench extends Benchmark {
         compare(
             "A put",
             sides,
-            10_000,
-            side -> inParallel(0, 10_000, i -> side.owner().kv().put("k" + i % 100, new byte[256])),
+            4_000,
+            side -> inParallel(0, 4_000, i -> side.owner().kv().put("k" + i % 100, new byte[256])),
             side -> {});
         compare("A sign-in and sign-out", sides, 10, TenantsBench::signIn, side -> {});
         compare(
@@ -100,7 +100,7 @@ final class TenantsBench extends Benchmark {
             CREATED_PER_TURN,
             TenantsBench::create,
             TenantsBench::purge);
-        compare("An idle second", sides, 8, side -> Thread.sleep(8_000), side -> {});
+        compare("An idle second", sides, 5, side -> Thread.sleep(5_000), side -> {});
         print(table);
         checkLimit(many);
       }

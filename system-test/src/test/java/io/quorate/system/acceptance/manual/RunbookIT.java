@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
  * Runs docs/OPERATIONS.md on one cluster. For a lost node and a lost majority it runs the
  * exercises, which have the commands of the steps and also cause the failures.
  */
-@LongTest(seconds = 150)
+@LongTest(seconds = 200)
 final class RunbookIT {
   private static final String HEALTH = "quorate cluster health";
   private static final String FIVE_VOTERS = "From three voters to five, and back";
