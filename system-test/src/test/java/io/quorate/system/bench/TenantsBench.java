@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
  */
 @CommandLine.Command(
     name = "tenants",
-    description = "Compare a cluster of 10 tenants with one of 10,000 (10 minutes).")
+    description = "Compare a cluster of 10 tenants with one of 10,000 (14 minutes).")
 final class TenantsBench extends Benchmark {
   private static final int LIMIT = 10_000;
   private static final int FEW = 10;
